@@ -129,6 +129,8 @@ final class MemoryRouter implements SessionContext {
                             new DynamicAuthenticator(procedureClient),
                             tokenResolver,
                             new DummyPasswordRecords(new byte[] {1}),
+                            (realm, credentialOwner, password) -> {},
+                            (realm, username) -> {},
                             LoginService.ThrottleSettings.DEFAULT,
                             System::nanoTime);
             new RealmFileWatcher(file, repository, new RealmPasswordHasher(hashExecutor))

@@ -195,6 +195,8 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
                         new DynamicAuthenticator(authProcedures),
                         (realm, kind, token) -> Optional.empty(),
                         new DummyPasswordRecords(new byte[] {1}),
+                        (realm, credentialOwner, password) -> {},
+                        (realm, username) -> {},
                         LoginService.ThrottleSettings.DEFAULT,
                         System::nanoTime);
         repository = new SecurityRepository(new MemoryStore());

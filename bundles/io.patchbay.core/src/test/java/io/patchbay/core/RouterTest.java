@@ -76,6 +76,8 @@ class RouterTest {
                                 new AuthProcedureClient(AuthProcedureClient.Limits.DEFAULT)),
                         (realm, kind, token) -> Optional.empty(),
                         new DummyPasswordRecords(new byte[] {1}),
+                        (realm, credentialOwner, password) -> {},
+                        (realm, username) -> {},
                         LoginService.ThrottleSettings.DEFAULT,
                         System::nanoTime);
         var repository = new SecurityRepository(new MemoryStore());

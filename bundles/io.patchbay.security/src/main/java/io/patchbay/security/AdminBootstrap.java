@@ -1,5 +1,8 @@
 package io.patchbay.security;
 
+import static io.patchbay.security.password.PasswordHashExecutor.MAX_PASSWORD_LENGTH;
+import static io.patchbay.security.password.PasswordHashExecutor.MIN_PASSWORD_LENGTH;
+
 import io.patchbay.api.store.StoreException;
 import io.patchbay.security.authentication.RealmPasswordHasher;
 import io.patchbay.security.operation.MasterRealmCreator;
@@ -37,7 +40,10 @@ final class AdminBootstrap {
     /** A cheap hash suffices for a password of 144 random bits. The first login rehashes it. */
     private static final PasswordOptions GENERATED_PASSWORD_OPTIONS =
             new PasswordOptions(
-                    Kdf.PBKDF2, Kdf.PBKDF2.minIterations(), 0, PasswordOptions.MIN_CRA_ITERATIONS);
+                    Kdf.PBKDF2,
+                    Kdf.PBKDF2.iterations().min(),
+                    0,
+                    PasswordOptions.CRA_ITERATIONS.min());
 
     private final MasterRealmCreator master;
     private final UnaryOperator<@Nullable String> environment;
@@ -94,7 +100,15 @@ final class AdminBootstrap {
                         : hashExecutor
                                 .hash(password, GENERATED_PASSWORD_OPTIONS)
                                 .thenApply(PasswordRecord::toMap);
-        boolean isNew = awaitCommit(passwordHash.thenCompose(master::create));
+        boolean isNew;
+        try {
+            isNew = passwordHash.thenCompose(master::create).toCompletableFuture().join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof StoreException failure) {
+                throw new BootstrapException(String.valueOf(failure.getMessage()));
+            }
+            throw e;
+        }
         if (isNew && configured.isEmpty()) {
             LOG.warn(
                     "Created administrator '{}' in realm {} with the password {} which"
@@ -102,18 +116,6 @@ final class AdminBootstrap {
                     MasterRealmCreator.ADMINISTRATOR,
                     master.realm().uri(),
                     password);
-        }
-    }
-
-    private static boolean awaitCommit(CompletionStage<Boolean> creation)
-            throws BootstrapException {
-        try {
-            return creation.toCompletableFuture().join();
-        } catch (CompletionException e) {
-            if (e.getCause() instanceof StoreException failure) {
-                throw new BootstrapException(String.valueOf(failure.getMessage()));
-            }
-            throw e;
         }
     }
 
@@ -135,14 +137,10 @@ final class AdminBootstrap {
     }
 
     private static String validate(String password, String source) throws BootstrapException {
-        if (password.length() < PasswordHashExecutor.MIN_PASSWORD_LENGTH
-                || password.length() > PasswordHashExecutor.MAX_PASSWORD_LENGTH) {
+        if (password.length() < MIN_PASSWORD_LENGTH || password.length() > MAX_PASSWORD_LENGTH) {
+            String problem = "%s is invalid, expected a password of %d to %d characters";
             throw new BootstrapException(
-                    "%s is invalid, expected a password of %d to %d characters"
-                            .formatted(
-                                    source,
-                                    PasswordHashExecutor.MIN_PASSWORD_LENGTH,
-                                    PasswordHashExecutor.MAX_PASSWORD_LENGTH));
+                    problem.formatted(source, MIN_PASSWORD_LENGTH, MAX_PASSWORD_LENGTH));
         }
         return password;
     }

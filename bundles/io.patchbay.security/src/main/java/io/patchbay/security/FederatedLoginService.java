@@ -2,11 +2,7 @@ package io.patchbay.security;
 
 import io.patchbay.api.auth.FederatedLogins;
 import io.patchbay.security.operation.OperationRejectedException;
-import io.patchbay.security.record.RealmRecord;
-import io.patchbay.security.record.RecordId;
-import io.patchbay.security.record.RecordView;
 import io.patchbay.security.ticket.TicketIssuer;
-import io.patchbay.security.ticket.TicketScope;
 import io.patchbay.wamp.Uri;
 
 import org.osgi.service.component.annotations.Activate;
@@ -17,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -36,12 +31,10 @@ public final class FederatedLoginService implements FederatedLogins {
 
     @Override
     public Map<String, Object> providers(Uri realm, String field) {
-        RecordId id = RecordId.realm(realm);
         Object setting =
                 security.repository()
-                        .bytes(id)
-                        .flatMap(value -> RecordView.read(id, value, RealmRecord::read))
-                        .map(realmRecord -> realmRecord.info().get(field))
+                        .realm(realm)
+                        .map(found -> found.info().get(field))
                         .orElse(null);
         var providers = new LinkedHashMap<String, Object>();
         if (setting instanceof Map<?, ?> map) {
@@ -53,20 +46,13 @@ public final class FederatedLoginService implements FederatedLogins {
     @Override
     public CompletionStage<Optional<String>> issueTicket(
             Uri realm, String authid, List<String> roles, long lifetimeS) {
-        return issue(realm, authid, roles, lifetimeS)
-                .thenApply(issued -> issued.map(TicketIssuer.IssuedTicket::token));
-    }
-
-    private CompletionStage<Optional<TicketIssuer.IssuedTicket>> issue(
-            Uri realm, String authid, List<String> roles, long lifetimeS) {
         TicketIssuer tickets = security.tickets();
-        if (!roles.isEmpty()) {
-            return tickets.issueFederated(realm, authid, roles, lifetimeS).thenApply(Optional::of);
-        }
-        var scope = new TicketScope(realm, null, UUID.randomUUID().toString());
         try {
-            return tickets.issueToFederatedUser(realm, authid, scope, lifetimeS)
-                    .thenApply(Optional::of);
+            CompletionStage<TicketIssuer.IssuedTicket> issued =
+                    roles.isEmpty()
+                            ? tickets.issueToFederatedUser(realm, authid, lifetimeS)
+                            : tickets.issueFederated(realm, authid, roles, lifetimeS);
+            return issued.thenApply(ticket -> Optional.of(ticket.token()));
         } catch (OperationRejectedException noSuchUser) {
             return CompletableFuture.completedStage(Optional.empty());
         }

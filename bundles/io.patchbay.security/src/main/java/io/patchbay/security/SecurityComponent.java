@@ -1,6 +1,7 @@
 package io.patchbay.security;
 
 import io.patchbay.api.auth.TokenKind;
+import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.listener.ListenerRegistration;
@@ -437,10 +438,6 @@ public final class SecurityComponent
 
     SessionCloser sessionCloser() {
         return sessionCloser;
-    }
-
-    SigningKeyProvider signingKeys() {
-        return signingKeys;
     }
 
     /** Returns the client that calls dynamic authenticators and authorizers. */

@@ -27,6 +27,8 @@ public final class LoginFixture {
                         new DynamicAuthenticator(procedureClient),
                         (realm, kind, token) -> Optional.empty(),
                         new DummyPasswordRecords(new byte[] {1, 2}),
+                        (realm, credentialOwner, password) -> {},
+                        (realm, username) -> {},
                         settings,
                         nanoTime::get);
     }

@@ -5,6 +5,7 @@ import io.patchbay.wamp.Uri;
 
 import org.osgi.annotation.versioning.ProviderType;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -115,6 +116,17 @@ public interface AccessTokens {
      */
     record TokenResponse(
             String accessToken, long lifetimeS, Optional<String> refreshToken, String scope) {
+        /** Returns the fields of a successful token response (RFC 6749, section 5.1). */
+        public Map<String, Object> toJson() {
+            var json = new LinkedHashMap<String, Object>();
+            json.put("token_type", "bearer");
+            json.put("access_token", accessToken);
+            json.put("expires_in", lifetimeS);
+            json.put("scope", scope);
+            refreshToken.ifPresent(token -> json.put("refresh_token", token));
+            return json;
+        }
+
         /** Returns a description that omits the tokens. */
         @Override
         public String toString() {

@@ -57,11 +57,7 @@ record AccountSnapshot(
     }
 
     private boolean hasChangedCredentials(Account current) {
-        return account.filter(
-                        previous ->
-                                previous.credentialOwner()
-                                        .credentialsDigest()
-                                        .equals(current.credentialOwner().credentialsDigest()))
-                .isEmpty();
+        return account.isEmpty()
+                || !account.get().credentialsDigest().equals(current.credentialsDigest());
     }
 }

@@ -1,13 +1,14 @@
 package io.patchbay.security.authentication;
 
 import io.patchbay.security.cache.LruMap;
+import io.patchbay.support.retry.Backoff;
 
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -15,15 +16,13 @@ import java.util.function.LongSupplier;
  * map. Thread-safe.
  */
 final class BackoffThrottle {
-    private static final long INITIAL_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int MAX_KEY_LENGTH = 512;
-    private static final int MAX_DOUBLINGS = 30;
 
     /** IPv6 addresses are grouped by /64, the smallest network assigned to a client. */
     private static final int NETWORK_BYTES = 8;
 
     private final int threshold;
-    private final long maxDelayNanos;
+    private final Backoff backoff;
     private final LongSupplier nanoTime;
     private final Map<String, FailureState> entries;
 
@@ -35,7 +34,7 @@ final class BackoffThrottle {
      */
     BackoffThrottle(int threshold, int maxDelayS, int maxEntries, LongSupplier nanoTime) {
         this.threshold = threshold;
-        this.maxDelayNanos = TimeUnit.SECONDS.toNanos(maxDelayS);
+        this.backoff = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(maxDelayS));
         this.nanoTime = nanoTime;
         this.entries = new LruMap<>(() -> maxEntries);
     }
@@ -64,20 +63,12 @@ final class BackoffThrottle {
         }
         long now = nanoTime.getAsLong();
         FailureState previous = entries.get(key);
-        int previousCount =
-                previous == null || now - previous.blockedUntilNanos > maxDelayNanos
-                        ? 0
-                        : previous.count;
-        int count = previousCount + 1;
-        entries.put(key, new FailureState(count, now + delayNanos(count)));
-    }
-
-    private long delayNanos(int count) {
-        if (count < threshold) {
-            return 0;
-        }
-        return Math.min(
-                maxDelayNanos, INITIAL_DELAY_NANOS << Math.min(count - threshold, MAX_DOUBLINGS));
+        int count =
+                previous == null || now - previous.blockedUntilNanos > backoff.max().toNanos()
+                        ? 1
+                        : previous.count + 1;
+        long delayNanos = count < threshold ? 0 : backoff.delayNanos(count - threshold + 1);
+        entries.put(key, new FailureState(count, now + delayNanos));
     }
 
     synchronized void reset(String key) {

@@ -19,8 +19,8 @@ import java.util.function.LongSupplier;
 /** Starts and throttles login attempts for all realms. Thread-safe. */
 public final class LoginService implements LoginAttemptFactory {
     private final PasswordHashExecutor hashExecutor;
-    private final DynamicAuthenticator authenticator;
-    private final TokenResolver tokenResolver;
+    final DynamicAuthenticator authenticator;
+    final TokenResolver tokenResolver;
     final DummyPasswordRecords dummyRecords;
     final PasswordVerifiedListener passwordListener;
     final LoginListener loginListener;
@@ -46,25 +46,10 @@ public final class LoginService implements LoginAttemptFactory {
     public record ThrottleSettings(
             int maxFailuresPerAddress, int maxFailuresPerAuthid, int maxDelayS, int maxEntries) {
         public static final ThrottleSettings DEFAULT = new ThrottleSettings(20, 5, 60, 100_000);
-    }
 
-    /** Creates a service without listeners. */
-    public LoginService(
-            PasswordHashExecutor hashExecutor,
-            DynamicAuthenticator authenticator,
-            TokenResolver tokenResolver,
-            DummyPasswordRecords dummyRecords,
-            ThrottleSettings settings,
-            LongSupplier nanoTime) {
-        this(
-                hashExecutor,
-                authenticator,
-                tokenResolver,
-                dummyRecords,
-                (realm, credentialOwner, password) -> {},
-                (realm, username) -> {},
-                settings,
-                nanoTime);
+        private BackoffThrottle newThrottle(int threshold, LongSupplier nanoTime) {
+            return new BackoffThrottle(threshold, maxDelayS, maxEntries, nanoTime);
+        }
     }
 
     /**
@@ -88,33 +73,15 @@ public final class LoginService implements LoginAttemptFactory {
         this.dummyRecords = dummyRecords;
         this.passwordListener = passwordListener;
         this.loginListener = loginListener;
-        this.addressThrottle =
-                new BackoffThrottle(
-                        settings.maxFailuresPerAddress(),
-                        settings.maxDelayS(),
-                        settings.maxEntries(),
-                        nanoTime);
+        this.addressThrottle = settings.newThrottle(settings.maxFailuresPerAddress(), nanoTime);
         this.successfulLogins =
                 Collections.synchronizedSet(
                         Collections.newSetFromMap(new LruMap<>(settings::maxEntries)));
-        this.authidThrottle =
-                new BackoffThrottle(
-                        settings.maxFailuresPerAuthid(),
-                        settings.maxDelayS(),
-                        settings.maxEntries(),
-                        nanoTime);
+        this.authidThrottle = settings.newThrottle(settings.maxFailuresPerAuthid(), nanoTime);
     }
 
     public PasswordHashExecutor hashExecutor() {
         return hashExecutor;
-    }
-
-    TokenResolver tokenResolver() {
-        return tokenResolver;
-    }
-
-    DynamicAuthenticator authenticator() {
-        return authenticator;
     }
 
     @Override

@@ -7,8 +7,11 @@ import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.security.record.UserRecord;
 import io.patchbay.wamp.Uri;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import java.util.Map;
 
 /**
  * Rehashes a verified password if the realm's password options have changed. Runs in the
@@ -21,34 +24,24 @@ public record PasswordRehasher(
 
     @Override
     public void onPasswordVerified(Uri realm, UserRecord credentialOwner, String password) {
-        repository
-                .realm(realm)
-                .filter(realmRecord -> !isUpToDate(realmRecord, credentialOwner))
-                .ifPresent(realmRecord -> rehash(realmRecord, credentialOwner, password));
+        RealmRecord stored = repository.realm(realm).orElse(null);
+        Map<String, Object> previous = credentialOwner.passwordHash();
+        if (stored == null
+                || RealmPasswordHasher.options(stored).matches(PasswordRecord.of(previous))) {
+            return;
+        }
+        String username = credentialOwner.username();
+        hasher.hash(password, stored)
+                .thenCompose(hash -> users.replacePasswordHash(realm, username, previous, hash))
+                .whenComplete((done, failure) -> logFailure(realm, failure));
     }
 
-    private static boolean isUpToDate(RealmRecord realm, UserRecord credentialOwner) {
-        return RealmPasswordHasher.options(realm)
-                .matches(PasswordRecord.of(credentialOwner.passwordHash()));
-    }
-
-    private void rehash(RealmRecord realm, UserRecord credentialOwner, String password) {
-        hasher.hash(password, realm)
-                .thenCompose(
-                        newHash ->
-                                users.replacePasswordHash(
-                                        realm.uri(),
-                                        credentialOwner.username(),
-                                        credentialOwner.passwordHash(),
-                                        newHash))
-                .whenComplete(
-                        (done, failure) -> {
-                            if (failure != null) {
-                                LOG.debug(
-                                        "Failed to rehash a password; will retry at"
-                                                + " the next login",
-                                        failure);
-                            }
-                        });
+    private static void logFailure(Uri realm, @Nullable Throwable failure) {
+        if (failure != null) {
+            LOG.debug(
+                    "Failed to rehash a password in {}; retrying at the next login",
+                    realm,
+                    failure);
+        }
     }
 }

@@ -43,22 +43,21 @@ public final class RealmAutoCreateLimiter {
     public record Limits(
             boolean enabled, Optional<Uri> prototype, int maxRealms, int maxPerAddress) {
         static final Limits DISABLED = new Limits(false, Optional.empty(), 0, 1);
+
+        private BackoffThrottle newThrottle(LongSupplier nanoTime) {
+            return new BackoffThrottle(maxPerAddress, MAX_DELAY_S, MAX_TRACKED_ADDRESSES, nanoTime);
+        }
     }
 
     public RealmAutoCreateLimiter(RealmAutoCreator creator, LongSupplier nanoTime) {
         this.creator = creator;
         this.nanoTime = nanoTime;
-        this.addressThrottle = createThrottle(limits);
-    }
-
-    private BackoffThrottle createThrottle(Limits newLimits) {
-        return new BackoffThrottle(
-                newLimits.maxPerAddress(), MAX_DELAY_S, MAX_TRACKED_ADDRESSES, nanoTime);
+        this.addressThrottle = limits.newThrottle(nanoTime);
     }
 
     public void setLimits(Limits newLimits) {
         if (!newLimits.equals(limits)) {
-            addressThrottle = createThrottle(newLimits);
+            addressThrottle = newLimits.newThrottle(nanoTime);
             limits = newLimits;
         }
     }

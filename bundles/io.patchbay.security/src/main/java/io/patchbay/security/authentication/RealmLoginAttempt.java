@@ -7,7 +7,7 @@ import io.patchbay.api.realm.LoginAttempt;
 import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.security.password.PasswordOptions;
+import io.patchbay.security.password.PasswordRecord;
 import io.patchbay.security.realm.Account;
 import io.patchbay.security.realm.EffectiveRealmPolicy;
 import io.patchbay.security.realm.StoredRealmSecurity;
@@ -18,6 +18,7 @@ import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -54,10 +55,8 @@ final class RealmLoginAttempt implements LoginAttempt {
                 Optional.ofNullable(snapshot)
                         .flatMap(AccountSnapshot::account)
                         .filter(Account::isEnabled)
-                        .filter(
-                                userAccount ->
-                                        policy.allowsUser(userAccount.username(), connection));
-        this.tokenAuthenticator = new TokenAuthenticator(service.tokenResolver(), security.uri());
+                        .filter(found -> policy.allowsUser(found.username(), connection));
+        this.tokenAuthenticator = new TokenAuthenticator(service.tokenResolver, security.uri());
         this.principal = resolvePrincipal();
     }
 
@@ -65,31 +64,22 @@ final class RealmLoginAttempt implements LoginAttempt {
         if (authid == null) {
             return new PrincipalWithoutAuthid(tokenAuthenticator);
         }
-        PasswordOptions options = policy.passwordOptions();
-        return account.<Principal>map(
-                        userAccount ->
-                                new StoredUserPrincipal(
-                                        service.hashExecutor(),
-                                        userAccount,
-                                        tokenAuthenticator,
-                                        dummyPrincipal(options),
-                                        password -> onPasswordVerified(userAccount, password)))
-                .orElseGet(() -> dummyPrincipal(options));
+        return account.isEmpty()
+                ? unknownUser()
+                : new StoredUserPrincipal(account.get(), unknownUser(), this::onPasswordVerified);
     }
 
-    private void onPasswordVerified(Account userAccount, String password) {
-        Uri sso = userAccount.user().ssoRealmUri();
+    private void onPasswordVerified(Account found, String password) {
         service.passwordListener.onPasswordVerified(
-                sso == null ? security.uri() : sso, userAccount.credentialOwner(), password);
+                found.credentialRealm(security.uri()), found.credentialOwner(), password);
     }
 
-    private UnknownUserPrincipal dummyPrincipal(PasswordOptions options) {
+    private UnknownUserPrincipal unknownUser() {
         String name = PrincipalNames.normalize(String.valueOf(authid));
-        return new UnknownUserPrincipal(
-                service.hashExecutor(),
-                name,
-                service.dummyRecords.record(security.uri().toString(), name, options),
-                tokenAuthenticator);
+        PasswordRecord dummy =
+                service.dummyRecords.record(
+                        security.uri().toString(), name, policy.passwordOptions());
+        return new UnknownUserPrincipal(service.hashExecutor(), name, dummy, tokenAuthenticator);
     }
 
     /**
@@ -101,11 +91,7 @@ final class RealmLoginAttempt implements LoginAttempt {
         if (authid == null) {
             return Optional.empty();
         }
-        if (connection
-                .address()
-                .map(BackoffThrottle::key)
-                .filter(service.addressThrottle::isThrottled)
-                .isPresent()) {
+        if (addressKey().filter(service.addressThrottle::isThrottled).isPresent()) {
             service.counters.throttledByAddress.increment();
             return Optional.of(THROTTLED);
         }
@@ -117,13 +103,17 @@ final class RealmLoginAttempt implements LoginAttempt {
         return Optional.empty();
     }
 
+    private Optional<String> addressKey() {
+        return connection.address().map(BackoffThrottle::key);
+    }
+
     private String authidKey(String name) {
         return BackoffThrottle.key(security.uri().toString(), name);
     }
 
     /** Returns the key for the combination of the client's address and an authid. */
     private String addressAuthidKey(String name) {
-        return connection.address().map(BackoffThrottle::key).orElse("") + ' ' + authidKey(name);
+        return addressKey().orElse("") + ' ' + authidKey(name);
     }
 
     /**
@@ -136,12 +126,9 @@ final class RealmLoginAttempt implements LoginAttempt {
             return false;
         }
         if (method.equals(PrincipalNames.ANONYMOUS)) {
-            return policy.findSource(method, PrincipalNames.ANONYMOUS, connection).isPresent();
+            return policy.hasSource(method, PrincipalNames.ANONYMOUS, connection);
         }
-        return account.map(
-                        userAccount ->
-                                policy.findSource(method, userAccount.username(), connection)
-                                        .isPresent())
+        return account.map(found -> policy.hasSource(method, found.username(), connection))
                 .orElseGet(() -> policy.allowsAnyUser(method, connection));
     }
 
@@ -164,23 +151,21 @@ final class RealmLoginAttempt implements LoginAttempt {
         if (procedure.isEmpty() || authid == null) {
             return CompletableFuture.completedStage(principal);
         }
-        return new DynamicPrincipal(
-                        request ->
-                                service.authenticator()
-                                        .authenticate(security, procedure.get(), authid, request),
-                        method,
-                        new DynamicAuthRequest(method, session, details, connection).toMap(),
-                        dummyPrincipal(policy.passwordOptions()))
-                .resolve();
+        DynamicPrincipal.AuthenticatorCall call =
+                request ->
+                        service.authenticator.authenticate(
+                                security, procedure.get(), authid, request);
+        Map<String, Object> client =
+                new DynamicAuthRequest(method, session, details, connection).toMap();
+        return new DynamicPrincipal(call, method, client, unknownUser()).resolve();
     }
 
     @Override
     public JoinDecision authorizeJoin(Identity authenticated, Dict details) {
         boolean isAnonymous = authenticated.authrole().equals(PrincipalNames.ANONYMOUS);
         if (!isAnonymous && (snapshot == null || !snapshot.isForUser(authenticated.authid()))) {
-            snapshot =
-                    AccountSnapshot.of(
-                            security, authenticated.authid()); // resolved by the auth method
+            // The authentication method has resolved the authid.
+            snapshot = AccountSnapshot.of(security, authenticated.authid());
         }
         JoinDecision decision = security.authorizeJoin(bindToAccount(authenticated), details);
         if (decision instanceof JoinDecision.Admitted admitted) {
@@ -206,23 +191,19 @@ final class RealmLoginAttempt implements LoginAttempt {
                 || !authenticated.authprovider().equals(Identity.REALM_USER)) {
             return authenticated;
         }
+        Uri realm = security.uri();
         if (claimed != null) {
             return Optional.ofNullable(snapshot)
                     .flatMap(AccountSnapshot::account)
                     .map(
                             found ->
                                     found.authentication(
-                                            security.uri(),
-                                            claimed.roleLimit(),
-                                            claimed.expiresAt()))
+                                            realm, claimed.roleLimit(), claimed.expiresAt()))
                     .map(authenticated::withAuthentication)
                     .orElse(authenticated);
         }
-        return account.filter(userAccount -> userAccount.username().equals(authenticated.authid()))
-                .map(
-                        userAccount ->
-                                userAccount.authentication(
-                                        security.uri(), authenticated.authmethod()))
+        return account.filter(found -> found.username().equals(authenticated.authid()))
+                .map(found -> found.authentication(realm, authenticated.authmethod()))
                 .map(authenticated::withAuthentication)
                 .orElse(authenticated);
     }
@@ -252,8 +233,7 @@ final class RealmLoginAttempt implements LoginAttempt {
      */
     private boolean isSourceAllowed(Identity identity) {
         if (identity.authprovider().equals(Identity.REALM_USER)) {
-            return policy.findSource(identity.authmethod(), identity.authid(), connection)
-                    .isPresent();
+            return policy.hasSource(identity.authmethod(), identity.authid(), connection);
         }
         return identity.authrole().equals(PrincipalNames.ANONYMOUS)
                 || security.account(identity.authid())
@@ -264,10 +244,7 @@ final class RealmLoginAttempt implements LoginAttempt {
     @Override
     public void recordFailure() {
         service.counters.failed.increment();
-        connection
-                .address()
-                .map(BackoffThrottle::key)
-                .ifPresent(service.addressThrottle::recordFailure);
+        addressKey().ifPresent(service.addressThrottle::recordFailure);
         if (authid != null) {
             service.authidThrottle.recordFailure(authidKey(authid));
             service.successfulLogins.remove(addressAuthidKey(authid));

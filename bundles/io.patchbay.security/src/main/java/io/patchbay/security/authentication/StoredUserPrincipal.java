@@ -6,7 +6,6 @@ import io.patchbay.api.auth.Principal;
 import io.patchbay.api.auth.ScramKey;
 import io.patchbay.api.auth.TokenKind;
 import io.patchbay.api.session.Identity;
-import io.patchbay.security.password.PasswordHashExecutor;
 import io.patchbay.security.password.PasswordRecord;
 import io.patchbay.security.realm.Account;
 
@@ -15,30 +14,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /** The principal of a stored user. Missing credentials are replaced with dummy values. */
 final class StoredUserPrincipal implements Principal {
-    private final PasswordHashExecutor hashExecutor;
+
     private final Account account;
-    private final TokenAuthenticator tokenAuthenticator;
+
     private final UnknownUserPrincipal dummy;
-    private final Consumer<String> onPasswordVerified;
+    private final BiConsumer<Account, String> onPasswordVerified;
     private final Optional<PasswordRecord> password;
 
     /**
      * @param onPasswordVerified receives the clear-text password after it was verified
      */
     StoredUserPrincipal(
-            PasswordHashExecutor hashExecutor,
             Account account,
-            TokenAuthenticator tokenAuthenticator,
             UnknownUserPrincipal dummy,
-            Consumer<String> onPasswordVerified) {
+            BiConsumer<Account, String> onPasswordVerified) {
         this.onPasswordVerified = onPasswordVerified;
-        this.hashExecutor = hashExecutor;
+
         this.account = account;
-        this.tokenAuthenticator = tokenAuthenticator;
+
         this.dummy = dummy;
         Map<String, Object> stored = account.credentialOwner().passwordHash();
         this.password =
@@ -66,12 +63,12 @@ final class StoredUserPrincipal implements Principal {
     }
 
     private CompletionStage<Boolean> verify(PasswordRecord stored, String candidate) {
-        return hashExecutor
+        return dummy.hashExecutor()
                 .verify(stored, candidate)
                 .thenApply(
                         valid -> {
                             if (valid) {
-                                onPasswordVerified.accept(candidate);
+                                onPasswordVerified.accept(account, candidate);
                             }
                             return valid;
                         });
@@ -97,6 +94,6 @@ final class StoredUserPrincipal implements Principal {
     @Override
     public CompletionStage<Optional<Identity>> verifyToken(
             TokenKind kind, String token, String method) {
-        return tokenAuthenticator.authenticate(kind, token, method, username()::equals);
+        return dummy.tokenAuthenticator().authenticate(kind, token, method, username()::equals);
     }
 }

@@ -15,7 +15,6 @@ import io.patchbay.wamp.WampError;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -87,18 +86,15 @@ public final class AuthProcedureClient {
             inFlight.decrementAndGet();
             overloaded.increment();
             return unavailable(
-                    "too many dynamic auth calls in flight (limit "
-                            + currentLimits.maxInFlight()
-                            + ")");
+                    "too many dynamic auth calls in flight (limit %d)"
+                            .formatted(currentLimits.maxInFlight()));
         }
         requests.increment();
+        LocalSession session = session(realm.uri());
         CompletableFuture<Payload> response =
-                session(realm.uri())
-                        .map(session -> call(session, realm, procedure, payload, currentLimits))
-                        .orElseGet(
-                                () ->
-                                        unavailable(
-                                                "no internal session is available for dynamic auth calls"));
+                session == null
+                        ? unavailable("no internal session is available for dynamic auth calls")
+                        : call(session, realm, procedure, payload, currentLimits.timeoutMs());
         response.whenComplete((result, failure) -> inFlight.decrementAndGet());
         return response.copy()
                 .orTimeout(currentLimits.timeoutMs(), TimeUnit.MILLISECONDS)
@@ -121,11 +117,11 @@ public final class AuthProcedureClient {
             RealmSecurity realm,
             Uri procedure,
             Payload payload,
-            Limits currentLimits) {
+            int timeoutMs) {
         Dict options =
                 realm.rules().disabledFeatures().contains(Feature.CALL_TIMEOUT)
                         ? Dict.EMPTY
-                        : Dict.of("timeout", (long) currentLimits.timeoutMs());
+                        : Dict.of("timeout", (long) timeoutMs);
         return session.call(procedure, options, payload)
                 .whenComplete((result, failure) -> evictIfClosed(session, failure))
                 .toCompletableFuture();
@@ -143,20 +139,19 @@ public final class AuthProcedureClient {
         }
     }
 
-    private Optional<LocalSession> session(Uri realm) {
+    private @Nullable LocalSession session(Uri realm) {
         LocalSessions localSessions = sessions;
         LocalSession cached = sessionsByRealm.get(realm);
         if (cached != null || localSessions == null) {
-            return Optional.ofNullable(cached);
+            return cached;
         }
         synchronized (sessionsByRealm) {
-            LocalSession existing = sessionsByRealm.get(realm);
-            if (existing != null) {
-                return Optional.of(existing);
+            if (!sessionsByRealm.containsKey(realm)) {
+                localSessions
+                        .open(realm, ROUTER_IDENTITY)
+                        .ifPresent(opened -> sessionsByRealm.put(realm, opened));
             }
-            Optional<LocalSession> opened = localSessions.open(realm, ROUTER_IDENTITY);
-            opened.ifPresent(session -> sessionsByRealm.put(realm, session));
-            return opened;
+            return sessionsByRealm.get(realm);
         }
     }
 

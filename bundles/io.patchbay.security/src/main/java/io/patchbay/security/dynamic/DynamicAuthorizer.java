@@ -14,9 +14,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.EnumMap;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,13 +40,8 @@ public final class DynamicAuthorizer {
     /** How long the denial after a failed call is cached. */
     private static final long FAILURE_TTL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final Map<Action, String> ACTIONS =
-            new EnumMap<>(
-                    Map.of(
-                            Action.CALL, "call",
-                            Action.PUBLISH, "publish",
-                            Action.REGISTER, "register",
-                            Action.SUBSCRIBE, "subscribe"));
+    private static final Set<Action> ACTIONS =
+            EnumSet.of(Action.CALL, Action.PUBLISH, Action.REGISTER, Action.SUBSCRIBE);
 
     private final AuthProcedureClient procedureClient;
     private final LongSupplier nanoTime;
@@ -69,7 +67,11 @@ public final class DynamicAuthorizer {
             Identity identity,
             Action action,
             Uri uri,
-            MatchPolicy match) {}
+            MatchPolicy match) {
+        CacheKey {
+            identity = identity.withExtra(Dict.EMPTY); // not part of the key
+        }
+    }
 
     private record CacheEntry(boolean allows, long expiresAtNanos) {}
 
@@ -81,7 +83,8 @@ public final class DynamicAuthorizer {
         this.cacheSettings = cacheSettings;
         this.nanoTime = nanoTime;
         // A new decision must survive from prepare() to allows(), or the action is denied.
-        this.cache = new LruMap<>(() -> this.cacheSettings.maxEntries());
+        this.cache =
+                Collections.synchronizedMap(new LruMap<>(() -> this.cacheSettings.maxEntries()));
     }
 
     public void setCacheSettings(CacheSettings newSettings) {
@@ -89,8 +92,8 @@ public final class DynamicAuthorizer {
     }
 
     /** Returns whether the action is subject to dynamic authorization. */
-    public static boolean appliesTo(Action action) {
-        return ACTIONS.containsKey(action);
+    private static boolean appliesTo(Action action) {
+        return ACTIONS.contains(action);
     }
 
     /**
@@ -107,7 +110,7 @@ public final class DynamicAuthorizer {
             Action action,
             Uri uri,
             MatchPolicy match) {
-        var key = new CacheKey(realm.uri(), procedure, withoutExtra(identity), action, uri, match);
+        var key = new CacheKey(realm.uri(), procedure, identity, action, uri, match);
         if (!appliesTo(action) || uri.toString().length() > MAX_URI_LENGTH || isCached(key)) {
             return null;
         }
@@ -119,16 +122,11 @@ public final class DynamicAuthorizer {
         call(realm, key)
                 .whenComplete(
                         (result, failure) -> {
-                            cacheDecision(realm, key, result, failure);
+                            cacheDecision(key, result, failure);
                             inFlight.remove(key);
                             future.complete(null);
                         });
         return future;
-    }
-
-    /** Removes {@code authextra}, which is not part of the cache key. */
-    private static Identity withoutExtra(Identity identity) {
-        return identity.withExtra(Dict.EMPTY);
     }
 
     private CompletionStage<Payload> call(RealmSecurity realm, CacheKey key) {
@@ -144,62 +142,34 @@ public final class DynamicAuthorizer {
                 Payload.of(
                         client,
                         key.uri().toString(),
-                        String.valueOf(ACTIONS.get(key.action())),
+                        key.action().name().toLowerCase(Locale.ROOT),
                         Map.of("match", key.match().wireName()));
         return procedureClient.call(realm, key.procedure(), payload);
     }
 
     private void cacheDecision(
-            RealmSecurity realm,
-            CacheKey key,
-            @Nullable Payload result,
-            @Nullable Throwable failure) {
-        Decision decision = Decision.of(result);
-        if (!decision.isValid()) {
-            warnings.warn(
-                    realm.uri(),
-                    key.procedure(),
-                    "denying authorization: "
-                            + (failure == null
-                                    ? "the result is not a boolean or a dictionary with 'allow'"
-                                    : WampException.unwrap(failure)));
-        }
-        long expiresAtNanos = nanoTime.getAsLong() + decision.ttlNanos(cacheSettings.ttlS());
-        synchronized (cache) {
-            cache.put(key, new CacheEntry(decision.allows(), expiresAtNanos));
-        }
-    }
-
-    /**
-     * The parsed result of an authorizer.
-     *
-     * @param isSingleUse whether it must not be reused for later messages
-     */
-    private record Decision(boolean isValid, boolean allows, boolean isSingleUse) {
-        static Decision of(@Nullable Payload result) {
-            Object value = result == null || result.args().isEmpty() ? null : result.args().get(0);
-            if (value instanceof Boolean allows) {
-                return new Decision(true, allows, false);
-            }
-            if (value instanceof Map<?, ?> map && map.get("allow") instanceof Boolean allows) {
-                return new Decision(true, allows, Boolean.FALSE.equals(map.get("cache")));
-            }
-            return new Decision(false, false, false);
-        }
-
-        long ttlNanos(int defaultTtlS) {
-            if (!isValid) {
-                return FAILURE_TTL_NANOS;
-            }
-            return isSingleUse ? 0 : TimeUnit.SECONDS.toNanos(defaultTtlS);
+            CacheKey key, @Nullable Payload result, @Nullable Throwable failure) {
+        Object value = result == null || result.args().isEmpty() ? null : result.args().get(0);
+        Map<?, ?> fields =
+                value instanceof Map<?, ?> map ? map : Collections.singletonMap("allow", value);
+        long now = nanoTime.getAsLong();
+        if (fields.get("allow") instanceof Boolean allows) {
+            int ttlS = Boolean.FALSE.equals(fields.get("cache")) ? 0 : cacheSettings.ttlS();
+            cache.put(key, new CacheEntry(allows, now + TimeUnit.SECONDS.toNanos(ttlS)));
+        } else {
+            Object cause =
+                    failure == null
+                            ? "the result is not a boolean or a dictionary with 'allow'"
+                            : WampException.unwrap(failure);
+            warnings.warn(key.realm(), key.procedure(), "denying authorization: " + cause);
+            cache.put(key, new CacheEntry(false, now + FAILURE_TTL_NANOS));
         }
     }
 
     private boolean isCached(CacheKey key) {
-        synchronized (cache) {
-            CacheEntry entry = cache.get(key);
-            return entry != null && entry.expiresAtNanos() - nanoTime.getAsLong() > 0;
-        }
+
+        CacheEntry entry = cache.get(key);
+        return entry != null && entry.expiresAtNanos() - nanoTime.getAsLong() > 0;
     }
 
     /**
@@ -215,10 +185,9 @@ public final class DynamicAuthorizer {
         if (!appliesTo(action)) {
             return true;
         }
-        var key = new CacheKey(realm.uri(), procedure, withoutExtra(identity), action, uri, match);
-        synchronized (cache) {
-            CacheEntry entry = cache.get(key);
-            return entry != null && entry.allows();
-        }
+        var key = new CacheKey(realm.uri(), procedure, identity, action, uri, match);
+
+        CacheEntry entry = cache.get(key);
+        return entry != null && entry.allows();
     }
 }

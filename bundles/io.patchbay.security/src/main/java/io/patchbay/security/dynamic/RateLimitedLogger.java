@@ -18,11 +18,7 @@ record RateLimitedLogger(Logger log, LogThrottle throttle) {
 
     void warn(Uri realm, Uri procedure, String message) {
         if (throttle.tryAcquire(procedure, System.nanoTime())) {
-            log.warn(
-                    "Dynamic auth call failed in realm {} for procedure {}; {}",
-                    realm,
-                    procedure,
-                    message);
+            log.warn("Dynamic auth procedure {} in realm {} failed; {}", procedure, realm, message);
         }
     }
 }

@@ -4,7 +4,7 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.security.record.RealmDefinition;
 import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RecordJsonCodec;
-import io.patchbay.security.record.RecordLookup;
+import io.patchbay.security.record.RecordView;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -18,7 +18,7 @@ record RealmFile(Path file) {
     /**
      * @param lookup the existing records that the file may reference
      */
-    List<RealmDefinition> read(RecordLookup lookup) {
+    List<RealmDefinition> read(RecordView lookup) {
         var root = ConfigReader.of(file.toString(), RecordJsonCodec.read(file));
         return new RealmReader(lookup).read(root.items("an array of realms"));
     }

@@ -2,16 +2,13 @@ package io.patchbay.security.file;
 
 import io.patchbay.api.store.Change;
 import io.patchbay.security.record.BlockingPasswordHasher;
-import io.patchbay.security.record.GrantRecord;
-import io.patchbay.security.record.GroupRecord;
 import io.patchbay.security.record.RealmDefinition;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordJsonCodec;
+import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SecurityRepository;
-import io.patchbay.security.record.SourceRecord;
 import io.patchbay.security.record.UserDefinition;
-import io.patchbay.security.record.UserLookup;
 import io.patchbay.security.record.UserRecordBuilder;
 import io.patchbay.support.crypto.Hashes;
 import io.patchbay.wamp.Uri;
@@ -38,6 +35,8 @@ final class RealmFileDiff {
     private static final int MAX_LOGGED_RECORDS = 10;
 
     private final SecurityRepository repository;
+    private final BlockingPasswordHasher hasher;
+    private final Map<List<Object>, Map<String, Object>> hashCache = new HashMap<>();
     private final UserRecordBuilder userChanges;
     private final UserRecordBuilder userDeclarations;
 
@@ -52,21 +51,9 @@ final class RealmFileDiff {
 
     private RealmFileDiff(SecurityRepository repository, BlockingPasswordHasher hasher) {
         this.repository = repository;
-        var hashes = new HashMap<List<Object>, Map<String, Object>>();
-        BlockingPasswordHasher caching =
-                (username, password, realm, previous) -> {
-                    Map<String, Object> hash =
-                            hashes.computeIfAbsent(
-                                    List.of(realm.uri(), username, password),
-                                    key ->
-                                            hasher.hashBlocking(
-                                                    username, password, realm, Map.of()));
-                    return previous.isEmpty() || previous.equals(hash)
-                            ? hash
-                            : hasher.hashBlocking(username, password, realm, previous);
-                };
-        this.userChanges = new UserRecordBuilder(repository, caching);
-        this.userDeclarations = new UserRecordBuilder(UserLookup.NO_USERS, caching);
+        this.hasher = hasher;
+        this.userChanges = new UserRecordBuilder(repository, this::hash);
+        this.userDeclarations = new UserRecordBuilder(RecordView.EMPTY, this::hash);
     }
 
     /**
@@ -77,32 +64,35 @@ final class RealmFileDiff {
     static List<Change> of(
             SecurityRepository repository,
             BlockingPasswordHasher hasher,
-            List<RealmDefinition> trees,
+            List<RealmDefinition> definitions,
             boolean baselineOnly) {
         var diff = new RealmFileDiff(repository, hasher);
         diff.previousIds.addAll(repository.fileRecordIds());
-        trees.forEach(tree -> diff.realms.put(tree.realm().uri(), tree.realm()));
-        trees.forEach(diff::addDesired);
+        definitions.forEach(
+                definition -> diff.realms.put(definition.realm().uri(), definition.realm()));
+        definitions.forEach(diff::addDesired);
         return diff.changes(baselineOnly);
     }
 
-    private void addDesired(RealmDefinition tree) {
-        RealmRecord realm = tree.realm();
+    /** Hashes each password once, although it is needed for the declaration and for the record. */
+    private Map<String, Object> hash(
+            String username, String password, RealmRecord realm, Map<String, Object> previous) {
+        Map<String, Object> hash =
+                hashCache.computeIfAbsent(
+                        List.of(realm.uri(), username, password),
+                        key -> hasher.hashBlocking(username, password, realm, Map.of()));
+        return previous.isEmpty() || previous.equals(hash)
+                ? hash
+                : hasher.hashBlocking(username, password, realm, previous);
+    }
+
+    private void addDesired(RealmDefinition definition) {
+        RealmRecord realm = definition.realm();
         Uri uri = realm.uri();
         addDesired(RecordId.realm(uri), withStoredKeys(realm).toJson());
         declarations.put(RecordId.realm(uri), RecordJsonCodec.write(realm.toJson()));
-        for (GroupRecord group : tree.groups()) {
-            addDesired(RecordId.group(uri, group.name()), group.toJson());
-        }
-        for (UserDefinition user : tree.users()) {
-            addDesired(realm, user);
-        }
-        for (SourceRecord source : tree.sources()) {
-            addDesired(RecordId.source(uri, source), source.toJson());
-        }
-        for (GrantRecord grant : GrantRecord.splitByPermission(tree.grants())) {
-            addDesired(RecordId.grant(uri, grant), grant.toJson());
-        }
+        definition.policyRecords().forEach(this::addDesired);
+        definition.users().forEach(user -> addDesired(realm, user));
     }
 
     private void addDesired(RealmRecord realm, UserDefinition user) {
@@ -111,14 +101,13 @@ final class RealmFileDiff {
                 .build(realm, user, user.hasCredentials() ? realm(sso) : null)
                 .forEach(declarations::putIfAbsent);
         Map<RecordId, byte[]> records = userChanges.build(realm, user, realm(sso));
-        if (!user.hasCredentials()
-                && !isEdited(RecordId.user(realm.uri(), user.user().username()))) {
+        if (!user.hasCredentials() && !isEdited(RecordId.user(realm.uri(), user.username()))) {
             // An unchanged link does not recreate a deleted SSO user.
             records.keySet().removeIf(id -> !id.realm().equals(realm.uri()));
         }
         records.forEach(desired::putIfAbsent);
         if (sso != null) {
-            RecordId ssoUserId = RecordId.user(sso, user.user().username());
+            RecordId ssoUserId = RecordId.user(sso, user.username());
             repository
                     .bytes(ssoUserId)
                     .filter(value -> previousIds.contains(ssoUserId))
@@ -142,15 +131,12 @@ final class RealmFileDiff {
 
     /** Preserves the realm's stored keys if the file specifies none. */
     private RealmRecord withStoredKeys(RealmRecord realm) {
-        RealmRecord stored = repository.realm(realm.uri()).orElse(realm);
+        RealmRecord.Keys declared = realm.keys();
+        RealmRecord.Keys stored = repository.realm(realm.uri()).orElse(realm).keys();
         return realm.withKeys(
                 new RealmRecord.Keys(
-                        realm.keys().signing().isEmpty()
-                                ? stored.keys().signing()
-                                : realm.keys().signing(),
-                        realm.keys().encryption().isEmpty()
-                                ? stored.keys().encryption()
-                                : realm.keys().encryption()));
+                        (declared.signing().isEmpty() ? stored : declared).signing(),
+                        (declared.encryption().isEmpty() ? stored : declared).encryption()));
     }
 
     private @Nullable RealmRecord realm(@Nullable Uri uri) {

@@ -75,13 +75,11 @@ public final class RealmFileWatcher {
             markBaseline(); // even if the file is invalid, so that its correction is applied
         }
         var lookup = new RecordsOutsideRealmFile(repository, repository.fileRecordIds());
-        List<RealmDefinition> trees = new RealmFile(file).read(lookup);
-        apply(RealmFileDiff.of(repository, hasher, trees, isJoining));
+        List<RealmDefinition> definitions = new RealmFile(file).read(lookup);
+        apply(RealmFileDiff.of(repository, hasher, definitions, isJoining));
         markBaseline();
-        LOG.info(
-                "Loaded realm file {}: {}",
-                file,
-                trees.stream().map(tree -> tree.realm().uri()).toList());
+        List<Uri> realms = definitions.stream().map(each -> each.realm().uri()).toList();
+        LOG.info("Loaded realm file {}: {}", file, realms);
     }
 
     private void markBaseline() {
@@ -108,14 +106,12 @@ public final class RealmFileWatcher {
     }
 
     private boolean hasChangedCredentials(RecordId id, byte @Nullable [] value) {
-        Optional<UserRecord> previous = repository.findUser(id.realm(), id.name());
+        Optional<String> previous =
+                repository.find(id, UserRecord::readStored).map(UserRecord::credentialsDigest);
         return value != null
                 && previous.isPresent()
                 && RecordView.read(id, value, UserRecord::readStored)
-                        .filter(
-                                updated ->
-                                        !updated.credentialsDigest()
-                                                .equals(previous.get().credentialsDigest()))
+                        .filter(updated -> !updated.credentialsDigest().equals(previous.get()))
                         .isPresent();
     }
 }

@@ -1,16 +1,12 @@
 package io.patchbay.security.file;
 
-import io.patchbay.security.record.GroupRecord;
-import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
-import io.patchbay.security.record.RecordLookup;
+import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SecurityRepository;
-import io.patchbay.wamp.Uri;
 
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /**
  * The stored records that did not come from the static realm file. The file may reference these
@@ -19,31 +15,21 @@ import java.util.TreeMap;
  * @param fileRecordIds the records declared by the previously loaded file
  */
 record RecordsOutsideRealmFile(SecurityRepository repository, Set<RecordId> fileRecordIds)
-        implements RecordLookup {
+        implements RecordView {
     @Override
-    public Optional<RealmRecord> realm(Uri uri) {
-        return fileRecordIds.contains(RecordId.realm(uri))
-                ? Optional.empty()
-                : repository.realm(uri);
+    public Optional<byte[]> bytes(RecordId id) {
+        return fileRecordIds.contains(id) ? Optional.empty() : repository.bytes(id);
     }
 
     @Override
-    public Map<String, GroupRecord> groups(Uri realm) {
-        var groups = new TreeMap<String, GroupRecord>(repository.groups(realm));
-        groups.keySet().removeIf(name -> fileRecordIds.contains(RecordId.group(realm, name)));
-        return groups;
-    }
-
-    @Override
-    public boolean hasUser(Uri realm, String username) {
-        return !fileRecordIds.contains(RecordId.user(realm, username))
-                && repository.hasUser(realm, username);
-    }
-
-    @Override
-    public Optional<String> alias(Uri realm, String alias) {
-        return fileRecordIds.contains(RecordId.alias(realm, alias))
-                ? Optional.empty()
-                : repository.alias(realm, alias);
+    public void forEach(String map, String prefix, BiConsumer<RecordId, byte[]> visitor) {
+        repository.forEach(
+                map,
+                prefix,
+                (id, value) -> {
+                    if (!fileRecordIds.contains(id)) {
+                        visitor.accept(id, value);
+                    }
+                });
     }
 }

@@ -1,5 +1,8 @@
 package io.patchbay.security.oauth;
 
+import static io.patchbay.security.operation.OperationRejectedException.ALREADY_EXISTS;
+import static io.patchbay.security.operation.OperationRejectedException.NOT_FOUND;
+
 import io.patchbay.api.session.WampException;
 import io.patchbay.security.operation.GroupOperations;
 import io.patchbay.security.operation.OperationRejectedException;
@@ -14,7 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -52,13 +55,9 @@ public record OAuthAccountOperations(
 
     /** See {@link UserOperations#forCaller}. */
     public OAuthAccountOperations forCaller(long session, Uri realm) {
+        UserOperations restricted = users.forCaller(session, realm);
         return new OAuthAccountOperations(
-                users.forCaller(session, realm),
-                groups,
-                group,
-                idField,
-                secretField,
-                generatesCredentials);
+                restricted, groups, group, idField, secretField, generatesCredentials);
     }
 
     /** Adds an account. A generated secret is returned only in this result. */
@@ -67,12 +66,10 @@ public record OAuthAccountOperations(
         var generated = new LinkedHashMap<String, Object>();
         if (generatesCredentials) {
             fields.computeIfAbsent(idField, key -> UUID.randomUUID().toString());
-            fields.computeIfAbsent(
-                    secretField,
-                    key -> {
-                        generated.put(secretField, RandomSecrets.base64Url(SECRET_BYTES));
-                        return generated.get(secretField);
-                    });
+            if (fields.get(secretField) == null) {
+                generated.put(secretField, RandomSecrets.base64Url(SECRET_BYTES));
+                fields.putAll(generated);
+            }
         }
         Map<String, Object> user = toUserData(fields);
         user.put("groups", withGroup(fields.get("groups")));
@@ -122,20 +119,18 @@ public record OAuthAccountOperations(
         return names;
     }
 
-    private CompletionStage<Void> ensureGroup(Uri realm) {
+    private CompletionStage<?> ensureGroup(Uri realm) {
         return groups.add(realm, Map.of("name", group))
-                .<Void>thenApply(added -> null)
-                .exceptionallyCompose(
-                        failure ->
-                                isAlreadyExists(failure)
-                                        ? CompletableFuture.completedStage(null)
-                                        : CompletableFuture.failedStage(failure));
+                .exceptionally(OAuthAccountOperations::ignoreAlreadyExists);
     }
 
-    private static boolean isAlreadyExists(Throwable failure) {
+    private static Map<String, Object> ignoreAlreadyExists(Throwable failure) {
         Throwable cause = WampException.unwrap(failure);
-        return cause instanceof OperationRejectedException rejection
-                && rejection.error().equals(OperationRejectedException.ALREADY_EXISTS);
+        if (cause instanceof OperationRejectedException rejection
+                && rejection.error().equals(ALREADY_EXISTS)) {
+            return Map.of();
+        }
+        throw new CompletionException(cause);
     }
 
     public CompletionStage<Map<String, Object>> update(
@@ -160,10 +155,9 @@ public record OAuthAccountOperations(
      */
     public Map<String, Object> get(Uri realm, String name) {
         Map<String, Object> user = users.get(realm, name);
-        if (!isMember(user)) {
+        if (!(user.get("groups") instanceof List<?> names && names.contains(group))) {
             throw new OperationRejectedException(
-                    OperationRejectedException.NOT_FOUND,
-                    "user '" + name + "' is not a member of group '" + group + "'");
+                    NOT_FOUND, "user '" + name + "' is not a member of group '" + group + "'");
         }
         return view(user);
     }
@@ -177,9 +171,5 @@ public record OAuthAccountOperations(
         return users.list(realm, after, limit, user -> user.groups().contains(group)).stream()
                 .map(this::view)
                 .toList();
-    }
-
-    private boolean isMember(Map<String, Object> user) {
-        return user.get("groups") instanceof List<?> names && names.contains(group);
     }
 }

@@ -21,10 +21,7 @@ import io.patchbay.security.token.Jws;
 import io.patchbay.support.crypto.Hashes;
 import io.patchbay.wamp.Uri;
 
-import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,6 +31,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 
 /**
  * Issues, verifies and revokes the OAuth 2 tokens of all realms. A grant is stored while any of its
@@ -65,29 +63,28 @@ public final class OAuthTokenIssuer implements AccessTokens {
         this.keys = keys;
         this.settings = settings;
         this.clock = clock;
-        directory.addUserListener(this::dropOfDeletedUser);
+        directory.addUserListener(this::revokeGrantsOfDeletedUser);
     }
 
     /** The realm file can recreate an identical user, which must not revive old tokens. */
-    private void dropOfDeletedUser(
-            StoredRealmSecurity storedRealmSecurity, Uri realm, String username) {
-        if (repository.hasUser(realm, username)
-                || storedRealmSecurity.exactAccount(username).isPresent()) {
+    private void revokeGrantsOfDeletedUser(
+            StoredRealmSecurity security, Uri realm, String username) {
+        if (repository.hasUser(realm, username) || security.exactAccount(username).isPresent()) {
             return;
         }
-        List<StoredOAuthGrant> obsolete =
-                findStored(repository, storedRealmSecurity.uri(), username);
+        List<StoredOAuthGrant> obsolete = findStored(repository, security.uri(), username);
         if (!obsolete.isEmpty()) {
-            executor.execute(
-                    (transaction, events) ->
-                            findStored(transaction, storedRealmSecurity.uri(), username).stream()
-                                    .filter(obsolete::contains)
-                                    .forEach(
-                                            stored ->
-                                                    transaction.remove(
-                                                            stored.recordId(
-                                                                    storedRealmSecurity.uri()))));
+            removeGrants(security.uri(), username, obsolete::contains);
         }
+    }
+
+    private CompletionStage<Void> removeGrants(
+            Uri realm, String username, Predicate<StoredOAuthGrant> condition) {
+        return executor.execute(
+                (transaction, events) ->
+                        findStored(transaction, realm, username).stream()
+                                .filter(condition)
+                                .forEach(stored -> transaction.remove(stored.recordId(realm))));
     }
 
     public void setSettings(OAuthSettings newSettings) {
@@ -113,10 +110,7 @@ public final class OAuthTokenIssuer implements AccessTokens {
                 realm,
                 grant,
                 CODE_LIFETIME_S,
-                (account, stored) ->
-                        keys.getOrCreate(realm)
-                                .thenApply(
-                                        key -> Optional.of(signCode(realm, stored, binding, key))));
+                (account, stored) -> signCode(realm, stored, binding));
     }
 
     private <T> CompletionStage<Optional<T>> storeGrant(
@@ -124,14 +118,10 @@ public final class OAuthTokenIssuer implements AccessTokens {
             Grant grant,
             long lifetimeS,
             BiFunction<Account, StoredOAuthGrant, CompletionStage<Optional<T>>> next) {
-        Optional<Account> account =
-                directory
-                        .find(realm)
-                        .flatMap(storedRealmSecurity -> storedRealmSecurity.account(grant.user()));
+        Optional<StoredRealmSecurity> security = directory.find(realm);
+        Optional<Account> account = security.flatMap(found -> found.account(grant.user()));
         Optional<TokenAccountBinding> binding =
-                directory
-                        .find(realm)
-                        .flatMap(storedRealmSecurity -> storedRealmSecurity.bind(grant.user(), 0));
+                security.flatMap(found -> found.bind(grant.user(), 0));
         if (account.isEmpty() || binding.isEmpty()) {
             return CompletableFuture.completedStage(Optional.empty());
         }
@@ -169,72 +159,56 @@ public final class OAuthTokenIssuer implements AccessTokens {
     }
 
     private static List<StoredOAuthGrant> findStored(RecordView view, Uri realm, String username) {
-        var stored = new ArrayList<StoredOAuthGrant>();
-        view.forEach(
-                RecordId.TOKENS,
-                RecordId.userPrefix(realm, username),
-                (id, value) ->
-                        RecordView.read(id, value, StoredOAuthGrant::read).ifPresent(stored::add));
-        return stored;
+        String prefix = RecordId.userPrefix(realm, username);
+        return view.findAll(RecordId.TOKENS, prefix, StoredOAuthGrant::read);
     }
 
     private CompletionStage<Optional<TokenResponse>> issueTokens(
             Uri realm, Account account, StoredOAuthGrant stored) {
+        return keys.getOrCreate(realm)
+                .thenApply(key -> Optional.of(signTokens(realm, account, stored, key)));
+    }
+
+    private TokenResponse signTokens(
+            Uri realm, Account account, StoredOAuthGrant stored, SigningKey key) {
         List<String> limit = stored.binding().roleLimit(realm);
         List<String> groups =
                 directory
                         .find(realm)
-                        .map(
-                                storedRealmSecurity ->
-                                        storedRealmSecurity.policy().roles(account, limit))
+                        .map(found -> found.policy().roles(account, limit))
                         .orElse(List.of());
-        return keys.getOrCreate(realm)
-                .thenApply(
-                        key ->
-                                Optional.of(
-                                        new TokenResponse(
-                                                signAccessToken(
-                                                        realm, account, groups, stored, key),
-                                                settings.accessLifetimeS(),
-                                                stored.isRefreshable()
-                                                        ? Optional.of(
-                                                                signRefreshToken(
-                                                                        realm, stored, key))
-                                                        : Optional.empty(),
-                                                String.join(",", groups))));
-    }
-
-    private String signAccessToken(
-            Uri realm,
-            Account account,
-            List<String> groups,
-            StoredOAuthGrant stored,
-            SigningKey key) {
+        String scope = String.join(",", groups);
         Map<String, Object> claims = commonClaims(realm, stored, key);
         claims.put("vsn", VERSION);
         claims.put("exp", now() + settings.accessLifetimeS());
-        claims.put("auth", Map.of("scope", String.join(",", groups), "roles", groups));
+        claims.put("auth", Map.of("scope", scope, "roles", groups));
         claims.put("groups", groups);
         claims.put("meta", account.user().meta());
-        return Jws.sign(key, claims);
+        Optional<String> refreshToken =
+                stored.isRefreshable()
+                        ? Optional.of(signSingleUse(realm, stored, key, Map.of()))
+                        : Optional.empty();
+        return new TokenResponse(
+                Jws.sign(key, claims), settings.accessLifetimeS(), refreshToken, scope);
     }
 
-    private String signRefreshToken(Uri realm, StoredOAuthGrant stored, SigningKey key) {
-        Map<String, Object> claims = commonClaims(realm, stored, key);
-        claims.put("generation", stored.generation());
-        claims.put("exp", stored.expiresAt());
-        return Jws.sign(key, claims);
+    private CompletionStage<Optional<String>> signCode(
+            Uri realm, StoredOAuthGrant stored, CodeBinding binding) {
+        Map<String, Object> claims = TokenClaims.bindingClaims(binding);
+        return keys.getOrCreate(realm)
+                .thenApply(key -> Optional.of(signSingleUse(realm, stored, key, claims)));
     }
 
     /**
-     * Signs an authorization code. Like a refresh token, it is single-use and bound to its client.
+     * Signs a refresh token or an authorization code. Both are single-use and bound to their
+     * client.
      */
-    private String signCode(
-            Uri realm, StoredOAuthGrant stored, CodeBinding binding, SigningKey key) {
+    private String signSingleUse(
+            Uri realm, StoredOAuthGrant stored, SigningKey key, Map<String, Object> extraClaims) {
         Map<String, Object> claims = commonClaims(realm, stored, key);
         claims.put("generation", stored.generation());
         claims.put("exp", stored.expiresAt());
-        claims.putAll(TokenClaims.bindingClaims(binding));
+        claims.putAll(extraClaims);
         return Jws.sign(key, claims);
     }
 
@@ -272,8 +246,7 @@ public final class OAuthTokenIssuer implements AccessTokens {
             RecordView view, Uri realm, TokenClaims claims) {
         RecordId id =
                 RecordId.oauthGrant(realm, claims.username(), claims.client(), claims.device());
-        return view.bytes(id)
-                .flatMap(value -> RecordView.read(id, value, StoredOAuthGrant::read))
+        return view.find(id, StoredOAuthGrant::read)
                 .filter(stored -> stored.id().equals(claims.id()));
     }
 
@@ -289,30 +262,23 @@ public final class OAuthTokenIssuer implements AccessTokens {
     }
 
     private Optional<TokenSubject> verifyAccessToken(Uri realm, StoredOAuthGrant stored) {
+        List<String> roleLimit = stored.binding().roleLimit(realm);
         return account(realm, stored)
-                .map(
-                        found ->
-                                stored.binding()
-                                        .authentication(
-                                                realm, found, realm, Authentication.NO_EXPIRY))
+                .map(account -> account.authentication(realm, roleLimit, Authentication.NO_EXPIRY))
                 .map(verified -> TokenSubject.ofUser(stored.username(), verified));
     }
 
     private Optional<Account> account(Uri realm, StoredOAuthGrant stored) {
         return directory
                 .find(realm)
-                .flatMap(storedRealmSecurity -> storedRealmSecurity.exactAccount(stored.username()))
+                .flatMap(security -> security.exactAccount(stored.username()))
                 .filter(found -> found.isEnabled() && stored.binding().matches(realm, found));
-    }
-
-    private boolean hasSameCredentials(Uri realm, StoredOAuthGrant stored) {
-        return account(realm, stored).isPresent();
     }
 
     private String clientAccount(Uri realm, String client) {
         return directory
                 .find(realm)
-                .flatMap(storedRealmSecurity -> storedRealmSecurity.account(client))
+                .flatMap(security -> security.account(client))
                 .map(Account::id)
                 .orElse("");
     }
@@ -335,35 +301,25 @@ public final class OAuthTokenIssuer implements AccessTokens {
         }
         return executor.submit(
                         (transaction, events) -> rotateGrant(transaction, realm, claims.get()))
-                .thenCompose(
-                        stored ->
-                                stored.isEmpty()
-                                        ? CompletableFuture.completedStage(Optional.empty())
-                                        : reissueTokens(realm, stored.get()));
+                .thenCompose(rotated -> reissueTokens(realm, rotated));
+    }
+
+    private CompletionStage<Optional<TokenResponse>> reissueTokens(
+            Uri realm, Optional<StoredOAuthGrant> rotated) {
+        return rotated.flatMap(stored -> account(realm, stored))
+                .map(account -> issueTokens(realm, account, rotated.get()))
+                .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()));
     }
 
     @Override
     public CompletionStage<Optional<TokenResponse>> redeemCode(
             Uri realm, String client, String code, String redirectUri, String verifier) {
-        var expected = new CodeBinding(redirectUri, pkceChallenge(verifier));
+        var expected = new CodeBinding(redirectUri, Hashes.pkceChallenge(verifier));
         return rotateTokens(
                 realm,
                 verify(realm, code)
                         .filter(claims -> claims.client().equals(client))
                         .filter(claims -> claims.binding().filter(expected::equals).isPresent()));
-    }
-
-    /** Computes the S256 code challenge (RFC 7636, section 4.6). */
-    private static String pkceChallenge(String verifier) {
-        byte[] hash = Hashes.sha256(verifier.getBytes(StandardCharsets.US_ASCII));
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(hash);
-    }
-
-    private CompletionStage<Optional<TokenResponse>> reissueTokens(
-            Uri realm, StoredOAuthGrant stored) {
-        return account(realm, stored)
-                .map(account -> issueTokens(realm, account, stored))
-                .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()));
     }
 
     private Optional<TokenClaims> verifyRefreshToken(Uri realm, String client, String token) {
@@ -376,13 +332,12 @@ public final class OAuthTokenIssuer implements AccessTokens {
      */
     private Optional<StoredOAuthGrant> rotateGrant(
             RecordTransaction transaction, Uri realm, TokenClaims claims) {
-        Optional<StoredOAuthGrant> stored = findStored(transaction, realm, claims);
-        if (stored.isEmpty()) {
+        StoredOAuthGrant previous = findStored(transaction, realm, claims).orElse(null);
+        if (previous == null) {
             return Optional.empty();
         }
-        StoredOAuthGrant previous = stored.get();
         if (previous.generation() != claims.generation().orElseThrow()
-                || !hasSameCredentials(realm, previous)
+                || account(realm, previous).isEmpty()
                 || !hasSameClient(realm, previous)) {
             transaction.remove(previous.recordId(realm));
             return Optional.empty();
@@ -417,24 +372,13 @@ public final class OAuthTokenIssuer implements AccessTokens {
     public CompletionStage<Void> revokeAll(Uri realm, String client, String username) {
         String name =
                 directory.enabledAccount(realm, username).map(Account::username).orElse(username);
-        return executor.execute(
-                (transaction, events) ->
-                        findStored(transaction, realm, name).stream()
-                                .filter(stored -> stored.client().equals(client))
-                                .forEach(stored -> transaction.remove(stored.recordId(realm))));
+        return removeGrants(realm, name, stored -> stored.client().equals(client));
     }
 
     /** Returns the public view of a refresh token's grant, or empty if the token is invalid. */
     public Optional<Map<String, Object>> lookUp(Uri realm, String client, String refreshToken) {
         return verifyRefreshToken(realm, client, refreshToken)
-                .flatMap(
-                        claims ->
-                                findStored(repository, realm, claims)
-                                        .filter(
-                                                stored ->
-                                                        stored.generation()
-                                                                == claims.generation()
-                                                                        .orElseThrow()))
+                .flatMap(claims -> findCurrent(realm, claims))
                 .map(StoredOAuthGrant::view);
     }
 
@@ -442,18 +386,21 @@ public final class OAuthTokenIssuer implements AccessTokens {
     public Optional<Map<String, Object>> introspect(Uri realm, String token) {
         return verify(realm, token)
                 .filter(claims -> claims.binding().isEmpty())
-                .filter(claims -> isActive(realm, claims))
+                .filter(
+                        claims ->
+                                findCurrent(realm, claims)
+                                        .flatMap(stored -> account(realm, stored))
+                                        .isPresent())
                 .map(claims -> claims.introspection(realm.toString()));
     }
 
-    private boolean isActive(Uri realm, TokenClaims claims) {
+    /** Returns the grant of a token, unless the token has been rotated. */
+    private Optional<StoredOAuthGrant> findCurrent(Uri realm, TokenClaims claims) {
         return findStored(repository, realm, claims)
                 .filter(
                         stored ->
-                                claims.generation().isEmpty()
-                                        || claims.generation().get() == stored.generation())
-                .filter(stored -> hasSameCredentials(realm, stored))
-                .isPresent();
+                                claims.generation().stream()
+                                        .allMatch(each -> each == stored.generation()));
     }
 
     @Override
@@ -463,22 +410,19 @@ public final class OAuthTokenIssuer implements AccessTokens {
 
     @Override
     public Optional<AccountInfo> accountInfo(Uri realm, String username) {
-        return directory
-                .enabledAccount(realm, username)
-                .map(Account::user)
-                .map(OAuthTokenIssuer::toAccountInfo);
+        return directory.enabledAccount(realm, username).map(OAuthTokenIssuer::toAccountInfo);
     }
 
     @Override
     public Optional<AccountInfo> accountInfo(Uri realm, Identity user) {
         return directory
                 .find(realm)
-                .flatMap(storedRealmSecurity -> storedRealmSecurity.account(user))
-                .map(Account::user)
+                .flatMap(security -> security.account(user))
                 .map(OAuthTokenIssuer::toAccountInfo);
     }
 
-    private static AccountInfo toAccountInfo(UserRecord user) {
+    private static AccountInfo toAccountInfo(Account account) {
+        UserRecord user = account.user();
         return new AccountInfo(
                 user.groups().contains(OAuthAccountOperations.CLIENTS_GROUP),
                 user.groups().contains(OAuthAccountOperations.OWNERS_GROUP),

@@ -42,7 +42,7 @@ record StoredOAuthGrant(
                 json.get("expires_at").asLong(),
                 json.get("refreshable").asBoolean(false),
                 TokenAccountBinding.read(json),
-                json.has("client_account") ? json.get("client_account").asString() : "");
+                json.get("client_account").asString(""));
     }
 
     Map<String, Object> toJson() {

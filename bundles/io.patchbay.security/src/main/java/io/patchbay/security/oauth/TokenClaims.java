@@ -42,12 +42,11 @@ record TokenClaims(
                 (claims.has("generation") || claims.has("turn"))
                         ? Optional.of(claims.get("generation", "turn").asLong())
                         : Optional.empty(),
-                claims.has(CHALLENGE)
-                        ? Optional.of(
-                                new CodeBinding(
-                                        claims.get(REDIRECT).asString(),
-                                        claims.get(CHALLENGE).asString()))
-                        : Optional.empty());
+                claims.has(CHALLENGE) ? Optional.of(readBinding(claims)) : Optional.empty());
+    }
+
+    private static CodeBinding readBinding(ConfigReader claims) {
+        return new CodeBinding(claims.get(REDIRECT).asString(), claims.get(CHALLENGE).asString());
     }
 
     /** Returns the claims specific to an authorization code. */

@@ -1,5 +1,7 @@
 package io.patchbay.security.operation;
 
+import static io.patchbay.security.operation.OperationExecutor.requireRealm;
+
 import io.patchbay.security.record.GrantRecord;
 import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RecordId;
@@ -7,8 +9,6 @@ import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.wamp.Uri;
 
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,12 +16,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 
 /** Management operations for a realm's permission grants. Thread-safe. */
-public final class GrantOperations {
-    private final OperationExecutor executor;
-
-    public GrantOperations(OperationExecutor executor) {
-        this.executor = executor;
-    }
+public record GrantOperations(OperationExecutor executor) {
 
     /**
      * Adds grants to the existing ones. A grant with the effect {@code deny} denies its
@@ -31,14 +26,9 @@ public final class GrantOperations {
         return executor.execute(
                 (transaction, events) -> {
                     List<GrantRecord> grants = read(transaction, realm, data);
-                    GrantRecord.rejectUnknownPermissions(OperationExecutor.cursor(data));
+                    GrantRecord.rejectUnknownPermissions(RequestData.reader(data));
                     for (GrantRecord grant : grants) {
-                        GrantRecord.splitByPermission(List.of(grant))
-                                .forEach(
-                                        single ->
-                                                transaction.put(
-                                                        RecordId.grant(realm, single),
-                                                        single.toJson()));
+                        put(transaction, realm, grant);
                         events.add(event(realm, "added", grant));
                     }
                 });
@@ -58,14 +48,8 @@ public final class GrantOperations {
 
     /** Revokes a grant and returns whether any of its permissions existed. */
     private static boolean revoke(RecordTransaction transaction, Uri realm, GrantRecord revoked) {
-        var existing = new HashMap<RecordId, GrantRecord>();
-        transaction.forEach(
-                RecordId.GRANTS,
-                RecordId.prefix(realm),
-                (id, value) ->
-                        RecordView.read(id, value, GrantRecord::readStored)
-                                .filter(grant -> grant.overlaps(revoked))
-                                .ifPresent(grant -> existing.put(id, grant)));
+        Map<RecordId, GrantRecord> existing = transaction.grants(realm);
+        existing.values().removeIf(grant -> !grant.overlaps(revoked));
         existing.forEach((id, grant) -> revoke(transaction, id, grant, revoked));
         return !existing.isEmpty();
     }
@@ -86,7 +70,7 @@ public final class GrantOperations {
     }
 
     public List<Map<String, Object>> list(Uri realm) {
-        return loadAll(executor.records(), realm).stream().map(GrantOperations::view).toList();
+        return loadAll(realm).stream().map(GrantOperations::view).toList();
     }
 
     /**
@@ -95,7 +79,7 @@ public final class GrantOperations {
      * @param role the role in {@link io.patchbay.security.record.RoleNameFormat} format
      */
     public List<Map<String, Object>> list(Uri realm, String role) {
-        return loadAll(executor.records(), realm).stream()
+        return loadAll(realm).stream()
                 .filter(grant -> grant.role().equals(role))
                 .map(GrantOperations::view)
                 .toList();
@@ -110,26 +94,24 @@ public final class GrantOperations {
         return view;
     }
 
-    private static List<GrantRecord> loadAll(RecordView records, Uri realm) {
-        OperationExecutor.requireRealm(records, realm);
-        var grants = new ArrayList<GrantRecord>();
-        records.forEach(
-                RecordId.GRANTS,
-                RecordId.prefix(realm),
-                (id, value) ->
-                        RecordView.read(id, value, GrantRecord::readStored).ifPresent(grants::add));
-        return GrantRecord.mergeByKey(grants);
+    private List<GrantRecord> loadAll(Uri realm) {
+        requireRealm(executor.records(), realm);
+        return GrantRecord.mergeByKey(List.copyOf(executor.records().grants(realm).values()));
     }
 
     private static List<GrantRecord> read(RecordView records, Uri realm, Map<String, Object> data) {
         return new RealmReader(records)
-                .grants(
-                        OperationExecutor.requireRealm(records, realm),
-                        OperationExecutor.cursor(data));
+                .grants(requireRealm(records, realm), RequestData.reader(data));
     }
 
     private static SecurityEvent event(Uri realm, String eventType, GrantRecord grant) {
         return new SecurityEvent(
                 realm, "bondy.grant." + eventType, List.of(realm.toString(), grant.role()));
+    }
+
+    private static void put(RecordTransaction transaction, Uri realm, GrantRecord grant) {
+        for (GrantRecord single : GrantRecord.splitByPermission(List.of(grant))) {
+            transaction.put(RecordId.grant(realm, single), single.toJson());
+        }
     }
 }

@@ -1,7 +1,8 @@
 package io.patchbay.security.operation;
 
+import static io.patchbay.security.operation.OperationExecutor.requireRealm;
+
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.security.record.GrantRecord;
 import io.patchbay.security.record.GroupRecord;
 import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.RealmReader;
@@ -18,26 +19,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 
 /** Management operations for a realm's groups. Thread-safe. */
-public final class GroupOperations {
+public record GroupOperations(OperationExecutor executor) {
     private static final Set<String> IMMUTABLE_FIELDS = Set.of("name");
-
-    private final OperationExecutor executor;
-
-    public GroupOperations(OperationExecutor executor) {
-        this.executor = executor;
-    }
 
     public CompletionStage<Map<String, Object>> add(Uri realm, Map<String, Object> data) {
         return executor.submit(
                 (transaction, events) -> {
-                    GroupRecord group = read(transaction, realm, OperationExecutor.cursor(data));
+                    GroupRecord group = read(transaction, realm, RequestData.reader(data));
                     if (transaction.bytes(RecordId.group(realm, group.name())).isPresent()) {
-                        throw new OperationRejectedException(
-                                OperationRejectedException.ALREADY_EXISTS,
-                                "group '" + group.name() + "' already exists");
+                        throw OperationRejectedException.alreadyExists("group", group.name());
                     }
                     put(transaction, realm, group);
                     events.add(event(realm, "added", group.name()));
@@ -48,37 +41,32 @@ public final class GroupOperations {
     /** Updates the given fields and leaves the others unchanged. */
     public CompletionStage<Map<String, Object>> update(
             Uri realm, String name, Map<String, Object> data) {
+        return update(realm, name, current -> data);
+    }
+
+    public CompletionStage<Map<String, Object>> addGroups(
+            Uri realm, String name, Collection<String> groups) {
+        return update(realm, name, current -> Map.of("groups", union(current.groups(), groups)));
+    }
+
+    public CompletionStage<Map<String, Object>> removeGroups(
+            Uri realm, String name, Collection<String> groups) {
+        return update(
+                realm, name, current -> Map.of("groups", difference(current.groups(), groups)));
+    }
+
+    private CompletionStage<Map<String, Object>> update(
+            Uri realm, String name, Function<GroupRecord, Map<String, Object>> changes) {
         return executor.submit(
                 (transaction, events) -> {
                     GroupRecord current = find(transaction, realm, name);
                     ConfigReader merged =
-                            OperationExecutor.merge(current.toJson(), data, IMMUTABLE_FIELDS);
+                            RequestData.merge(
+                                    current.toJson(), changes.apply(current), IMMUTABLE_FIELDS);
                     GroupRecord group = read(transaction, realm, merged);
                     put(transaction, realm, group);
                     events.add(event(realm, "updated", group.name()));
                     return group.toJson();
-                });
-    }
-
-    public CompletionStage<Void> addGroups(Uri realm, String name, Collection<String> groups) {
-        return updateMembership(realm, name, current -> union(current, groups));
-    }
-
-    public CompletionStage<Void> removeGroups(Uri realm, String name, Collection<String> groups) {
-        return updateMembership(realm, name, current -> difference(current, groups));
-    }
-
-    private CompletionStage<Void> updateMembership(
-            Uri realm, String name, UnaryOperator<List<String>> change) {
-        return executor.execute(
-                (transaction, events) -> {
-                    GroupRecord current = find(transaction, realm, name);
-                    List<String> groups = change.apply(current.groups());
-                    ConfigReader merged =
-                            OperationExecutor.merge(
-                                    current.toJson(), Map.of("groups", groups), IMMUTABLE_FIELDS);
-                    put(transaction, realm, read(transaction, realm, merged));
-                    events.add(event(realm, "updated", current.name()));
                 });
     }
 
@@ -101,30 +89,19 @@ public final class GroupOperations {
                     GroupRecord group = find(transaction, realm, name);
                     transaction.remove(RecordId.group(realm, group.name()));
                     for (GroupRecord other : transaction.groups(realm).values()) {
-                        if (other.groups().contains(group.name())) {
-                            put(transaction, realm, withoutParent(other, group.name()));
+                        var parents = new ArrayList<>(other.groups());
+                        if (parents.remove(group.name())) {
+                            put(
+                                    transaction,
+                                    realm,
+                                    new GroupRecord(other.name(), parents, other.meta()));
                         }
                     }
-                    removeGrants(transaction, realm, RoleNameFormat.group(group.name()));
+                    String role = RoleNameFormat.group(group.name());
+                    transaction.removeIf(
+                            transaction.grants(realm), grant -> grant.role().equals(role));
                     events.add(event(realm, "deleted", group.name()));
                 });
-    }
-
-    private static GroupRecord withoutParent(GroupRecord group, String name) {
-        return new GroupRecord(
-                group.name(), difference(group.groups(), List.of(name)), group.meta());
-    }
-
-    static void removeGrants(RecordTransaction transaction, Uri realm, String role) {
-        var toRemove = new ArrayList<RecordId>();
-        transaction.forEach(
-                RecordId.GRANTS,
-                RecordId.prefix(realm),
-                (id, value) ->
-                        RecordView.read(id, value, GrantRecord::readStored)
-                                .filter(grant -> grant.role().equals(role))
-                                .ifPresent(grant -> toRemove.add(id)));
-        toRemove.forEach(transaction::remove);
     }
 
     public Map<String, Object> get(Uri realm, String name) {
@@ -133,22 +110,21 @@ public final class GroupOperations {
 
     public List<Map<String, Object>> list(Uri realm) {
         RecordView records = executor.records();
-        OperationExecutor.requireRealm(records, realm);
+        requireRealm(records, realm);
         return records.groups(realm).values().stream().map(GroupRecord::toJson).toList();
     }
 
     private static GroupRecord find(RecordView records, Uri realm, String name) {
-        OperationExecutor.requireRealm(records, realm);
+        requireRealm(records, realm);
         GroupRecord group = records.groups(realm).get(PrincipalNames.normalize(name));
         if (group == null) {
-            throw new OperationRejectedException(
-                    OperationRejectedException.NOT_FOUND, "group '" + name + "' does not exist");
+            throw OperationRejectedException.notFound("group", name);
         }
         return group;
     }
 
     private static GroupRecord read(RecordView records, Uri realm, ConfigReader data) {
-        return new RealmReader(records).group(OperationExecutor.requireRealm(records, realm), data);
+        return new RealmReader(records).group(requireRealm(records, realm), data);
     }
 
     private static void put(RecordTransaction transaction, Uri realm, GroupRecord group) {

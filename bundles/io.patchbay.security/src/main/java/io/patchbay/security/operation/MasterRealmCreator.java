@@ -1,15 +1,12 @@
 package io.patchbay.security.operation;
 
-import io.patchbay.security.record.GrantRecord;
-import io.patchbay.security.record.GroupRecord;
 import io.patchbay.security.record.RealmDefinition;
 import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
-import io.patchbay.security.record.SourceRecord;
-import io.patchbay.security.record.UserDefinition;
+import io.patchbay.security.record.UserRecord;
 import io.patchbay.wamp.Uri;
 
 import java.util.ArrayList;
@@ -21,7 +18,7 @@ import java.util.concurrent.CompletionStage;
  * Creates the master realm, from which other realms are managed, and its administrator. This
  * happens only once, so later changes are preserved. Thread-safe.
  */
-public final class MasterRealmCreator {
+public record MasterRealmCreator(OperationExecutor executor) {
     public static final String ADMINISTRATOR = "admin";
 
     private static final String ADMIN_GROUP = "bondy.administrators";
@@ -44,12 +41,6 @@ public final class MasterRealmCreator {
                     "bondy.issue",
                     "bondy.revoke");
 
-    private final OperationExecutor executor;
-
-    public MasterRealmCreator(OperationExecutor executor) {
-        this.executor = executor;
-    }
-
     public boolean isCreated() {
         return executor.records().bytes(RecordId.MASTER_CREATED).isPresent();
     }
@@ -58,7 +49,7 @@ public final class MasterRealmCreator {
     public RealmRecord realm() {
         return executor.records()
                 .realm(RealmRecord.MASTER)
-                .orElseGet(() -> initialTree(executor.records()).realm());
+                .orElseGet(() -> initialDefinition(executor.records()).realm());
     }
 
     /**
@@ -70,36 +61,25 @@ public final class MasterRealmCreator {
     public CompletionStage<Boolean> create(Map<String, Object> passwordHash) {
         return executor.submitGenerated(
                 (transaction, events) -> {
-                    boolean hadAdministrator =
-                            transaction.bytes(RecordId.MASTER_CREATED).isPresent()
-                                    || transaction.hasUser(RealmRecord.MASTER, ADMINISTRATOR);
-                    if (transaction.bytes(RecordId.MASTER_CREATED).isEmpty()) {
-                        create(transaction, initialTree(transaction), passwordHash);
-                        transaction.put(RecordId.MASTER_CREATED, new byte[] {'1'});
+                    if (transaction.contains(RecordId.MASTER_CREATED)) {
+                        return false;
                     }
-                    return !hadAdministrator;
+                    boolean isNew = !transaction.hasUser(RealmRecord.MASTER, ADMINISTRATOR);
+                    create(transaction, initialDefinition(transaction), passwordHash);
+                    transaction.put(RecordId.MASTER_CREATED, new byte[] {'1'});
+                    return isNew;
                 });
     }
 
     private static void create(
-            RecordTransaction transaction, RealmDefinition tree, Map<String, Object> passwordHash) {
-        Uri uri = tree.realm().uri();
-        putIfAbsent(transaction, RecordId.realm(uri), tree.realm().toJson());
-        for (GroupRecord group : tree.groups()) {
-            putIfAbsent(transaction, RecordId.group(uri, group.name()), group.toJson());
-        }
-        for (UserDefinition user : tree.users()) {
-            putIfAbsent(
-                    transaction,
-                    RecordId.user(uri, user.user().username()),
-                    user.user().withPassword(passwordHash).toJson());
-        }
-        for (SourceRecord source : tree.sources()) {
-            putIfAbsent(transaction, RecordId.source(uri, source), source.toJson());
-        }
-        for (GrantRecord grant : GrantRecord.splitByPermission(tree.grants())) {
-            putIfAbsent(transaction, RecordId.grant(uri, grant), grant.toJson());
-        }
+            RecordTransaction transaction,
+            RealmDefinition definition,
+            Map<String, Object> passwordHash) {
+        Uri uri = definition.realm().uri();
+        putIfAbsent(transaction, RecordId.realm(uri), definition.realm().toJson());
+        definition.policyRecords().forEach((id, json) -> putIfAbsent(transaction, id, json));
+        UserRecord administrator = definition.users().getFirst().user().withPassword(passwordHash);
+        putIfAbsent(transaction, RecordId.user(uri, ADMINISTRATOR), administrator.toJson());
     }
 
     private static void putIfAbsent(
@@ -109,36 +89,22 @@ public final class MasterRealmCreator {
         }
     }
 
-    private static RealmDefinition initialTree(RecordView records) {
+    private static RealmDefinition initialDefinition(RecordView records) {
         var sources = new ArrayList<Map<String, Object>>();
         for (String method : METHODS) {
             sources.add(Map.of("usernames", "all", "authmethod", method, "cidr", "0.0.0.0/0"));
             sources.add(Map.of("usernames", "all", "authmethod", method, "cidr", "::/0"));
         }
+        var administrator = Map.of("username", ADMINISTRATOR, "groups", List.of(ADMIN_GROUP));
+        var grant = Map.of("roles", "group/" + ADMIN_GROUP, "permissions", PERMISSIONS, "uri", "*");
         Map<String, Object> data =
                 Map.of(
                         "uri", RealmRecord.MASTER.toString(),
                         "description", "Manages the others",
                         "groups", List.of(Map.of("name", ADMIN_GROUP)),
-                        "users",
-                                List.of(
-                                        Map.of(
-                                                "username",
-                                                ADMINISTRATOR,
-                                                "groups",
-                                                List.of(ADMIN_GROUP))),
+                        "users", List.of(administrator),
                         "sources", sources,
-                        "grants",
-                                List.of(
-                                        Map.of(
-                                                "roles",
-                                                List.of("group/" + ADMIN_GROUP),
-                                                "permissions",
-                                                PERMISSIONS,
-                                                "uri",
-                                                "",
-                                                "match",
-                                                "prefix")));
-        return new RealmReader(records).read(List.of(OperationExecutor.cursor(data))).get(0);
+                        "grants", List.of(grant));
+        return new RealmReader(records).realm(RequestData.reader(data));
     }
 }

@@ -1,28 +1,25 @@
 package io.patchbay.security.operation;
 
+import static io.patchbay.security.operation.OperationRejectedException.TOO_MANY_REQUESTS;
+
 import io.patchbay.api.config.ConfigException;
-import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.store.Change;
 import io.patchbay.api.store.StoreException;
 import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
-import io.patchbay.security.record.RecordJsonCodec;
 import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.wamp.Uri;
 
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -63,15 +60,8 @@ public final class OperationExecutor implements AutoCloseable {
         T run(RecordTransaction transaction, List<SecurityEvent> events);
     }
 
-    private static final class Task<T> {
-        private final Operation<T> operation;
-        private final WriteOrigin origin;
-        private final CompletableFuture<T> future = new CompletableFuture<>();
-
-        Task(Operation<T> operation, WriteOrigin origin) {
-            this.origin = origin;
-            this.operation = operation;
-        }
+    private record Task<T>(
+            Operation<T> operation, WriteOrigin origin, CompletableFuture<T> future) {
 
         /**
          * Runs the operation in a nested transaction and returns the completion to run after the
@@ -107,14 +97,12 @@ public final class OperationExecutor implements AutoCloseable {
     }
 
     private <T> CompletionStage<T> submit(Operation<T> operation, WriteOrigin origin) {
-        var task = new Task<>(operation, origin);
+        var task = new Task<>(operation, origin, new CompletableFuture<>());
         if (!queue.offer(task)) {
+            String message =
+                    "the security operation queue is full (" + QUEUE_CAPACITY + " operations)";
             task.future.completeExceptionally(
-                    new OperationRejectedException(
-                            OperationRejectedException.TOO_MANY_REQUESTS,
-                            "the security operation queue is full ("
-                                    + QUEUE_CAPACITY
-                                    + " operations)"));
+                    new OperationRejectedException(TOO_MANY_REQUESTS, message));
         }
         return task.future.minimalCompletionStage();
     }
@@ -127,12 +115,16 @@ public final class OperationExecutor implements AutoCloseable {
     }
 
     public CompletionStage<Void> execute(VoidOperation operation) {
-        return submit(
-                        (transaction, events) -> {
-                            operation.run(transaction, events);
-                            return transaction;
-                        })
-                .thenAccept(transaction -> {});
+        return execute(operation, WriteOrigin.USER);
+    }
+
+    CompletionStage<Void> execute(VoidOperation operation, WriteOrigin origin) {
+        Operation<Boolean> withResult =
+                (transaction, events) -> {
+                    operation.run(transaction, events);
+                    return true;
+                };
+        return submit(withResult, origin).thenAccept(done -> {});
     }
 
     /**
@@ -144,13 +136,11 @@ public final class OperationExecutor implements AutoCloseable {
     }
 
     /** Returns the users whose credentials were changed on other nodes. */
-    public List<RecordId> remoteCredentialChanges(List<io.patchbay.api.store.Change> changes) {
+    public List<RecordId> remoteCredentialChanges(List<Change> changes) {
         return changes.stream()
                 .filter(change -> change.map().equals(RecordId.CREDENTIAL_CHANGES))
-                .filter(
-                        change ->
-                                change.value() != null
-                                        && !Arrays.equals(change.value(), instanceId))
+                .filter(change -> change.value() != null)
+                .filter(change -> !Arrays.equals(change.value(), instanceId))
                 .map(RecordId::of)
                 .toList();
     }
@@ -223,65 +213,7 @@ public final class OperationExecutor implements AutoCloseable {
     /** Returns the realm, or throws {@link OperationRejectedException} if it does not exist. */
     static RealmRecord requireRealm(RecordView records, Uri uri) {
         return records.realm(uri)
-                .orElseThrow(
-                        () ->
-                                new OperationRejectedException(
-                                        OperationRejectedException.NOT_FOUND,
-                                        "realm '" + uri + "' does not exist"));
-    }
-
-    /** Wraps request data in a cursor. */
-    static ConfigReader cursor(Map<String, Object> data) {
-        return ConfigReader.of("data", data);
-    }
-
-    /** Returns a copy of the request data without the derived fields. */
-    static Map<String, Object> withoutFields(Map<String, Object> data, Set<String> derived) {
-        var remaining = new LinkedHashMap<>(data);
-        remaining.keySet().removeAll(derived);
-        return remaining;
-    }
-
-    /**
-     * Rejects derived fields that differ from their computed values. A caller can thus send back a
-     * view unchanged, but an attempt to set such a field is not silently ignored.
-     *
-     * @param view the view of the record after the operation
-     */
-    static void checkDerived(
-            Map<String, Object> data, Set<String> derived, Map<String, Object> view) {
-        for (String field : derived) {
-            if (data.containsKey(field) && !jsonEquals(data.get(field), view.get(field))) {
-                throw cursor(data)
-                        .get(field)
-                        .invalid("\"" + view.get(field) + "\" (derived from other fields)");
-            }
-        }
-    }
-
-    /** Compares values by canonical JSON, so that the Java type of numbers is irrelevant. */
-    private static boolean jsonEquals(@Nullable Object left, @Nullable Object right) {
-        return Arrays.equals(
-                RecordJsonCodec.write(Arrays.asList(left)),
-                RecordJsonCodec.write(Arrays.asList(right)));
-    }
-
-    /** Overlays request data on the current fields, rejecting changes to immutable fields. */
-    static ConfigReader merge(
-            Map<String, Object> current, Map<String, Object> data, Set<String> immutableFields) {
-        var merged = new LinkedHashMap<String, Object>(current);
-        for (var field : data.entrySet()) {
-            Object previous = current.get(field.getKey());
-            if (immutableFields.contains(field.getKey())
-                    && previous != null
-                    && !previous.equals(field.getValue())) {
-                throw cursor(data)
-                        .get(field.getKey())
-                        .invalid("\"" + previous + "\" (cannot be changed)");
-            }
-            merged.put(field.getKey(), field.getValue());
-        }
-        return cursor(merged);
+                .orElseThrow(() -> OperationRejectedException.notFound("realm", uri));
     }
 
     /** Stops the executor. Queued operations are not run. */

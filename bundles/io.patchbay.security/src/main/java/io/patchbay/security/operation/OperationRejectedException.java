@@ -45,6 +45,15 @@ public final class OperationRejectedException extends RuntimeException {
         this.field = field;
     }
 
+    public static OperationRejectedException notFound(String kind, Object name) {
+        return new OperationRejectedException(NOT_FOUND, kind + " '" + name + "' does not exist");
+    }
+
+    static OperationRejectedException alreadyExists(String kind, Object name) {
+        return new OperationRejectedException(
+                ALREADY_EXISTS, kind + " '" + name + "' already exists");
+    }
+
     static OperationRejectedException of(ConfigException invalid) {
         String error = invalid.isMissing() ? MISSING : INVALID_DATA;
         if (invalid instanceof RecordReferenceException reference) {

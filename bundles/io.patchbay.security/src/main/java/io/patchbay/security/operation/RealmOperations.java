@@ -1,10 +1,12 @@
 package io.patchbay.security.operation;
 
-import io.patchbay.api.config.ConfigException;
+import static io.patchbay.security.operation.OperationExecutor.requireRealm;
+import static io.patchbay.security.operation.OperationRejectedException.ACTIVE_USERS;
+import static io.patchbay.security.operation.OperationRejectedException.INCONSISTENT;
+import static io.patchbay.security.operation.OperationRejectedException.INVALID_VALUE;
+
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.security.key.KeyRing;
-import io.patchbay.security.record.GrantRecord;
-import io.patchbay.security.record.GroupRecord;
 import io.patchbay.security.record.InheritableSettings;
 import io.patchbay.security.record.RealmDefinition;
 import io.patchbay.security.record.RealmReader;
@@ -12,15 +14,12 @@ import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
-import io.patchbay.security.record.SourceRecord;
 import io.patchbay.security.record.UserDefinition;
 import io.patchbay.security.record.UserRecordBuilder;
 import io.patchbay.wamp.Uri;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,61 +28,40 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Management operations for realms. Thread-safe. */
-public final class RealmOperations {
+public record RealmOperations(OperationExecutor executor, AsyncPasswordHasher hasher) {
     private static final Set<String> IMMUTABLE_FIELDS = Set.of("uri");
     private static final Set<String> DERIVED_FIELDS = Set.of("public_keys", "security_status");
     private static final Set<String> SECRET_FIELDS = Set.of("client_secret", "password", "secret");
 
-    private final OperationExecutor executor;
-    private final AsyncPasswordHasher hasher;
-
-    public RealmOperations(OperationExecutor executor, AsyncPasswordHasher hasher) {
-        this.executor = executor;
-        this.hasher = hasher;
-    }
-
     /** Creates a realm with its users, groups, sources and grants. */
     public CompletionStage<Map<String, Object>> create(Map<String, Object> data) {
-        Map<String, Object> fields = OperationExecutor.withoutFields(data, DERIVED_FIELDS);
-        return parseTree(fields)
-                .thenCompose(this::hashPasswords)
-                .thenCompose(
-                        hashes ->
-                                executor.submit(
-                                        (transaction, events) -> {
-                                            RealmDefinition tree =
-                                                    read(
-                                                            transaction,
-                                                            OperationExecutor.cursor(fields));
-                                            RealmRecord realm = create(transaction, tree, hashes);
-                                            events.add(event("created", realm.uri()));
-                                            return checkDerived(data, view(transaction, realm));
-                                        }));
+        return RequestData.prepare(() -> hashPasswords(readNew(executor.records(), data)))
+                .thenCompose(hashes -> create(data, hashes));
     }
 
-    private CompletionStage<RealmDefinition> parseTree(Map<String, Object> data) {
-        try {
-            return CompletableFuture.completedStage(
-                    read(executor.records(), OperationExecutor.cursor(data)));
-        } catch (ConfigException e) {
-            return CompletableFuture.failedStage(OperationRejectedException.of(e));
-        } catch (OperationRejectedException e) {
-            return CompletableFuture.failedStage(e);
-        }
+    private CompletionStage<Map<String, Object>> create(
+            Map<String, Object> data, Map<String, Map<String, Object>> hashes) {
+        return executor.submit(
+                (transaction, events) -> {
+                    RealmRecord realm = put(transaction, readNew(transaction, data), hashes);
+                    events.add(event("created", realm.uri()));
+                    return RequestData.checkDerived(data, DERIVED_FIELDS, view(transaction, realm));
+                });
     }
 
     /** Hashes the passwords of the realm's users and returns the hashes by username. */
-    private CompletionStage<Map<String, Map<String, Object>>> hashPasswords(RealmDefinition tree) {
+    private CompletionStage<Map<String, Map<String, Object>>> hashPasswords(
+            RealmDefinition definition) {
         CompletionStage<Map<String, Map<String, Object>>> result =
                 CompletableFuture.completedStage(new HashMap<>());
-        for (UserDefinition user : tree.users()) {
+        for (UserDefinition user : definition.users()) {
             String password = user.password();
             if (password != null) {
                 result =
                         result.thenCombine(
-                                hasher.hash(password, tree.realm()),
+                                hasher.hash(password, definition.realm()),
                                 (hashes, hash) -> {
-                                    hashes.put(user.user().username(), hash);
+                                    hashes.put(user.username(), hash);
                                     return hashes;
                                 });
             }
@@ -91,74 +69,52 @@ public final class RealmOperations {
         return result;
     }
 
-    private static RealmDefinition read(RecordView records, ConfigReader data) {
-        Uri uri = RealmRecord.readUri(data.get("uri"));
+    private static RealmDefinition readNew(RecordView records, Map<String, Object> data) {
+        ConfigReader fields = RequestData.reader(RequestData.withoutFields(data, DERIVED_FIELDS));
+        Uri uri = RealmRecord.readUri(fields.get("uri"));
         if (records.realm(uri).isPresent()) {
-            throw new OperationRejectedException(
-                    OperationRejectedException.ALREADY_EXISTS,
-                    "realm '" + uri + "' already exists");
+            throw OperationRejectedException.alreadyExists("realm", uri);
         }
-        return new RealmReader(records).read(List.of(data)).get(0);
+        return new RealmReader(records).realm(fields);
     }
 
-    private static RealmRecord create(
+    private static RealmRecord put(
             RecordTransaction transaction,
-            RealmDefinition tree,
+            RealmDefinition definition,
             Map<String, Map<String, Object>> hashes) {
-        RealmRecord realm = SigningKeyProvider.ensureKey(tree.realm());
+        RealmRecord realm = SigningKeyProvider.ensureKey(definition.realm());
         Uri uri = realm.uri();
         transaction.put(RecordId.realm(uri), realm.toJson());
-        for (GroupRecord group : tree.groups()) {
-            transaction.put(RecordId.group(uri, group.name()), group.toJson());
-        }
-        for (UserDefinition user : tree.users()) {
+        definition.policyRecords().forEach(transaction::put);
+        for (UserDefinition user : definition.users()) {
             UserOperations.checkNewSsoLink(transaction, uri, user);
             Uri sso = user.user().ssoRealmUri();
-            Map<String, Object> password = hashes.getOrDefault(user.user().username(), Map.of());
+            Map<String, Object> password = hashes.getOrDefault(user.username(), Map.of());
+            RealmRecord ssoRealm = sso == null ? null : requireRealm(transaction, sso);
             new UserRecordBuilder(
                             transaction, (username, clearText, targetRealm, previous) -> password)
-                    .build(
-                            realm,
-                            user,
-                            sso == null ? null : OperationExecutor.requireRealm(transaction, sso))
+                    .build(realm, user, ssoRealm)
                     .forEach(transaction::put);
         }
-        for (SourceRecord source : tree.sources()) {
-            transaction.put(RecordId.source(uri, source), source.toJson());
-        }
-        for (GrantRecord grant : GrantRecord.splitByPermission(tree.grants())) {
-            transaction.put(RecordId.grant(uri, grant), grant.toJson());
-        }
-        return realm;
-    }
 
-    private static Map<String, Object> checkDerived(
-            Map<String, Object> data, Map<String, Object> view) {
-        OperationExecutor.checkDerived(data, DERIVED_FIELDS, view);
-        return view;
+        return realm;
     }
 
     /** Updates the given realm settings and leaves the others unchanged. */
     public CompletionStage<Map<String, Object>> update(Uri uri, Map<String, Object> data) {
         return executor.submit(
                 (transaction, events) -> {
-                    RealmRecord previous = OperationExecutor.requireRealm(transaction, uri);
+                    RealmRecord previous = requireRealm(transaction, uri);
+                    Map<String, Object> fields = updateFields(previous, data);
                     ConfigReader merged =
-                            OperationExecutor.merge(
-                                    previous.toJson(),
-                                    updateFields(previous, data),
-                                    IMMUTABLE_FIELDS);
+                            RequestData.merge(previous.toJson(), fields, IMMUTABLE_FIELDS);
                     checkSecured(uri, merged);
-                    RealmRecord realm =
-                            SigningKeyProvider.ensureKey(
-                                    new RealmReader(transaction)
-                                            .read(List.of(merged))
-                                            .get(0)
-                                            .realm());
+                    RealmRecord parsed = new RealmReader(transaction).realm(merged).realm();
+                    RealmRecord realm = SigningKeyProvider.ensureKey(parsed);
                     rejectContentFields(merged);
                     transaction.put(RecordId.realm(uri), realm.toJson());
                     events.add(event("updated", uri));
-                    return checkDerived(data, view(transaction, realm));
+                    return RequestData.checkDerived(data, DERIVED_FIELDS, view(transaction, realm));
                 });
     }
 
@@ -168,7 +124,7 @@ public final class RealmOperations {
      */
     private static Map<String, Object> updateFields(
             RealmRecord previous, Map<String, Object> data) {
-        Map<String, Object> fields = OperationExecutor.withoutFields(data, DERIVED_FIELDS);
+        Map<String, Object> fields = RequestData.withoutFields(data, DERIVED_FIELDS);
         if (fields.get("info") instanceof Map<?, ?> info) {
             fields.put("info", withSecrets(info, previous.info()));
         }
@@ -177,15 +133,14 @@ public final class RealmOperations {
 
     private static Map<String, Object> withSecrets(Map<?, ?> info, Map<?, ?> previous) {
         var result = new LinkedHashMap<String, Object>();
-        info.forEach(
-                (key, value) ->
-                        result.put(
-                                key.toString(),
-                                value instanceof Map<?, ?> inner
-                                                && previous.get(key)
-                                                        instanceof Map<?, ?> previousInner
-                                        ? withSecrets(inner, previousInner)
-                                        : value));
+        for (var field : info.entrySet()) {
+            Object value = field.getValue();
+            if (value instanceof Map<?, ?> inner
+                    && previous.get(field.getKey()) instanceof Map<?, ?> previousInner) {
+                value = withSecrets(inner, previousInner);
+            }
+            result.put(field.getKey().toString(), value);
+        }
         for (String secret : SECRET_FIELDS) {
             Object storedSecret = previous.get(secret);
             if (storedSecret != null && !result.containsKey(secret)) {
@@ -208,8 +163,7 @@ public final class RealmOperations {
         if (uri.equals(RealmRecord.MASTER)
                 && Boolean.FALSE.equals(data.get("security_enabled").value())) {
             throw new OperationRejectedException(
-                    OperationRejectedException.INVALID_VALUE,
-                    "the security of the master realm cannot be disabled");
+                    INVALID_VALUE, "the security of the master realm cannot be disabled");
         }
     }
 
@@ -225,58 +179,43 @@ public final class RealmOperations {
     public CompletionStage<Void> delete(Uri uri, boolean force) {
         return executor.execute(
                 (transaction, events) -> {
-                    OperationExecutor.requireRealm(transaction, uri);
+                    requireRealm(transaction, uri);
                     checkDeletable(transaction, uri);
-                    Set<RecordId> contents = contents(transaction, uri);
-                    boolean hasUsers =
-                            contents.stream().anyMatch(id -> id.map().equals(RecordId.USERS));
-                    if (hasUsers && !force) {
+                    if (!force
+                            && !transaction.ids(RecordId.USERS, RecordId.prefix(uri)).isEmpty()) {
                         throw new OperationRejectedException(
-                                OperationRejectedException.ACTIVE_USERS,
-                                "the realm '" + uri + "' has users");
+                                ACTIVE_USERS, "the realm '" + uri + "' has users");
                     }
-                    contents.forEach(transaction::remove);
+                    for (String map : RecordId.REALM_CONTENT_MAPS) {
+                        transaction.ids(map, RecordId.prefix(uri)).forEach(transaction::remove);
+                    }
                     transaction.remove(RecordId.realm(uri));
                     events.add(event("deleted", uri));
                 });
     }
 
-    private static Set<RecordId> contents(RecordView records, Uri uri) {
-        var ids = new LinkedHashSet<RecordId>();
-        for (String map : RecordId.REALM_CONTENT_MAPS) {
-            records.forEach(map, RecordId.prefix(uri), (id, value) -> ids.add(id));
-        }
-        return ids;
-    }
-
     private static void checkDeletable(RecordView records, Uri uri) {
         if (uri.equals(RealmRecord.MASTER)) {
             throw new OperationRejectedException(
-                    OperationRejectedException.INVALID_VALUE, "the master realm cannot be deleted");
+                    INVALID_VALUE, "the master realm cannot be deleted");
         }
         for (RealmRecord other : loadAll(records)) {
             if (Objects.equals(uri, other.prototypeUri())
                     || Objects.equals(uri, other.inheritable().ssoRealmUri())) {
                 throw new OperationRejectedException(
-                        OperationRejectedException.INCONSISTENT,
+                        INCONSISTENT,
                         "realm '%s' depends on realm '%s'".formatted(other.uri(), uri));
             }
         }
     }
 
     private static List<RealmRecord> loadAll(RecordView records) {
-        var result = new ArrayList<RealmRecord>();
-        records.forEach(
-                RecordId.REALMS,
-                "",
-                (id, value) ->
-                        RecordView.read(id, value, RealmRecord::read).ifPresent(result::add));
-        return result;
+        return records.findAll(RecordId.REALMS, "", RealmRecord::read);
     }
 
     public Map<String, Object> get(Uri uri) {
         RecordView records = executor.records();
-        return view(records, OperationExecutor.requireRealm(records, uri));
+        return view(records, requireRealm(records, uri));
     }
 
     public List<Map<String, Object>> list() {
@@ -287,7 +226,7 @@ public final class RealmOperations {
     /** Returns whether grants are enforced, as set by the realm or else by its prototype. */
     public boolean isSecured(Uri uri) {
         RecordView records = executor.records();
-        return isSecured(records, OperationExecutor.requireRealm(records, uri));
+        return isSecured(records, requireRealm(records, uri));
     }
 
     private static boolean isSecured(RecordView records, RealmRecord realm) {

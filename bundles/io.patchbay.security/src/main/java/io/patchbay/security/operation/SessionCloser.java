@@ -62,15 +62,11 @@ public final class SessionCloser implements SecurityEvent.Listener {
      */
     private void onUserStored(StoredRealmSecurity security, Uri realm, String username) {
         boolean hasPendingEvent =
-                pendingEvents.stream()
-                        .anyMatch(
-                                event ->
-                                        event.realm().equals(realm)
-                                                && affectsUser(event, username));
+                pendingEvents.stream().anyMatch(event -> affectsUser(event, realm, username));
         boolean isRealmUser =
                 security.uri().equals(realm) || records.hasUser(security.uri(), username);
         if (!hasPendingEvent && isRealmUser) {
-            Optional<Account> account = account(security, username);
+            Optional<Account> account = security.exactAccount(username);
             if (account.filter(Account::isEnabled).isEmpty()) {
                 killDisabledOrDeleted(security, realm, username, account, 0);
             }
@@ -82,13 +78,10 @@ public final class SessionCloser implements SecurityEvent.Listener {
         onUserChanged(realm, username, 0, true);
     }
 
-    private static boolean affectsUser(SecurityEvent event, String username) {
-        return USER_CHANGE_TOPICS.contains(event.topic())
+    private static boolean affectsUser(SecurityEvent event, Uri realm, String username) {
+        return event.realm().equals(realm)
+                && USER_CHANGE_TOPICS.contains(event.topic())
                 && event.arguments().get(1).equals(username);
-    }
-
-    private static Optional<Account> account(StoredRealmSecurity security, String username) {
-        return security.account(username).filter(found -> found.username().equals(username));
     }
 
     @Override
@@ -108,11 +101,11 @@ public final class SessionCloser implements SecurityEvent.Listener {
                 records.findUser(realm, username).map(UserRecord::ssoRealmUri).orElse(realm);
         for (StoredRealmSecurity security : directory.realms()) {
             if (security.usesUsersOf(realm) || security.usesUsersOf(credentialRealm)) {
-                Optional<Account> account = account(security, username);
+                Optional<Account> account = security.exactAccount(username);
                 if (account.filter(Account::isEnabled).isEmpty()) {
                     killDisabledOrDeleted(security, realm, username, account, callerSessionId);
                 } else if (credentialsChanged
-                        && hasCredentialsIn(security, account.get(), credentialRealm)) {
+                        && account.get().credentialRealm(security.uri()).equals(credentialRealm)) {
                     killSessions(
                             security,
                             username,
@@ -131,25 +124,14 @@ public final class SessionCloser implements SecurityEvent.Listener {
             Optional<Account> account,
             long exemptSessionId) {
         boolean isRealmUser = account.isPresent() || security.uri().equals(realm);
-        Set<String> names = usernameAndAliases(username, account);
+        var names = new HashSet<>(Set.of(username));
+        account.ifPresent(found -> names.addAll(found.user().aliases()));
         killSessions(
                 security,
                 username,
                 session -> isRealmUser ? hasAuthidIn(names, session) : isUser(username, session),
                 exemptSessionId,
                 "the user was disabled or deleted");
-    }
-
-    private static Set<String> usernameAndAliases(String username, Optional<Account> account) {
-        var names = new HashSet<>(Set.of(username));
-        account.ifPresent(found -> names.addAll(found.user().aliases()));
-        return names;
-    }
-
-    private static boolean hasCredentialsIn(
-            StoredRealmSecurity security, Account account, Uri credentialRealm) {
-        Uri sso = account.user().ssoRealmUri();
-        return credentialRealm.equals(sso == null ? security.uri() : sso);
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.patchbay.security.operation;
 
+import static io.patchbay.security.operation.OperationExecutor.requireRealm;
+
 import io.patchbay.security.key.KeyRing;
 import io.patchbay.security.key.SigningKey;
 import io.patchbay.security.realm.StoredRealmDirectory;
@@ -15,14 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Provides the keys with which realms sign tickets and tokens. Thread-safe and non-blocking. */
-public final class SigningKeyProvider {
-    private final StoredRealmDirectory directory;
-    private final OperationExecutor executor;
-
-    public SigningKeyProvider(StoredRealmDirectory directory, OperationExecutor executor) {
-        this.directory = directory;
-        this.executor = executor;
-    }
+public record SigningKeyProvider(StoredRealmDirectory directory, OperationExecutor executor) {
 
     /**
      * Returns the realm's active key, generating one if it has none. Fails with {@link
@@ -52,7 +47,7 @@ public final class SigningKeyProvider {
     private CompletionStage<SigningKey> generate(Uri uri) {
         return executor.submitGenerated(
                 (transaction, events) -> {
-                    RealmRecord realm = ensureKey(OperationExecutor.requireRealm(transaction, uri));
+                    RealmRecord realm = ensureKey(requireRealm(transaction, uri));
                     transaction.put(RecordId.realm(uri), realm.toJson());
                     return KeyRing.of(uri, realm.keys().signing()).first().orElseThrow();
                 });

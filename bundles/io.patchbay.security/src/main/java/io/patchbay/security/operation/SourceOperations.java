@@ -1,5 +1,9 @@
 package io.patchbay.security.operation;
 
+import static io.patchbay.security.operation.OperationExecutor.requireRealm;
+import static io.patchbay.security.operation.OperationRejectedException.INVALID_VALUE;
+import static io.patchbay.security.operation.OperationRejectedException.NOT_FOUND;
+
 import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RecordId;
@@ -11,7 +15,6 @@ import io.patchbay.wamp.Uri;
 import org.jspecify.annotations.Nullable;
 
 import java.net.InetAddress;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -23,21 +26,14 @@ import java.util.stream.Stream;
  * Management operations for a realm's sources, which define the addresses and authentication
  * methods allowed for users. Thread-safe.
  */
-public final class SourceOperations {
-    private final OperationExecutor executor;
-
-    public SourceOperations(OperationExecutor executor) {
-        this.executor = executor;
-    }
+public record SourceOperations(OperationExecutor executor) {
 
     public CompletionStage<List<Map<String, Object>>> add(Uri realm, Map<String, Object> data) {
         return executor.submit(
                 (transaction, events) -> {
+                    requireRealm(transaction, realm);
                     List<SourceRecord> sources =
-                            new RealmReader(transaction)
-                                    .sources(
-                                            OperationExecutor.requireRealm(transaction, realm),
-                                            OperationExecutor.cursor(data));
+                            new RealmReader(transaction).sources(realm, RequestData.reader(data));
                     for (SourceRecord source : sources) {
                         transaction.put(RecordId.source(realm, source), source.toJson());
                         events.add(event(realm, "added", source));
@@ -50,16 +46,7 @@ public final class SourceOperations {
     public CompletionStage<Void> remove(Uri realm, Collection<String> usernames, String cidr) {
         return executor.execute(
                 (transaction, events) -> {
-                    Cidr range = parseCidr(cidr);
-                    List<SourceRecord> toRemove =
-                            loadAll(transaction, realm)
-                                    .filter(source -> source.cidr().equals(range))
-                                    .filter(source -> matchesUsername(source, usernames))
-                                    .toList();
-                    if (toRemove.isEmpty()) {
-                        throw notFound(usernames, cidr);
-                    }
-                    for (SourceRecord source : toRemove) {
+                    for (SourceRecord source : find(transaction, realm, usernames, cidr)) {
                         transaction.remove(RecordId.source(realm, source));
                         events.add(event(realm, "deleted", source));
                     }
@@ -71,37 +58,34 @@ public final class SourceOperations {
             return Cidr.parse(cidr);
         } catch (IllegalArgumentException e) {
             throw new OperationRejectedException(
-                    OperationRejectedException.INVALID_VALUE,
+                    INVALID_VALUE,
                     "cidr is \"%s\", expected an address range".formatted(cidr),
                     "cidr");
         }
     }
 
-    private static boolean matchesUsername(SourceRecord source, Collection<String> usernames) {
-        return usernames.stream()
-                .map(PrincipalNames::normalize)
-                .anyMatch(source.username()::equals);
-    }
-
     /** Returns the sources with the given usernames and CIDR range. */
     public List<Map<String, Object>> get(Uri realm, Collection<String> usernames, String cidr) {
-        Cidr range = parseCidr(cidr);
-        List<Map<String, Object>> found =
-                loadAll(executor.records(), realm)
-                        .filter(source -> source.cidr().equals(range))
-                        .filter(source -> matchesUsername(source, usernames))
-                        .map(SourceRecord::toJson)
-                        .toList();
-        if (found.isEmpty()) {
-            throw notFound(usernames, cidr);
-        }
-        return found;
+        return find(executor.records(), realm, usernames, cidr).stream()
+                .map(SourceRecord::toJson)
+                .toList();
     }
 
-    private static OperationRejectedException notFound(Collection<String> usernames, String cidr) {
-        return new OperationRejectedException(
-                OperationRejectedException.NOT_FOUND,
-                "no source exists for users " + usernames + " and CIDR '" + cidr + "'");
+    private static List<SourceRecord> find(
+            RecordView records, Uri realm, Collection<String> usernames, String cidr) {
+        Cidr range = parseCidr(cidr);
+        List<String> names = usernames.stream().map(PrincipalNames::normalize).toList();
+        List<SourceRecord> found =
+                loadAll(records, realm)
+                        .filter(source -> source.cidr().equals(range))
+                        .filter(source -> names.contains(source.username()))
+                        .toList();
+        if (found.isEmpty()) {
+            throw new OperationRejectedException(
+                    NOT_FOUND,
+                    "no source exists for users " + usernames + " and CIDR '" + cidr + "'");
+        }
+        return found;
     }
 
     public List<Map<String, Object>> list(Uri realm) {
@@ -117,11 +101,7 @@ public final class SourceOperations {
             Uri realm, String username, @Nullable InetAddress address) {
         String name = PrincipalNames.normalize(username);
         return loadAll(executor.records(), realm)
-                .filter(
-                        source ->
-                                source.username().equals(name)
-                                        || (source.username().equals(PrincipalNames.ALL)
-                                                && !name.equals(PrincipalNames.ANONYMOUS)))
+                .filter(source -> source.appliesTo(name))
                 .filter(source -> address == null || source.cidr().contains(address))
                 .sorted(Comparator.comparingInt(source -> -source.cidr().prefixLength()))
                 .map(SourceRecord::toJson)
@@ -129,15 +109,8 @@ public final class SourceOperations {
     }
 
     private static Stream<SourceRecord> loadAll(RecordView records, Uri realm) {
-        OperationExecutor.requireRealm(records, realm);
-        var sources = new ArrayList<SourceRecord>();
-        records.forEach(
-                RecordId.SOURCES,
-                RecordId.prefix(realm),
-                (id, value) ->
-                        RecordView.read(id, value, SourceRecord::readStored)
-                                .ifPresent(sources::add));
-        return sources.stream();
+        requireRealm(records, realm);
+        return records.sources(realm).values().stream();
     }
 
     private static SecurityEvent event(Uri realm, String eventType, SourceRecord source) {

@@ -1,7 +1,15 @@
 package io.patchbay.security.operation;
 
-import io.patchbay.api.config.ConfigException;
+import static io.patchbay.security.operation.OperationExecutor.requireRealm;
+import static io.patchbay.security.operation.OperationRejectedException.ALREADY_EXISTS;
+import static io.patchbay.security.operation.OperationRejectedException.BAD_SIGNATURE;
+import static io.patchbay.security.operation.OperationRejectedException.NOT_ALLOWED;
+
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.store.WriteOrigin;
+import io.patchbay.security.operation.OperationExecutor.Operation;
+import io.patchbay.security.operation.OperationExecutor.VoidOperation;
+import io.patchbay.security.record.BlockingPasswordHasher;
 import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RealmRecord;
@@ -9,7 +17,6 @@ import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.RoleNameFormat;
-import io.patchbay.security.record.SourceRecord;
 import io.patchbay.security.record.UserDefinition;
 import io.patchbay.security.record.UserRecord;
 import io.patchbay.security.record.UserRecordBuilder;
@@ -27,35 +34,23 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Management operations for a realm's users. Thread-safe. */
-public final class UserOperations {
+public record UserOperations(
+        OperationExecutor executor,
+        AsyncPasswordHasher hasher,
+        long callerSessionId,
+        @Nullable Uri callerRealm) {
     private static final String ADDED = "bondy.user.added";
     private static final Set<String> IMMUTABLE_FIELDS = Set.of("username", "sso_realm_uri");
     private static final Set<String> DERIVED_FIELDS =
             Set.of("has_password", "has_authorized_keys", "sso_enabled");
 
-    private final OperationExecutor executor;
-    private final AsyncPasswordHasher hasher;
-    private final long callerSessionId;
-    private final @Nullable Uri callerRealm;
-
     /** Creates operations that cannot change existing SSO credentials; see {@link #forCaller}. */
     public UserOperations(OperationExecutor executor, AsyncPasswordHasher hasher) {
         this(executor, hasher, 0, null);
-    }
-
-    private UserOperations(
-            OperationExecutor executor,
-            AsyncPasswordHasher hasher,
-            long callerSessionId,
-            @Nullable Uri callerRealm) {
-        this.executor = executor;
-        this.hasher = hasher;
-        this.callerSessionId = callerSessionId;
-        this.callerRealm = callerRealm;
     }
 
     /**
@@ -85,27 +80,23 @@ public final class UserOperations {
      */
     static void checkNewSsoLink(RecordView records, Uri realm, UserDefinition user) {
         Uri sso = user.user().ssoRealmUri();
-        String name = user.user().username();
+        String name = user.username();
         if (sso != null
                 && user.hasCredentials()
                 && records.hasUser(sso, name)
                 && records.findUser(realm, name).map(UserRecord::ssoRealmUri).isEmpty()) {
             throw new OperationRejectedException(
-                    OperationRejectedException.ALREADY_EXISTS,
-                    "user '"
-                            + name
-                            + "' already exists in SSO realm "
-                            + sso
-                            + "; verify its owner, then link it without credentials");
+                    ALREADY_EXISTS,
+                    "user '%s' already exists in SSO realm %s; verify its owner, then link it without credentials"
+                            .formatted(name, sso));
         }
     }
 
     /** A link outlives a deleted SSO user, so recreating that user would take over the link. */
     private static boolean isLinkedByOtherRealm(
             RecordTransaction transaction, Uri ownRealm, Uri sso, String username) {
-        var realms = new ArrayList<Uri>();
-        transaction.forEach(RecordId.REALMS, "", (id, value) -> realms.add(id.realm()));
-        return realms.stream()
+        return transaction.ids(RecordId.REALMS, "").stream()
+                .map(RecordId::realm)
                 .filter(realm -> !realm.equals(ownRealm))
                 .flatMap(realm -> transaction.findUser(realm, username).stream())
                 .anyMatch(user -> Objects.equals(sso, user.ssoRealmUri()));
@@ -113,81 +104,46 @@ public final class UserOperations {
 
     /** Adds a user, and also creates it in its SSO realm if it does not exist there. */
     public CompletionStage<Map<String, Object>> add(Uri realm, Map<String, Object> data) {
-        return hashPassword(realm, data)
-                .thenCompose(
-                        passwordHash ->
-                                executor.submit(
-                                        (transaction, events) -> {
-                                            UserDefinition user =
-                                                    read(
-                                                            transaction,
-                                                            realm,
-                                                            OperationExecutor.cursor(
-                                                                    withoutDerived(data)));
-                                            String name = user.user().username();
-                                            if (transaction.hasUser(realm, name)) {
-                                                throw new OperationRejectedException(
-                                                        OperationRejectedException.ALREADY_EXISTS,
-                                                        "user '" + name + "' already exists");
-                                            }
-                                            put(
-                                                    transaction,
-                                                    realm,
-                                                    user,
-                                                    passwordHash,
-                                                    user.hasCredentials());
-                                            events.add(
-                                                    new SecurityEvent(realm, ADDED, List.of(name)));
-                                            return checkDerived(
-                                                    data, view(transaction, realm, name));
-                                        }));
+        return hashPassword(realm, data).thenCompose(hash -> add(realm, data, hash));
+    }
+
+    private CompletionStage<Map<String, Object>> add(
+            Uri realm, Map<String, Object> data, Map<String, Object> passwordHash) {
+        Map<String, Object> fields = RequestData.withoutFields(data, DERIVED_FIELDS);
+        return executor.submit(
+                (transaction, events) -> {
+                    UserDefinition user = read(transaction, realm, RequestData.reader(fields));
+                    String name = user.username();
+                    if (transaction.hasUser(realm, name)) {
+                        throw OperationRejectedException.alreadyExists("user", name);
+                    }
+                    put(transaction, realm, user, passwordHash, user.hasCredentials());
+                    events.add(new SecurityEvent(realm, ADDED, List.of(name)));
+                    return RequestData.checkDerived(
+                            data, DERIVED_FIELDS, view(transaction, realm, name));
+                });
     }
 
     /** Updates the given fields and leaves the others unchanged. */
     public CompletionStage<Map<String, Object>> update(
             Uri realm, String username, Map<String, Object> data) {
-        return update(realm, username, data, transaction -> {});
-    }
-
-    private CompletionStage<Map<String, Object>> update(
-            Uri realm,
-            String username,
-            Map<String, Object> data,
-            Consumer<RecordTransaction> precondition) {
         return hashPassword(realm, data)
-                .thenCompose(
-                        passwordHash ->
-                                executor.submit(
-                                        (transaction, events) -> {
-                                            precondition.accept(transaction);
-                                            applyUpdate(
-                                                    transaction,
-                                                    realm,
-                                                    username,
-                                                    withoutDerived(data),
-                                                    passwordHash);
-                                            String name =
-                                                    find(transaction, realm, username).username();
-                                            events.add(event(realm, "updated", name));
-                                            if (changesCredentials(data)) {
-                                                executor.markCredentialsChanged(
-                                                        transaction, realm, name);
-                                                events.add(
-                                                        event(realm, "credentials_changed", name));
-                                            }
-                                            return checkDerived(
-                                                    data, view(transaction, realm, name));
-                                        }));
+                .thenCompose(hash -> executor.submit(updateOperation(realm, username, data, hash)));
     }
 
-    private static Map<String, Object> withoutDerived(Map<String, Object> data) {
-        return OperationExecutor.withoutFields(data, DERIVED_FIELDS);
-    }
-
-    private static Map<String, Object> checkDerived(
-            Map<String, Object> data, Map<String, Object> view) {
-        OperationExecutor.checkDerived(data, DERIVED_FIELDS, view);
-        return view;
+    private Operation<Map<String, Object>> updateOperation(
+            Uri realm, String username, Map<String, Object> data, Map<String, Object> hash) {
+        Map<String, Object> fields = RequestData.withoutFields(data, DERIVED_FIELDS);
+        return (transaction, events) -> {
+            applyUpdate(transaction, realm, username, fields, hash);
+            String name = find(transaction, realm, username).username();
+            events.add(event(realm, "updated", name));
+            if (changesCredentials(data)) {
+                executor.markCredentialsChanged(transaction, realm, name);
+                events.add(event(realm, "credentials_changed", name));
+            }
+            return RequestData.checkDerived(data, DERIVED_FIELDS, view(transaction, realm, name));
+        };
     }
 
     private static boolean changesCredentials(Map<String, Object> data) {
@@ -201,26 +157,19 @@ public final class UserOperations {
             Map<String, Object> data,
             Map<String, Object> passwordHash) {
         UserRecord previous = find(transaction, realm, username);
-        UserDefinition user =
-                read(
-                        transaction,
-                        realm,
-                        OperationExecutor.merge(editableFields(previous), data, IMMUTABLE_FIELDS));
+        ConfigReader merged = RequestData.merge(editableFields(previous), data, IMMUTABLE_FIELDS);
+        UserDefinition user = read(transaction, realm, merged);
         previous.aliases().stream()
                 .filter(alias -> !user.user().aliases().contains(alias))
                 .forEach(alias -> transaction.remove(RecordId.alias(realm, alias)));
-        put(
-                transaction,
-                realm,
-                user,
-                passwordHash,
-                user.hasCredentials() || changesCredentials(data));
+        boolean setsCredentials = user.hasCredentials() || changesCredentials(data);
+        put(transaction, realm, user, passwordHash, setsCredentials);
     }
 
     /** Returns the stored fields that are valid input for an update. */
     private static Map<String, Object> editableFields(UserRecord user) {
         var fields = new LinkedHashMap<>(user.toJson());
-        fields.keySet().retainAll(UserRecord.fieldNames());
+        fields.keySet().retainAll(UserRecord.FIELDS);
         if (user.ssoRealmUri() != null) {
             fields.remove("authorized_keys");
         }
@@ -251,40 +200,37 @@ public final class UserOperations {
             return update(realm, username, data).thenApply(user -> null);
         }
         var authorized = new UserOperations(executor, hasher, callerSessionId, RealmRecord.MASTER);
-        return verifyOldPassword(realm, username, oldPassword)
-                .thenCompose(unchanged -> authorized.update(realm, username, data, unchanged))
-                .thenApply(user -> null);
+        return RequestData.prepare(
+                () -> authorized.verifyAndUpdate(realm, username, data, oldPassword));
     }
 
     /**
-     * Verifies the old password. Returns a check that the name still refers to the verified
-     * credentials, because the user can be replaced while passwords are being hashed.
+     * Verifies the old password and applies the update. The transaction checks that the name still
+     * refers to the verified credentials, because the user can be replaced while passwords are
+     * being hashed.
      */
-    private CompletionStage<Consumer<RecordTransaction>> verifyOldPassword(
-            Uri realm, String username, String oldPassword) {
-        try {
-            UserRecord verified = credentialOwner(executor.records(), realm, username);
-            Consumer<RecordTransaction> unchanged =
-                    transaction ->
-                            requireOldPassword(
+    private CompletionStage<Void> verifyAndUpdate(
+            Uri realm, String username, Map<String, Object> data, String oldPassword) {
+        UserRecord verified = credentialOwner(executor.records(), realm, username);
+        Function<Map<String, Object>, VoidOperation> update =
+                hash ->
+                        (transaction, events) -> {
+                            String current =
                                     credentialOwner(transaction, realm, username)
-                                            .credentialsDigest()
-                                            .equals(verified.credentialsDigest()));
-            return hasher.verify(verified.passwordHash(), oldPassword)
-                    .thenApply(
-                            valid -> {
-                                requireOldPassword(valid);
-                                return unchanged;
-                            });
-        } catch (OperationRejectedException e) {
-            return CompletableFuture.failedStage(e);
-        }
+                                            .credentialsDigest();
+                            requireOldPassword(current.equals(verified.credentialsDigest()));
+                            updateOperation(realm, username, data, hash).run(transaction, events);
+                        };
+        return hasher.verify(verified.passwordHash(), oldPassword)
+                .thenAccept(UserOperations::requireOldPassword)
+                .thenCompose(valid -> hashPassword(realm, data))
+                .thenApply(update)
+                .thenCompose(executor::execute);
     }
 
     private static void requireOldPassword(boolean matches) {
         if (!matches) {
-            throw new OperationRejectedException(
-                    OperationRejectedException.BAD_SIGNATURE, "the old password is incorrect");
+            throw new OperationRejectedException(BAD_SIGNATURE, "the old password is incorrect");
         }
     }
 
@@ -329,20 +275,15 @@ public final class UserOperations {
      */
     public CompletionStage<Void> replacePasswordHash(
             Uri realm, String username, Map<String, Object> previous, Map<String, Object> newHash) {
-        return executor.submitGenerated(
-                        (transaction, events) -> {
-                            transaction
-                                    .findUser(realm, username)
-                                    .filter(user -> user.passwordHash().equals(previous))
-                                    .ifPresent(
-                                            user ->
-                                                    transaction.put(
-                                                            RecordId.user(realm, username),
-                                                            user.withRehashedPassword(newHash)
-                                                                    .toJson()));
-                            return transaction;
-                        })
-                .thenAccept(transaction -> {});
+        RecordId id = RecordId.user(realm, username);
+        return executor.execute(
+                (transaction, events) -> {
+                    UserRecord user = transaction.findUser(realm, username).orElse(null);
+                    if (user != null && user.passwordHash().equals(previous)) {
+                        transaction.put(id, user.withRehashedPassword(newHash).toJson());
+                    }
+                },
+                WriteOrigin.GENERATED);
     }
 
     /** Deletes a user with its aliases and its own sources and grants. */
@@ -350,26 +291,17 @@ public final class UserOperations {
         return executor.execute(
                 (transaction, events) -> {
                     UserRecord user = find(transaction, realm, username);
-                    transaction.remove(RecordId.user(realm, user.username()));
+                    String name = user.username();
+                    String role = RoleNameFormat.user(name);
+                    transaction.remove(RecordId.user(realm, name));
                     user.aliases()
                             .forEach(alias -> transaction.remove(RecordId.alias(realm, alias)));
-                    GroupOperations.removeGrants(
-                            transaction, realm, RoleNameFormat.user(user.username()));
-                    removeSources(transaction, realm, user.username());
-                    events.add(event(realm, "deleted", user.username()));
+                    transaction.removeIf(
+                            transaction.grants(realm), grant -> grant.role().equals(role));
+                    transaction.removeIf(
+                            transaction.sources(realm), source -> source.username().equals(name));
+                    events.add(event(realm, "deleted", name));
                 });
-    }
-
-    private static void removeSources(RecordTransaction transaction, Uri realm, String username) {
-        var toRemove = new ArrayList<RecordId>();
-        transaction.forEach(
-                RecordId.SOURCES,
-                RecordId.prefix(realm),
-                (id, value) ->
-                        RecordView.read(id, value, SourceRecord::readStored)
-                                .filter(source -> source.username().equals(username))
-                                .ifPresent(source -> toRemove.add(id)));
-        toRemove.forEach(transaction::remove);
     }
 
     /** Returns the public view of a user, which contains no credentials. */
@@ -390,7 +322,7 @@ public final class UserOperations {
     public List<Map<String, Object>> list(
             Uri realm, String after, int limit, Predicate<UserRecord> condition) {
         RecordView records = executor.records();
-        OperationExecutor.requireRealm(records, realm);
+        requireRealm(records, realm);
         String afterKey = RecordId.user(realm, PrincipalNames.normalize(after)).key();
         var list = new ArrayList<Map<String, Object>>();
         records.forEach(
@@ -437,46 +369,34 @@ public final class UserOperations {
     }
 
     private static UserRecord find(RecordView records, Uri realm, String username) {
-        OperationExecutor.requireRealm(records, realm);
-        String name = PrincipalNames.normalize(username);
-        return records.findUser(realm, name)
-                .or(
-                        () ->
-                                records.alias(realm, name)
-                                        .flatMap(owner -> records.findUser(realm, owner)))
-                .orElseThrow(
-                        () ->
-                                new OperationRejectedException(
-                                        OperationRejectedException.NOT_FOUND,
-                                        "user '" + username + "' does not exist"));
+        requireRealm(records, realm);
+
+        return records.findUserOrAlias(realm, PrincipalNames.normalize(username))
+                .orElseThrow(() -> OperationRejectedException.notFound("user", username));
     }
 
     /** Hashes the password in the request data. The result is empty if there is none. */
     private CompletionStage<Map<String, Object>> hashPassword(Uri realm, Map<String, Object> data) {
-        ConfigReader reader = OperationExecutor.cursor(data).get("password");
+        ConfigReader reader = RequestData.reader(data).get("password");
         if (reader.value() == null) {
             return CompletableFuture.completedStage(Map.of());
         }
-        try {
-            String password = UserDefinition.readPassword(reader);
-            return hasher.hash(password, credentialRealm(realm, data));
-        } catch (ConfigException e) {
-            return CompletableFuture.failedStage(OperationRejectedException.of(e));
-        } catch (OperationRejectedException e) {
-            return CompletableFuture.failedStage(e);
-        }
+        return RequestData.prepare(
+                () ->
+                        hasher.hash(
+                                UserDefinition.readPassword(reader), credentialRealm(realm, data)));
     }
 
     private RealmRecord credentialRealm(Uri realm, Map<String, Object> data) {
         RecordView records = executor.records();
-        RealmRecord userRealm = OperationExecutor.requireRealm(records, realm);
+        RealmRecord userRealm = requireRealm(records, realm);
         return data.get("sso_realm_uri") instanceof String sso
                 ? records.realm(Uri.of(PrincipalNames.normalize(sso))).orElse(userRealm)
                 : userRealm;
     }
 
     private static UserDefinition read(RecordView records, Uri realm, ConfigReader data) {
-        return new RealmReader(records).user(OperationExecutor.requireRealm(records, realm), data);
+        return new RealmReader(records).user(requireRealm(records, realm), data);
     }
 
     /** Writes a user. This is the only method that writes to the SSO realm, so it checks access. */
@@ -487,28 +407,20 @@ public final class UserOperations {
             Map<String, Object> passwordHash,
             boolean setsCredentials) {
         Uri sso = user.user().ssoRealmUri();
-        String name = user.user().username();
+        String name = user.username();
+        RealmRecord userRealm = requireRealm(transaction, realm);
+        RealmRecord ssoRealm = sso == null ? null : requireRealm(transaction, sso);
+        BlockingPasswordHasher precomputed = (username, password, target, previous) -> passwordHash;
+        String newId = UUID.randomUUID().toString();
         Map<RecordId, byte[]> records =
-                new UserRecordBuilder(
-                                transaction,
-                                (username, password, targetRealm, previous) -> passwordHash,
-                                UUID.randomUUID().toString(),
-                                callerSessionId)
-                        .build(
-                                OperationExecutor.requireRealm(transaction, realm),
-                                user,
-                                sso == null
-                                        ? null
-                                        : OperationExecutor.requireRealm(transaction, sso));
+                new UserRecordBuilder(transaction, precomputed, newId, callerSessionId)
+                        .build(userRealm, user, ssoRealm);
         if (sso != null && isProtected(transaction, realm, sso, name)) {
             if (setsCredentials) {
                 throw new OperationRejectedException(
-                        OperationRejectedException.NOT_ALLOWED,
-                        "the credentials of '"
-                                + name
-                                + "' are stored in SSO realm "
-                                + sso
-                                + " and can be changed only there");
+                        NOT_ALLOWED,
+                        "the credentials of '%s' are stored in SSO realm %s and can be changed only there"
+                                .formatted(name, sso));
             }
             records.remove(RecordId.user(sso, name)); // do not recreate a deleted SSO user
         }
@@ -517,17 +429,13 @@ public final class UserOperations {
     }
 
     private SecurityEvent event(Uri realm, String eventType, String name) {
-        return event(realm, eventType, name, callerSessionId);
-    }
-
-    private static SecurityEvent event(
-            Uri realm, String eventType, String name, long callerSessionId) {
         return new SecurityEvent(
                 realm, "bondy.user." + eventType, List.of(realm.toString(), name), callerSessionId);
     }
 
     /** Creates the {@code bondy.user.logged_in} event. */
     public static SecurityEvent loggedInEvent(Uri realm, String username) {
-        return event(realm, "logged_in", username, 0);
+        return new SecurityEvent(
+                realm, "bondy.user.logged_in", List.of(realm.toString(), username));
     }
 }

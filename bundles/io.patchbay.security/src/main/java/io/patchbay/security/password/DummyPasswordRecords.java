@@ -3,6 +3,7 @@ package io.patchbay.security.password;
 import io.patchbay.api.auth.CraKey;
 import io.patchbay.api.auth.ScramKey;
 
+import java.nio.ByteBuffer;
 import java.util.Base64;
 
 /**
@@ -35,19 +36,12 @@ public final class DummyPasswordRecords {
                         ? PasswordOptions.DEFAULT_CRA_ITERATIONS
                         : options.craIterations();
         Base64.Encoder base64 = Base64.getEncoder();
-        var cra =
-                new CraKey(
-                        base64.encodeToString(salts.next()),
-                        iterations,
-                        Kdf.KEY_BYTES,
-                        base64.encode(nextKey(salts)));
+        String salt = base64.encodeToString(salts.next());
+        var cra = new CraKey(salt, iterations, Kdf.KEY_BYTES, base64.encode(nextKey(salts)));
         return new PasswordRecord(scram, cra);
     }
 
     private static byte[] nextKey(SaltGenerator salts) {
-        byte[] key = new byte[2 * SaltGenerator.LENGTH];
-        System.arraycopy(salts.next(), 0, key, 0, SaltGenerator.LENGTH);
-        System.arraycopy(salts.next(), 0, key, SaltGenerator.LENGTH, SaltGenerator.LENGTH);
-        return key;
+        return ByteBuffer.allocate(Kdf.KEY_BYTES).put(salts.next()).put(salts.next()).array();
     }
 }

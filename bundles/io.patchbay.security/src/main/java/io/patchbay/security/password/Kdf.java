@@ -13,49 +13,32 @@ import javax.crypto.spec.PBEKeySpec;
  */
 public enum Kdf {
     /** Argon2id, which is memory-hard and thus resists attacks with specialized hardware. */
-    ARGON2ID("argon2id13", 2, 1, 100, 19_456, 8, 1 << 20) {
-        @Override
-        byte[] derive(String password, byte[] salt, int iterations, int memoryKib) {
-            return Argon2.hash(password, salt, iterations, memoryKib);
-        }
-    },
+    ARGON2ID("argon2id13", new Range(2, 1, 100), new Range(19_456, 8, 1 << 20)),
     /** PBKDF2 with HMAC-SHA256. */
-    PBKDF2("pbkdf2", 600_000, 4096, 10_000_000, 0, 0, 0) {
-        @Override
-        byte[] derive(String password, byte[] salt, int iterations, int memoryKib) {
-            return pbkdf2(password, salt, iterations);
-        }
-    };
+    PBKDF2("pbkdf2", new Range(600_000, 4096, 10_000_000), new Range(0, 0, 0));
 
     /** The length of a derived key. */
     static final int KEY_BYTES = 32;
 
     private final String wireName;
-    private final int defaultIterations;
-    private final int minIterations;
-    private final int maxIterations;
-    private final int defaultMemoryKib;
-    private final int minMemoryKib;
-    private final int maxMemoryKib;
+    private final Range iterations;
+    private final Range memoryKib;
 
-    Kdf(
-            String wireName,
-            int defaultIterations,
-            int minIterations,
-            int maxIterations,
-            int defaultMemoryKib,
-            int minMemoryKib,
-            int maxMemoryKib) {
+    /** The default and the inclusive limits of a cost parameter. */
+    public record Range(int defaultValue, int min, int max) {}
+
+    Kdf(String wireName, Range iterations, Range memoryKib) {
         this.wireName = wireName;
-        this.defaultIterations = defaultIterations;
-        this.minIterations = minIterations;
-        this.maxIterations = maxIterations;
-        this.defaultMemoryKib = defaultMemoryKib;
-        this.minMemoryKib = minMemoryKib;
-        this.maxMemoryKib = maxMemoryKib;
+        this.iterations = iterations;
+        this.memoryKib = memoryKib;
     }
 
-    abstract byte[] derive(String password, byte[] salt, int iterations, int memoryKib);
+    byte[] derive(String password, byte[] salt, int iterations, int memoryKib) {
+        return switch (this) {
+            case ARGON2ID -> Argon2.hash(password, salt, iterations, memoryKib);
+            case PBKDF2 -> pbkdf2(password, salt, iterations);
+        };
+    }
 
     /** Returns the name used in {@code CHALLENGE.Details.kdf} of WAMP-SCRAM. */
     public String wireName() {
@@ -66,31 +49,15 @@ public enum Kdf {
         return Stream.of(values()).filter(kdf -> kdf.wireName.equals(wireName)).findFirst();
     }
 
-    public int defaultIterations() {
-        return defaultIterations;
+    public Range iterations() {
+        return iterations;
     }
 
-    public int minIterations() {
-        return minIterations;
+    public Range memoryKib() {
+        return memoryKib;
     }
 
-    public int maxIterations() {
-        return maxIterations;
-    }
-
-    public int defaultMemoryKib() {
-        return defaultMemoryKib;
-    }
-
-    public int minMemoryKib() {
-        return minMemoryKib;
-    }
-
-    public int maxMemoryKib() {
-        return maxMemoryKib;
-    }
-
-    private static byte[] pbkdf2(String password, byte[] salt, int iterations) {
+    static byte[] pbkdf2(String password, byte[] salt, int iterations) {
         var spec = new PBEKeySpec(password.toCharArray(), salt, iterations, KEY_BYTES * 8);
         try {
             return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")

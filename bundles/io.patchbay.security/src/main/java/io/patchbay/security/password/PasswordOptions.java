@@ -19,16 +19,15 @@ public record PasswordOptions(Kdf kdf, int iterations, int memoryKib, int craIte
     public static final PasswordOptions DEFAULT =
             new PasswordOptions(
                     Kdf.ARGON2ID,
-                    Kdf.ARGON2ID.defaultIterations(),
-                    Kdf.ARGON2ID.defaultMemoryKib(),
+                    Kdf.ARGON2ID.iterations().defaultValue(),
+                    Kdf.ARGON2ID.memoryKib().defaultValue(),
                     0);
 
     /** The count that Bondy clients expect. Clients derive the key at every login. */
     public static final int DEFAULT_CRA_ITERATIONS = 10_000;
 
-    public static final int MIN_CRA_ITERATIONS = 4096;
-
-    public static final int MAX_CRA_ITERATIONS = 1_000_000;
+    public static final Kdf.Range CRA_ITERATIONS =
+            new Kdf.Range(DEFAULT_CRA_ITERATIONS, 4096, 1_000_000);
 
     /** Returns a copy with the given WAMP-CRA iteration count. */
     public PasswordOptions withCra(int iterations) {

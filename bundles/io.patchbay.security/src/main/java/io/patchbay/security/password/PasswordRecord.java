@@ -4,6 +4,7 @@ import com.ongres.saslprep.SASLprep;
 
 import io.patchbay.api.auth.CraKey;
 import io.patchbay.api.auth.ScramKey;
+import io.patchbay.support.crypto.Hashes;
 
 import org.jspecify.annotations.Nullable;
 
@@ -25,22 +26,23 @@ public record PasswordRecord(ScramKey scram, @Nullable CraKey cra) {
     /** Hashes a password. Blocks for the duration of the key derivation. */
     static PasswordRecord of(String password, PasswordOptions options, SaltGenerator salts) {
         byte[] salt = salts.next();
+        Kdf kdf = options.kdf();
         byte[] saltedPassword =
-                options.kdf()
-                        .derive(
-                                saslPrep(password),
-                                salt,
-                                options.iterations(),
-                                options.memoryKib());
+                kdf.derive(saslPrep(password), salt, options.iterations(), options.memoryKib());
         var scram =
                 new ScramKey(
-                        options.kdf().wireName(),
+                        kdf.wireName(),
                         salt,
                         options.iterations(),
                         options.memoryKib(),
-                        Scram.storedKey(saltedPassword),
-                        Scram.serverKey(saltedPassword));
+                        storedKey(saltedPassword),
+                        Hashes.hmacSha256(saltedPassword, "Server Key"));
         return new PasswordRecord(scram, cra(password, options, salts));
+    }
+
+    /** Derives the key defined in "Data Stored on the Server" of WAMP-SCRAM. */
+    private static byte[] storedKey(byte[] saltedPassword) {
+        return Hashes.sha256(Hashes.hmacSha256(saltedPassword, "Client Key"));
     }
 
     private static @Nullable CraKey cra(
@@ -50,25 +52,17 @@ public record PasswordRecord(ScramKey scram, @Nullable CraKey cra) {
         }
         String salt = BASE64.encodeToString(salts.next());
         byte[] key =
-                Kdf.PBKDF2.derive(
-                        password,
-                        salt.getBytes(StandardCharsets.UTF_8),
-                        options.craIterations(),
-                        0);
+                Kdf.pbkdf2(
+                        password, salt.getBytes(StandardCharsets.UTF_8), options.craIterations());
         return new CraKey(salt, options.craIterations(), Kdf.KEY_BYTES, BASE64.encode(key));
     }
 
     /** Verifies a password. Runs the full key derivation whether or not it is correct. */
     boolean matches(String password) {
+        Kdf kdf = Kdf.of(scram.kdf()).orElseThrow();
         byte[] saltedPassword =
-                Kdf.of(scram.kdf())
-                        .orElseThrow()
-                        .derive(
-                                saslPrep(password),
-                                scram.salt(),
-                                scram.iterations(),
-                                scram.memory());
-        return MessageDigest.isEqual(Scram.storedKey(saltedPassword), scram.storedKey());
+                kdf.derive(saslPrep(password), scram.salt(), scram.iterations(), scram.memory());
+        return MessageDigest.isEqual(storedKey(saltedPassword), scram.storedKey());
     }
 
     /**

@@ -1,8 +1,8 @@
 package io.patchbay.security.password;
 
 import io.patchbay.support.crypto.Hashes;
+import io.patchbay.support.crypto.RandomSecrets;
 
-import java.security.SecureRandom;
 import java.util.Arrays;
 
 /** A source of salts. */
@@ -15,12 +15,7 @@ interface SaltGenerator {
 
     /** Returns a generator of cryptographically random salts. */
     static SaltGenerator random() {
-        var random = new SecureRandom();
-        return () -> {
-            byte[] salt = new byte[LENGTH];
-            random.nextBytes(salt);
-            return salt;
-        };
+        return () -> RandomSecrets.bytes(LENGTH);
     }
 
     /**

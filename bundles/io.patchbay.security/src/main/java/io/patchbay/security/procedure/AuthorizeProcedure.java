@@ -1,7 +1,7 @@
 package io.patchbay.security.procedure;
 
+import static io.patchbay.security.operation.OperationRejectedException.notFound;
 import static io.patchbay.security.procedure.SourceAndGrantProcedures.invalid;
-import static io.patchbay.security.procedure.SourceAndGrantProcedures.notFound;
 
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.permission.Action;
@@ -60,12 +60,11 @@ record AuthorizeProcedure(StoredRealmSecurity security, ManagementCall call) {
 
     private CompletionStage<Boolean> authorize(
             Identity identity, String permission, Uri resource, MatchPolicy match) {
-        return GrantRecord.action(permission)
-                .map(action -> authorize(identity, action, resource, match))
-                .orElseGet(
-                        () ->
-                                CompletableFuture.completedStage(
-                                        security.isGranted(identity, permission, resource, match)));
+        Optional<Action> action = GrantRecord.action(permission);
+        return action.isPresent()
+                ? authorize(identity, action.get(), resource, match)
+                : CompletableFuture.completedStage(
+                        security.isGranted(identity, permission, resource, match));
     }
 
     /** Authorizes an action as for a WAMP message, including any dynamic authorizer. */

@@ -1,7 +1,6 @@
 package io.patchbay.security.procedure;
 
 import io.patchbay.api.management.ManagementProcedure;
-import io.patchbay.security.oauth.OAuthAccountOperations;
 import io.patchbay.security.oauth.OAuthTokenIssuer;
 import io.patchbay.security.operation.AsyncPasswordHasher;
 import io.patchbay.security.operation.GrantOperations;
@@ -14,7 +13,6 @@ import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.ticket.TicketIssuer;
 
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Assembles all management procedures of the security bundle. */
 public final class SecurityProcedures {
@@ -34,28 +32,13 @@ public final class SecurityProcedures {
         var groups = new GroupOperations(executor);
         var sources = new SourceOperations(executor);
         var grants = new GrantOperations(executor);
-        return Stream.of(
-                        new RealmProcedures(realms, grants).all(),
-                        new UserProcedures(users, grants).all(),
-                        new GroupProcedures(groups, grants).all(),
-                        new SourceAndGrantProcedures(sources, grants, directory).all(),
-                        new TicketProcedures(tickets).all(),
-                        new OAuthProcedures(
-                                        tokens,
-                                        OAuthAccountOperations.clients(users, groups),
-                                        OAuthAccountOperations.owners(users, groups))
-                                .all())
-                .flatMap(List::stream)
-                .map(SecurityProcedures::withErrorMapping)
-                .toList();
-    }
-
-    private static ManagementProcedure withErrorMapping(ManagementProcedure procedure) {
-        return new ManagementProcedure(
-                procedure.name(),
-                procedure.scope(),
-                procedure.required(),
-                procedure.optional(),
-                ProcedureResults.withErrorMapping(procedure.handler()));
+        var table = new ProcedureTable();
+        new RealmProcedures(realms, grants).addTo(table);
+        new UserProcedures(users, grants).addTo(table);
+        new GroupProcedures(groups, grants).addTo(table);
+        new SourceAndGrantProcedures(sources, grants, directory).addTo(table);
+        new TicketProcedures(tickets).addTo(table);
+        new OAuthProcedures(tokens, users, groups).addTo(table);
+        return table.procedures();
     }
 }

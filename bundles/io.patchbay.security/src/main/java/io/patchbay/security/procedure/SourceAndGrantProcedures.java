@@ -1,10 +1,9 @@
 package io.patchbay.security.procedure;
 
-import static io.patchbay.api.management.ManagementProcedure.inRealm;
+import static io.patchbay.security.operation.OperationRejectedException.notFound;
 
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
-import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.session.WampException;
 import io.patchbay.security.operation.GrantOperations;
 import io.patchbay.security.operation.SourceOperations;
@@ -12,6 +11,7 @@ import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.realm.StoredRealmSecurity;
 import io.patchbay.support.net.Cidr;
 import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,48 +20,42 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** The {@code bondy.source.*}, {@code bondy.grant.*} and {@code bondy.rbac.*} procedures. */
-final class SourceAndGrantProcedures {
-    private final SourceOperations sources;
-    private final GrantOperations grants;
-    private final StoredRealmDirectory directory;
+record SourceAndGrantProcedures(
+        SourceOperations sources, GrantOperations grants, StoredRealmDirectory directory) {
 
-    SourceAndGrantProcedures(
-            SourceOperations sources, GrantOperations grants, StoredRealmDirectory directory) {
-        this.sources = sources;
-        this.grants = grants;
-        this.directory = directory;
+    void addTo(ProcedureTable table) {
+        table.inRealm("source.add", "data").returnsAsync(this::addSource);
+        table.inRealm("source.get", "usernames", "cidr")
+                .returns(
+                        call -> sources.get(call.realm(), usernames(call), call.stringArg("cidr")));
+        table.inRealm("source.list").returns(call -> sources.list(call.realm()));
+        table.inRealm("source.match", "username").optional("ip").returns(this::matchSources);
+        table.inRealm("source.delete", "usernames", "cidr")
+                .runs(
+                        call ->
+                                sources.remove(
+                                        call.realm(), usernames(call), call.stringArg("cidr")));
+        table.inRealm("grant.create", "data")
+                .runs(call -> grants.create(call.realm(), call.dictArg("data")));
+        table.inRealm("grant.revoke", "data")
+                .runs(call -> grants.revoke(call.realm(), call.dictArg("data")));
+        table.inRealm("rbac.authorize", "authid", "permission", "resource")
+                .optional("context")
+                .handledBy(this::authorize);
     }
 
-    List<ManagementProcedure> all() {
-        return List.of(
-                inRealm("source.add", this::addSource, "data"),
-                inRealm("source.get", this::getSources, "usernames", "cidr"),
-                inRealm("source.list", call -> ProcedureResults.of(sources.list(call.realm()))),
-                inRealm("source.match", this::matchSources, "username").withOptionalArgs("ip"),
-                inRealm("source.delete", this::deleteSources, "usernames", "cidr"),
-                inRealm("grant.create", this::createGrant, "data"),
-                inRealm("grant.revoke", this::revokeGrant, "data"),
-                inRealm("rbac.authorize", this::authorize, "authid", "permission", "resource")
-                        .withOptionalArgs("context"));
+    private static List<String> usernames(ManagementCall call) {
+        return call.stringListArg("usernames");
     }
 
-    private CompletionStage<Payload> addSource(ManagementCall call) {
-        return ProcedureResults.fromStage(
-                sources.add(call.realm(), call.dictArg("data"))
-                        .thenApply(added -> added.size() == 1 ? added.get(0) : added));
+    private CompletionStage<?> addSource(ManagementCall call) {
+        return sources.add(call.realm(), call.dictArg("data"))
+                .thenApply(added -> added.size() == 1 ? added.get(0) : added);
     }
 
-    private CompletionStage<Payload> getSources(ManagementCall call) {
-        return ProcedureResults.of(
-                sources.get(call.realm(), call.stringListArg("usernames"), call.stringArg("cidr")));
-    }
-
-    private CompletionStage<Payload> matchSources(ManagementCall call) {
-        return ProcedureResults.of(
-                sources.match(
-                        call.realm(),
-                        call.stringArg("username"),
-                        address(call.optionalStringArg("ip"))));
+    private List<?> matchSources(ManagementCall call) {
+        String username = call.stringArg("username");
+        return sources.match(call.realm(), username, address(call.optionalStringArg("ip")));
     }
 
     private static @Nullable InetAddress address(@Nullable String ip) {
@@ -75,31 +69,11 @@ final class SourceAndGrantProcedures {
         }
     }
 
-    private CompletionStage<Payload> deleteSources(ManagementCall call) {
-        return ProcedureResults.emptyAfter(
-                sources.remove(
-                        call.realm(), call.stringListArg("usernames"), call.stringArg("cidr")));
-    }
-
-    private CompletionStage<Payload> createGrant(ManagementCall call) {
-        return ProcedureResults.emptyAfter(grants.create(call.realm(), call.dictArg("data")));
-    }
-
-    private CompletionStage<Payload> revokeGrant(ManagementCall call) {
-        return ProcedureResults.emptyAfter(grants.revoke(call.realm(), call.dictArg("data")));
-    }
-
     private CompletionStage<Payload> authorize(ManagementCall call) {
+        Uri realm = call.realm();
         StoredRealmSecurity security =
-                directory
-                        .find(call.realm())
-                        .orElseThrow(() -> notFound("realm", call.realm().toString()));
+                directory.find(realm).orElseThrow(() -> notFound("realm", realm));
         return new AuthorizeProcedure(security, call).execute();
-    }
-
-    static WampException notFound(String kind, String name) {
-        return ManagementError.exception(
-                ManagementError.NOT_FOUND, kind + " '" + name + "' does not exist");
     }
 
     static WampException invalid(String argument, Object value, String expected) {

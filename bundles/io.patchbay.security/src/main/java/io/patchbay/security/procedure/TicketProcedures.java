@@ -1,14 +1,13 @@
 package io.patchbay.security.procedure;
 
-import static io.patchbay.api.management.ManagementProcedure.inRealm;
-import static io.patchbay.api.management.ManagementProcedure.ofSession;
+import static io.patchbay.security.operation.OperationRejectedException.BAD_SIGNATURE;
 
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
-import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
+import io.patchbay.security.operation.OperationRejectedException;
 import io.patchbay.security.ticket.Ticket;
 import io.patchbay.security.ticket.TicketIssuer;
 import io.patchbay.security.ticket.TicketRequest;
@@ -21,26 +20,18 @@ import io.patchbay.wamp.WampError;
 import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /** The {@code bondy.ticket.*} procedures. Thread-safe. */
-final class TicketProcedures {
+record TicketProcedures(TicketIssuer tickets) {
     private static final int MAX_ID_LENGTH = 200;
 
-    private final TicketIssuer tickets;
-
-    TicketProcedures(TicketIssuer tickets) {
-        this.tickets = tickets;
-    }
-
-    List<ManagementProcedure> all() {
-        return List.of(
-                ofSession("ticket.issue", this::issue),
-                inRealm("ticket.verify", this::verify, "ticket"),
-                inRealm("ticket.revoke", this::revoke, "ticket"),
-                inRealm("ticket.revoke_all", this::revokeAll, "authid"));
+    void addTo(ProcedureTable table) {
+        table.ofSession("ticket.issue").handledBy(this::issue);
+        table.inRealm("ticket.verify", "ticket").returns(call -> requireValidTicket(call).claims());
+        table.inRealm("ticket.revoke", "ticket").runs(this::revoke);
+        table.inRealm("ticket.revoke_all", "authid").runs(this::revokeAll);
     }
 
     private CompletionStage<Payload> issue(ManagementCall call) {
@@ -49,13 +40,12 @@ final class TicketProcedures {
         if (!identity.authprovider().equals(Identity.REALM_USER)
                 || !tickets.allowsMethod(identity.authmethod())) {
             throw notAuthorized(
-                    "sessions authenticated with '"
-                            + identity.authmethod()
-                            + "' cannot request tickets");
+                    "sessions authenticated with '%s' cannot request tickets"
+                            .formatted(identity.authmethod()));
         }
         TicketRequest request = parseRequest(call.keywords());
         TicketScope scope = tickets.resolveScope(caller.realm(), identity, request);
-        checkPermission(caller, Action.ISSUE, scope.resource());
+        checkPermission(caller, Action.ISSUE, scope.resource(), MatchPolicy.EXACT);
         return tickets.issue(caller.realm(), identity, caller.id(), scope, request.lifetimeS())
                 .thenApply(TicketProcedures::toResult);
     }
@@ -116,44 +106,33 @@ final class TicketProcedures {
                 key);
     }
 
-    private CompletionStage<Payload> verify(ManagementCall call) {
-        return ProcedureResults.of(requireValidTicket(call).claims());
-    }
-
     private Ticket requireValidTicket(ManagementCall call) {
+        String message = "argument 'ticket' is not a valid ticket for this realm";
         return tickets.verify(call.realm(), call.stringArg("ticket"))
                 .orElseThrow(
-                        () ->
-                                ManagementError.exception(
-                                        Uri.of("bondy.error.bad_signature"),
-                                        "argument 'ticket' is not a valid ticket for this realm",
-                                        "ticket"));
+                        () -> new OperationRejectedException(BAD_SIGNATURE, message, "ticket"));
     }
 
     /**
      * Revokes a ticket, which must still be valid. Callers need no permission to revoke their own
      * tickets.
      */
-    private CompletionStage<Payload> revoke(ManagementCall call) {
+    private CompletionStage<Void> revoke(ManagementCall call) {
         Ticket ticket = requireValidTicket(call);
         if (!ticket.roles().isEmpty() || !isCaller(call, ticket.authid())) {
-            checkPermission(call.caller(), Action.REVOKE, ticket.scope().resource());
+            checkPermission(
+                    call.caller(), Action.REVOKE, ticket.scope().resource(), MatchPolicy.EXACT);
         }
-        return ProcedureResults.emptyAfter(tickets.revoke(ticket));
+        return tickets.revoke(ticket);
     }
 
-    private CompletionStage<Payload> revokeAll(ManagementCall call) {
+    private CompletionStage<Void> revokeAll(ManagementCall call) {
         String authid = call.stringArg("authid");
-        if (!isCaller(call, authid)
-                && !call.caller()
-                        .permissions()
-                        .isAllowed(
-                                Action.REVOKE,
-                                Uri.of(TicketScope.RESOURCE_PREFIX),
-                                MatchPolicy.PREFIX)) {
-            throw notGranted(Action.REVOKE, TicketScope.RESOURCE_PREFIX);
+        if (!isCaller(call, authid)) {
+            Uri allScopes = Uri.of(TicketScope.RESOURCE_PREFIX);
+            checkPermission(call.caller(), Action.REVOKE, allScopes, MatchPolicy.PREFIX);
         }
-        return ProcedureResults.emptyAfter(tickets.revokeAll(call.realm(), authid));
+        return tickets.revokeAll(call.realm(), authid);
     }
 
     private static boolean isCaller(ManagementCall call, String authid) {
@@ -163,14 +142,11 @@ final class TicketProcedures {
                 && caller.realm().equals(call.realm());
     }
 
-    private static void checkPermission(Session caller, Action action, Uri resource) {
-        if (!caller.permissions().isAllowed(action, resource, MatchPolicy.EXACT)) {
-            throw notGranted(action, resource.toString());
+    private static void checkPermission(
+            Session caller, Action action, Uri resource, MatchPolicy match) {
+        if (!caller.permissions().isAllowed(action, resource, match)) {
+            throw notAuthorized(action.permission() + " on '" + resource + "' is not granted");
         }
-    }
-
-    private static RuntimeException notGranted(Action action, String resource) {
-        return notAuthorized(action.permission() + " on '" + resource + "' is not granted");
     }
 
     private static RuntimeException notAuthorized(String reason) {

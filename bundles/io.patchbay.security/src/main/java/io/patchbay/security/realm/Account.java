@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -34,11 +35,8 @@ public record Account(UserRecord user, UserRecord credentialOwner) {
      * by the joined realm and prove nothing about the SSO realm.
      */
     public Authentication authentication(Uri realm, String method) {
-        Uri sso = user.ssoRealmUri();
-        return authentication(
-                sso != null && CREDENTIAL_METHODS.contains(method) ? sso : realm,
-                null,
-                Authentication.NO_EXPIRY);
+        Uri provenRealm = CREDENTIAL_METHODS.contains(method) ? credentialRealm(realm) : realm;
+        return authentication(provenRealm, null, Authentication.NO_EXPIRY);
     }
 
     /** Returns the record of a login with a credential that limits roles or expires. */
@@ -46,6 +44,16 @@ public record Account(UserRecord user, UserRecord credentialOwner) {
             Uri realm, @Nullable List<String> roleLimit, long expiresAt) {
         return new Authentication(
                 realm, id(), credentialOwner.credentialsDigest(), roleLimit, expiresAt);
+    }
+
+    /** Returns the realm that stores the credentials of this account of the given realm. */
+    public Uri credentialRealm(Uri realm) {
+        return Objects.requireNonNullElse(user.ssoRealmUri(), realm);
+    }
+
+    /** See {@link UserRecord#credentialsDigest}. */
+    public String credentialsDigest() {
+        return credentialOwner.credentialsDigest();
     }
 
     public String username() {

@@ -20,15 +20,14 @@ import org.jspecify.annotations.Nullable;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * The effective settings, groups, sources and grants of a realm, including those inherited from its
@@ -49,13 +48,11 @@ public final class EffectiveRealmPolicy {
     EffectiveRealmPolicy(RealmSnapshot state, @Nullable RealmSnapshot prototype) {
         this.state = state;
         InheritableSettings defaults = InheritableSettings.defaults(state.realm().uri());
-        this.settings =
-                state.realm()
-                        .inheritable()
-                        .withFallback(
-                                prototype == null
-                                        ? defaults
-                                        : prototype.realm().inheritable().withFallback(defaults));
+        InheritableSettings inherited =
+                prototype == null
+                        ? defaults
+                        : prototype.realm().inheritable().withFallback(defaults);
+        this.settings = state.realm().inheritable().withFallback(inherited);
         var allGroups = new TreeMap<String, GroupRecord>();
         sources.addAll(state.sources());
         if (prototype != null) {
@@ -63,8 +60,7 @@ public final class EffectiveRealmPolicy {
         }
         allGroups.putAll(state.groups());
         this.groups = new GroupMembershipGraph(allGroups);
-        state.grantsByRole().forEach(this::addGrants);
-        sources.sort(Comparator.comparingInt(source -> -source.cidr().prefixLength()));
+        state.grants().forEach(this::addGrant);
     }
 
     private void inherit(RealmSnapshot prototype, Map<String, GroupRecord> allGroups) {
@@ -72,14 +68,9 @@ public final class EffectiveRealmPolicy {
         prototype.sources().stream()
                 .filter(source -> source.username().equals(PrincipalNames.ALL))
                 .forEach(sources::add);
-        prototype
-                .grantsByRole()
-                .forEach(
-                        (role, roleGrants) -> {
-                            if (isInherited(role)) {
-                                addGrants(role, roleGrants);
-                            }
-                        });
+        prototype.grants().stream()
+                .filter(grant -> isInherited(grant.role()))
+                .forEach(this::addGrant);
     }
 
     /**
@@ -92,9 +83,9 @@ public final class EffectiveRealmPolicy {
                 : !role.startsWith(RoleNameFormat.USER_PREFIX);
     }
 
-    private void addGrants(String role, List<GrantRecord> roleGrants) {
-        List<CompiledGrant> list = grants.computeIfAbsent(role, key -> new ArrayList<>());
-        roleGrants.forEach(record -> list.add(CompiledGrant.of(record)));
+    private void addGrant(GrantRecord grant) {
+        grants.computeIfAbsent(grant.role(), role -> new ArrayList<>())
+                .add(CompiledGrant.of(grant));
     }
 
     /** Returns a policy for the same realm that rejects all joins and has no grants. */
@@ -166,48 +157,39 @@ public final class EffectiveRealmPolicy {
     }
 
     /**
-     * Returns the most specific source that matches the method, user and client address. A peer
-     * without an IP address is local and is treated as loopback.
+     * Returns whether a source matches the method, user and client address.
      *
      * @param username the username, or {@code anonymous} for anonymous clients
      */
-    public Optional<SourceRecord> findSource(
-            String method, String username, ConnectionInfo connection) {
-        return sources.stream()
-                .filter(source -> source.authmethod().equals(method))
-                .filter(source -> matchesUser(source, username))
-                .filter(source -> matchesAddress(source, connection))
-                .findFirst();
+    public boolean hasSource(String method, String username, ConnectionInfo connection) {
+        return sourcesFor(connection)
+                .anyMatch(
+                        source -> source.authmethod().equals(method) && source.appliesTo(username));
     }
 
     /** Returns whether a user may connect from the client's address with any accepted method. */
     public boolean allowsUser(String username, ConnectionInfo connection) {
-        return sources.stream()
-                .filter(
-                        source ->
-                                matchesUser(source, username) && acceptsMethod(source.authmethod()))
-                .anyMatch(source -> matchesAddress(source, connection));
+        return sourcesFor(connection)
+                .filter(source -> source.appliesTo(username))
+                .anyMatch(source -> acceptsMethod(source.authmethod()));
     }
 
     /**
      * Returns whether any non-anonymous user may connect from the client's address with the method.
      */
     public boolean allowsAnyUser(String method, ConnectionInfo connection) {
-        return sources.stream()
+        return sourcesFor(connection)
                 .filter(source -> source.authmethod().equals(method))
-                .filter(source -> !source.username().equals(PrincipalNames.ANONYMOUS))
-                .anyMatch(source -> matchesAddress(source, connection));
+                .anyMatch(source -> !source.username().equals(PrincipalNames.ANONYMOUS));
     }
 
-    private static boolean matchesAddress(SourceRecord source, ConnectionInfo connection) {
-        return source.cidr()
-                .contains(connection.address().orElseGet(InetAddress::getLoopbackAddress));
-    }
-
-    private static boolean matchesUser(SourceRecord source, String username) {
-        return source.username().equals(username)
-                || (source.username().equals(PrincipalNames.ALL)
-                        && !username.equals(PrincipalNames.ANONYMOUS));
+    /**
+     * Returns the sources for the client's address. A peer without an IP address is local and is
+     * treated as loopback.
+     */
+    private Stream<SourceRecord> sourcesFor(ConnectionInfo connection) {
+        InetAddress address = connection.address().orElseGet(InetAddress::getLoopbackAddress);
+        return sources.stream().filter(source -> source.cidr().contains(address));
     }
 
     /** Returns the given groups and their transitive parents, ignoring unknown groups. */

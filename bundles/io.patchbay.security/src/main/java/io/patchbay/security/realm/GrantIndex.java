@@ -98,22 +98,19 @@ final class GrantIndex {
         void add(String[] components, int effect) {
             Node node = this;
             for (String component : components) {
-                node = component.isEmpty() ? node.wildcard() : node.child(component);
+                node = node.child(component);
             }
             node.effects |= effect;
         }
 
-        private Node wildcard() {
-            Node child = wildcardChild;
-            if (child == null) {
-                child = new Node();
-                wildcardChild = child;
-            }
-            return child;
-        }
-
         private Node child(String component) {
-            return children.computeIfAbsent(component, key -> new Node());
+            if (!component.isEmpty()) {
+                return children.computeIfAbsent(component, key -> new Node());
+            }
+            if (wildcardChild == null) {
+                wildcardChild = new Node();
+            }
+            return wildcardChild;
         }
 
         /** Returns the combined effects for the rest of a URI, starting at offset {@code from}. */

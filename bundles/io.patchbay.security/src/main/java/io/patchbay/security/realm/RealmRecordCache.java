@@ -39,7 +39,7 @@ final class RealmRecordCache {
         try {
             put(id, value);
         } catch (ConfigException e) {
-            LOG.error("Invalid security record: {}", e.getMessage());
+            LOG.error("Invalid security record: {}; closing its realm", e.getMessage());
             markUnreadable(id);
         }
     }

@@ -6,10 +6,8 @@ import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.SourceRecord;
 
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -29,17 +27,9 @@ record RealmSnapshot(
             Collection<GroupRecord> groups,
             Collection<SourceRecord> sources,
             Collection<GrantRecord> grants) {
-        return new RealmSnapshot(
-                realm,
+        Map<String, GroupRecord> byName =
                 groups.stream()
-                        .collect(
-                                Collectors.toUnmodifiableMap(
-                                        GroupRecord::name, Function.identity())),
-                Set.copyOf(sources),
-                Set.copyOf(grants));
-    }
-
-    Map<String, List<GrantRecord>> grantsByRole() {
-        return grants.stream().collect(Collectors.groupingBy(GrantRecord::role));
+                        .collect(Collectors.toUnmodifiableMap(GroupRecord::name, group -> group));
+        return new RealmSnapshot(realm, byName, Set.copyOf(sources), Set.copyOf(grants));
     }
 }

@@ -14,7 +14,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -30,10 +29,10 @@ record RoleResolver(EffectiveRealmPolicy policy, Identity authenticated, Dict de
         List<String> permitted = policy.roles(account, verified.roleLimit());
         Set<String> memberGroups = policy.expandGroups(permitted);
         List<String> requested = requestedRoles();
-        Optional<String> unassigned =
-                requested.stream().filter(role -> !memberGroups.contains(role)).findFirst();
-        if (unassigned.isPresent()) {
-            return noSuchRole(unassigned.get());
+        for (String role : requested) {
+            if (!memberGroups.contains(role)) {
+                return noSuchRole(role);
+            }
         }
         List<String> activeRoles = requested.isEmpty() ? permitted : requested;
         boolean isRestricted =
@@ -55,25 +54,26 @@ record RoleResolver(EffectiveRealmPolicy policy, Identity authenticated, Dict de
      */
     JoinDecision resolveExternal(Uri realm) {
         List<String> roles = authenticated.activeRoles();
-        for (String role : requestedRoles()) {
+        List<String> requested = requestedRoles();
+        for (String role : requested) {
             if (!roles.contains(role)) {
                 return noSuchRole(role);
             }
         }
         var verified = new Authentication(realm, "", "", roles, Authentication.NO_EXPIRY);
+        if (requested.isEmpty()) {
+            return new JoinDecision.Admitted(authenticated.withAuthentication(verified));
+        }
+        String authrole = authenticated.authrole();
         return new JoinDecision.Admitted(
-                requestedRoles().isEmpty()
-                        ? authenticated.withAuthentication(verified)
-                        : new Identity(
-                                authenticated.authid(),
-                                requestedRoles().contains(authenticated.authrole())
-                                        ? authenticated.authrole()
-                                        : requestedRoles().get(0),
-                                authenticated.authmethod(),
-                                authenticated.authprovider(),
-                                authenticated.authextra(),
-                                requestedRoles(),
-                                verified));
+                new Identity(
+                        authenticated.authid(),
+                        requested.contains(authrole) ? authrole : requested.get(0),
+                        authenticated.authmethod(),
+                        authenticated.authprovider(),
+                        authenticated.authextra(),
+                        requested,
+                        verified));
     }
 
     private static JoinDecision noSuchRole(String role) {
@@ -109,28 +109,26 @@ record RoleResolver(EffectiveRealmPolicy policy, Identity authenticated, Dict de
         for (String name : groups) {
             GroupRecord group = policy.group(name);
             if (group != null) {
-                group.meta()
-                        .forEach(
-                                (key, value) ->
-                                        merged.merge(key, value, RoleResolver::mergeValues));
+                group.meta().forEach((key, value) -> merged.merge(key, value, RoleResolver::union));
             }
         }
         return merged;
     }
 
-    private static Object mergeValues(Object first, Object second) {
+    private static Object union(Object first, Object second) {
         if (first.equals(second)) {
             return first;
         }
-        var values =
-                new ArrayList<Object>(
-                        first instanceof Collection<?> collection ? collection : List.of(first));
-        for (Object value :
-                second instanceof Collection<?> collection ? collection : List.of(second)) {
+        var values = new ArrayList<Object>(asCollection(first));
+        for (Object value : asCollection(second)) {
             if (!values.contains(value)) {
                 values.add(value);
             }
         }
         return values;
+    }
+
+    private static Collection<?> asCollection(Object value) {
+        return value instanceof Collection<?> collection ? collection : List.of(value);
     }
 }

@@ -78,7 +78,7 @@ public final class StoredRealmDirectory implements RealmDirectory, AutoCloseable
     private void load(String map) {
         repository.forEach(map, "", (id, value) -> contents(id.realm()).apply(id.put(value)));
         for (RecordId id : repository.corruptIds(map)) {
-            LOG.error("Security record {} is corrupt", id);
+            LOG.error("Security record {} is corrupt; closing its realm", id);
             contents(id.realm()).markUnreadable(id);
         }
     }

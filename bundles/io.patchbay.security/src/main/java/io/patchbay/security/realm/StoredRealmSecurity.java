@@ -20,7 +20,6 @@ import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -118,10 +117,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
      * @param authid the case-insensitive username or alias
      */
     public Optional<Account> account(String authid) {
-        String name = PrincipalNames.normalize(authid);
-        return users.findUser(uri, name)
-                .or(() -> users.alias(uri, name).flatMap(owner -> users.findUser(uri, owner)))
-                .flatMap(this::account);
+        return users.findUserOrAlias(uri, PrincipalNames.normalize(authid)).flatMap(this::account);
     }
 
     /**
@@ -166,7 +162,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
         if (verified == null || account == null) {
             return Optional.empty();
         }
-        String credentials = account.credentialOwner().credentialsDigest();
+        String credentials = account.credentialsDigest();
         boolean isOwnChange =
                 session != 0 && account.credentialOwner().revision().changedBy() == session;
         if (!isOwnChange && !credentials.equals(verified.credentials())) {
@@ -227,7 +223,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
         if (verified == null) {
             verified = account.get().authentication(uri, null, Authentication.NO_EXPIRY);
         }
-        return verified.credentials().equals(account.get().credentialOwner().credentialsDigest())
+        return verified.credentials().equals(account.get().credentialsDigest())
                 ? roleResolver.resolveUser(account.get(), verified)
                 : JoinDecision.AUTHENTICATION_FAILED;
     }
@@ -241,27 +237,26 @@ public final class StoredRealmSecurity implements RealmSecurity {
         if (!policy.isSecured()) {
             return new UnrestrictedPermissions(policy, policy.permissions(RoleSet.ANONYMOUS));
         }
-        SessionPermissions granted = grantedPermissions(policy, identity);
+        SessionPermissions granted =
+                identity.authprovider().equals(Identity.REALM_USER)
+                        ? userSessionPermissions(policy, identity)
+                        : new GrantedPermissions(
+                                policy, externalPermissions(policy, identity), null, 0, 0, false);
         Uri authorizerUri = policy.dynamicAuth().authorizer();
         return authorizerUri == null
                 ? granted
                 : new DynamicPermissions(granted, authorizer, authorizerUri, this, identity);
     }
 
-    private SessionPermissions grantedPermissions(EffectiveRealmPolicy policy, Identity identity) {
-        return identity.authprovider().equals(Identity.REALM_USER)
-                ? userSessionPermissions(policy, identity)
-                : new ExternalPermissions(policy, externalPermissions(policy, identity));
-    }
-
     private static CompiledPermissions externalPermissions(
             EffectiveRealmPolicy policy, Identity identity) {
-        return identity.authrole().equals(PrincipalNames.ANONYMOUS)
-                ? policy.permissions(RoleSet.ANONYMOUS)
-                : policy.permissions(
-                        "",
-                        roles(identity),
-                        Objects.requireNonNullElse(roleLimit(identity), roles(identity)));
+        if (identity.authrole().equals(PrincipalNames.ANONYMOUS)) {
+            return policy.permissions(RoleSet.ANONYMOUS);
+        }
+        List<String> roles =
+                identity.roles().isEmpty() ? List.of(identity.authrole()) : identity.roles();
+        return policy.permissions(
+                "", roles, Objects.requireNonNullElse(roleLimit(identity), roles));
     }
 
     /**
@@ -276,10 +271,6 @@ public final class StoredRealmSecurity implements RealmSecurity {
         return !policy.isSecured() || permissions.isAllowed(permission, uri, match);
     }
 
-    private static Collection<String> roles(Identity identity) {
-        return identity.roles().isEmpty() ? List.of(identity.authrole()) : identity.roles();
-    }
-
     /**
      * Computes a user's permissions. The epoch is read before the user so that no concurrent change
      * is missed.
@@ -290,7 +281,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
         int epoch = epochs.get(stripe);
         boolean isReplaced =
                 account(identity.authid()).filter(found -> isReplaced(identity, found)).isPresent();
-        return new UserPermissions(
+        return new GrantedPermissions(
                 policy, userPermissions(policy, identity), epochs, stripe, epoch, isReplaced);
     }
 
@@ -324,30 +315,16 @@ public final class StoredRealmSecurity implements RealmSecurity {
         }
     }
 
-    /** The permissions of a client that is not a user of the realm. */
-    private record ExternalPermissions(EffectiveRealmPolicy policy, CompiledPermissions permissions)
-            implements SessionPermissions {
-        @Override
-        public boolean isAllowed(Action action, Uri uri, MatchPolicy match) {
-            return permissions.isAllowed(action, uri, match);
-        }
-
-        @Override
-        public int trustLevel(Uri uri) {
-            return permissions.trustLevel(uri);
-        }
-
-        @Override
-        public boolean isCurrent() {
-            return policy.isCurrent();
-        }
-    }
-
-    /** The permissions of a user of the realm. */
-    private record UserPermissions(
+    /**
+     * The permissions that follow from the realm's grants.
+     *
+     * @param epochs detects changes to the user; {@code null} if the client is not a user of the
+     *     realm
+     */
+    private record GrantedPermissions(
             EffectiveRealmPolicy policy,
             CompiledPermissions permissions,
-            UserChangeCounters epochs,
+            @Nullable UserChangeCounters epochs,
             int stripe,
             int epoch,
             boolean isAccountReplaced)
@@ -364,7 +341,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
 
         @Override
         public boolean isCurrent() {
-            return policy.isCurrent() && epochs.get(stripe) == epoch;
+            return policy.isCurrent() && (epochs == null || epochs.get(stripe) == epoch);
         }
     }
 }

@@ -1,7 +1,6 @@
 package io.patchbay.security.realm;
 
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.api.session.Authentication;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
@@ -49,20 +48,16 @@ public record TokenAccountBinding(String credentials, @Nullable Issuer issuer) {
             json.put(
                     "issuer",
                     Map.of(
-                            "realm",
-                            issuer.realm().toString(),
-                            "account",
-                            issuer.account(),
-                            "roles",
-                            issuer.roles(),
-                            "restricted",
-                            issuer.isRestricted()));
+                            "realm", issuer.realm().toString(),
+                            "account", issuer.account(),
+                            "roles", issuer.roles(),
+                            "restricted", issuer.isRestricted()));
         }
     }
 
     /** Returns whether the credential is valid for the given account of the realm. */
     public boolean matches(Uri realm, Account account) {
-        return credentials.equals(account.credentialOwner().credentialsDigest())
+        return credentials.equals(account.credentialsDigest())
                 && (issuer == null
                         || !issuer.realm().equals(realm)
                         || issuer.account().equals(account.id()));
@@ -73,12 +68,5 @@ public record TokenAccountBinding(String credentials, @Nullable Issuer issuer) {
         return issuer != null && (issuer.isRestricted() || issuer.realm().equals(realm))
                 ? issuer.roles()
                 : null;
-    }
-
-    /**
-     * Returns the record of a login to {@code realm} with a credential signed by {@code signer}.
-     */
-    public Authentication authentication(Uri realm, Account account, Uri signer, long expiresAt) {
-        return account.authentication(signer, roleLimit(realm), expiresAt);
     }
 }

@@ -10,17 +10,9 @@ import java.util.List;
 import java.util.Set;
 
 /** The trust rules of a realm that apply to one role set. Thread-safe. */
-final class TrustLevels {
+record TrustLevels(int defaultLevel, List<TrustRule> rules) {
     /** The instance for realms without trust rules. */
     static final TrustLevels NONE = new TrustLevels(SessionPermissions.NO_TRUST_LEVEL, List.of());
-
-    private final int defaultLevel;
-    private final List<TrustRule> rules;
-
-    private TrustLevels(int defaultLevel, List<TrustRule> rules) {
-        this.defaultLevel = defaultLevel;
-        this.rules = rules;
-    }
 
     /**
      * @param rules all trust rules of the realm

@@ -7,9 +7,8 @@ import io.patchbay.wamp.UriRule;
 import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * The procedure URIs of a realm's dynamic authenticators and authorizer.
@@ -20,8 +19,8 @@ import java.util.TreeSet;
 public record DynamicAuthConfig(Map<String, Uri> authenticators, @Nullable Uri authorizer) {
     private static final String AUTHENTICATORS = "dynamic_authenticators";
     private static final String AUTHORIZER = "dynamic_authorizer";
-    private static final Set<String> METHODS =
-            Set.of("password", "ticket", "wampcra", "cryptosign");
+    private static final List<String> METHODS =
+            List.of("cryptosign", "password", "ticket", "wampcra");
 
     public DynamicAuthConfig {
         authenticators = Map.copyOf(authenticators);
@@ -34,10 +33,9 @@ public record DynamicAuthConfig(Map<String, Uri> authenticators, @Nullable Uri a
         for (String method : authenticators.asMap().keySet()) {
             ConfigReader procedure = authenticators.get(method);
             if (!METHODS.contains(method)) {
+                String supported = String.join(", ", METHODS);
                 throw procedure.invalid(
-                        "no value (dynamic authenticators support only "
-                                + String.join(", ", new TreeSet<>(METHODS))
-                                + ")");
+                        "no value (dynamic authenticators support only " + supported + ")");
             }
             byMethod.put(method, procedure(procedure));
         }

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -27,7 +28,7 @@ import java.util.stream.Stream;
  */
 public record GrantRecord(
         String role, boolean denies, SortedSet<String> permissions, Uri uri, MatchPolicy match) {
-    private static final Set<String> FIELDS =
+    static final Set<String> FIELDS =
             Set.of(
                     "roles",
                     "permissions",
@@ -37,7 +38,7 @@ public record GrantRecord(
                     "resources",
                     "effect",
                     "meta");
-    private static final Set<String> RESOURCE_FIELDS = Set.of("uri", "match");
+    static final Set<String> RESOURCE_FIELDS = Set.of("uri", "match");
     private static final int MAX_URI_LENGTH = 400;
     private static final List<String> PERMISSIONS =
             Stream.concat(
@@ -49,27 +50,21 @@ public record GrantRecord(
             Stream.of(Action.values())
                     .collect(Collectors.toUnmodifiableMap(Action::permission, action -> action));
 
-    /** Resolves the role names in a grant definition. */
-    @FunctionalInterface
-    public interface RoleNameResolver {
-        /** Returns the role in {@link RoleNameFormat} format. */
-        String resolve(ConfigReader name);
+    private enum Effect {
+        ALLOW,
+        DENY
     }
 
-    public static Set<String> fieldNames() {
-        return FIELDS;
-    }
-
-    public static Set<String> resourceFieldNames() {
-        return RESOURCE_FIELDS;
-    }
-
-    /** Parses a grant definition into one grant per role and resource. */
-    public static List<GrantRecord> read(ConfigReader grant, RoleNameResolver roles) {
+    /**
+     * Parses a grant definition into one grant per role and resource.
+     *
+     * @param roles resolves a role name to {@link RoleNameFormat} format
+     */
+    public static List<GrantRecord> read(ConfigReader grant, Function<ConfigReader, String> roles) {
         var grants = new ArrayList<GrantRecord>();
-        boolean denies = denies(grant.get("effect"));
+        boolean denies = EnumNames.read(grant.get("effect"), Effect.ALLOW) == Effect.DENY;
         for (ConfigReader name : grant.get("roles").oneOrMore()) {
-            String role = roles.resolve(name);
+            String role = roles.apply(name);
             SortedSet<String> permissions = permissions(grant.get("permissions"));
             for (ConfigReader resource : resources(grant)) {
                 Uri uri = uri(resource.get("uri"));
@@ -107,14 +102,6 @@ public record GrantRecord(
                 : List.of(grant);
     }
 
-    private static boolean denies(ConfigReader reader) {
-        return switch (reader.asString("allow")) {
-            case "allow" -> false;
-            case "deny" -> true;
-            default -> throw reader.invalid("\"allow\" or \"deny\"");
-        };
-    }
-
     private static SortedSet<String> permissions(ConfigReader list) {
         var permissions = new TreeSet<String>();
         for (ConfigReader item : list.items("an array of permissions")) {
@@ -134,11 +121,8 @@ public record GrantRecord(
         for (ConfigReader item : grant.get("permissions").items("an array of permissions")) {
             String permission = item.asString();
             if (permission.matches("(?i)(wamp|bondy)\\..*") && !PERMISSIONS.contains(permission)) {
-                throw item.invalid(
-                        "a defined permission; the closest is \"%s\""
-                                .formatted(
-                                        ConfigReader.closest(permission, PERMISSIONS)
-                                                .orElseThrow()));
+                String closest = ConfigReader.closest(permission, PERMISSIONS).orElseThrow();
+                throw item.invalid("a defined permission; the closest is \"" + closest + "\"");
             }
         }
     }
@@ -159,13 +143,7 @@ public record GrantRecord(
 
     /** Parses the match policy. The pattern for all URIs is valid only as a prefix. */
     static MatchPolicy match(ConfigReader reader, Uri uri) {
-        MatchPolicy match =
-                switch (reader.asString(inferMatchPolicy(uri))) {
-                    case "exact" -> MatchPolicy.EXACT;
-                    case "prefix" -> MatchPolicy.PREFIX;
-                    case "wildcard" -> MatchPolicy.WILDCARD;
-                    default -> throw reader.invalid("\"exact\", \"prefix\" or \"wildcard\"");
-                };
+        MatchPolicy match = EnumNames.read(reader, inferMatchPolicy(uri));
         if (uri.toString().isEmpty() && match != MatchPolicy.PREFIX) {
             throw reader.invalid(
                     "\"prefix\" or no value (a uri of \"\", \"*\" or \"any\" matches every URI)");
@@ -173,12 +151,14 @@ public record GrantRecord(
         return match;
     }
 
-    private static String inferMatchPolicy(Uri uri) {
+    private static MatchPolicy inferMatchPolicy(Uri uri) {
         String text = uri.toString();
         if (text.isEmpty() || text.endsWith(".")) {
-            return "prefix";
+            return MatchPolicy.PREFIX;
         }
-        return text.contains("..") || text.startsWith(".") ? "wildcard" : "exact";
+        return text.contains("..") || text.startsWith(".")
+                ? MatchPolicy.WILDCARD
+                : MatchPolicy.EXACT;
     }
 
     /** Returns the actions as a bit mask indexed by {@link Action#ordinal}. */
@@ -258,15 +238,10 @@ public record GrantRecord(
 
     public Map<String, Object> toJson() {
         return Map.of(
-                "roles",
-                List.of(role),
-                "effect",
-                denies ? "deny" : "allow",
-                "permissions",
-                List.copyOf(permissions),
-                "uri",
-                uri.toString(),
-                "match",
-                match.wireName());
+                "roles", List.of(role),
+                "effect", denies ? "deny" : "allow",
+                "permissions", List.copyOf(permissions),
+                "uri", uri.toString(),
+                "match", match.wireName());
     }
 }

@@ -13,14 +13,10 @@ import java.util.Set;
  * @param meta the metadata sent to its members' sessions
  */
 public record GroupRecord(String name, List<String> groups, Map<String, Object> meta) {
-    private static final Set<String> FIELDS = Set.of("name", "groups", "meta");
+    static final Set<String> FIELDS = Set.of("name", "groups", "meta");
 
     public GroupRecord {
         groups = List.copyOf(groups);
-    }
-
-    public static Set<String> fieldNames() {
-        return FIELDS;
     }
 
     public static GroupRecord read(ConfigReader group) {

@@ -40,16 +40,16 @@ public record InheritableSettings(
     }
 
     static InheritableSettings read(ConfigReader realm) {
-        ConfigReader sso = realm.get("sso_realm_uri");
+
         return new InheritableSettings(
                 realm.has("authmethods") ? realm.get("authmethods").asStrings() : null,
-                realm.has("allow_connections")
-                        ? realm.get("allow_connections").asBoolean(true)
-                        : null,
-                realm.has("security_enabled")
-                        ? realm.get("security_enabled").asBoolean(true)
-                        : null,
-                sso.value() == null ? null : RealmRecord.readUri(sso));
+                optionalBoolean(realm.get("allow_connections")),
+                optionalBoolean(realm.get("security_enabled")),
+                RealmRecord.readOptionalUri(realm.get("sso_realm_uri")));
+    }
+
+    private static @Nullable Boolean optionalBoolean(ConfigReader reader) {
+        return reader.value() == null ? null : reader.asBoolean(true);
     }
 
     void write(Map<String, Object> json) {

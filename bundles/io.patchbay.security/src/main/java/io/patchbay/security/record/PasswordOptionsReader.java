@@ -31,27 +31,15 @@ final class PasswordOptionsReader {
             throw params.get("kdf").invalid("\"pbkdf2\" where the protocol is \"cra\"");
         }
         return defaults.withCra(
-                intInRange(
-                        params.get("iterations"),
-                        PasswordOptions.DEFAULT_CRA_ITERATIONS,
-                        PasswordOptions.MIN_CRA_ITERATIONS,
-                        PasswordOptions.MAX_CRA_ITERATIONS));
+                intInRange(params.get("iterations"), PasswordOptions.CRA_ITERATIONS));
     }
 
     private static PasswordOptions scram(ConfigReader params, PasswordOptions defaults) {
         Kdf kdf = kdf(params.get("kdf"), defaults.kdf());
         return new PasswordOptions(
                 kdf,
-                intInRange(
-                        params.get("iterations"),
-                        kdf.defaultIterations(),
-                        kdf.minIterations(),
-                        kdf.maxIterations()),
-                intInRange(
-                        params.get("memory"),
-                        kdf.defaultMemoryKib(),
-                        kdf.minMemoryKib(),
-                        kdf.maxMemoryKib()),
+                intInRange(params.get("iterations"), kdf.iterations()),
+                intInRange(params.get("memory"), kdf.memoryKib()),
                 defaults.craIterations());
     }
 
@@ -60,10 +48,10 @@ final class PasswordOptionsReader {
                 .orElseThrow(() -> reader.invalid("\"argon2id13\" or \"pbkdf2\""));
     }
 
-    private static int intInRange(ConfigReader reader, int defaultValue, int min, int max) {
-        int number = reader.asInt(defaultValue);
-        if (number < min || number > max) {
-            throw reader.invalid("an integer from %d to %d".formatted(min, max));
+    private static int intInRange(ConfigReader reader, Kdf.Range range) {
+        int number = reader.asInt(range.defaultValue());
+        if (number < range.min() || number > range.max()) {
+            throw reader.invalid("an integer from %d to %d".formatted(range.min(), range.max()));
         }
         return number;
     }

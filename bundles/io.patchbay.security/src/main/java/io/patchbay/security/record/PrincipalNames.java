@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** Validates and normalizes user and group names, which are case-insensitive. */
 public final class PrincipalNames {
@@ -55,23 +56,14 @@ public final class PrincipalNames {
                     "%s of %d to %d bytes".formatted(description, minBytes, MAX_NAME_BYTES));
         }
         if (RESERVED.contains(name)) {
-            throw reader.invalid(
-                    "%s other than %s, which are reserved".formatted(description, reserved()));
+            String reserved = String.join(", ", new TreeSet<>(RESERVED));
+            throw reader.invalid(description + " other than " + reserved + ", which are reserved");
         }
-        if (name.chars().anyMatch(Character::isISOControl)
-                || name.startsWith(RoleNameFormat.USER_PREFIX)
-                || name.startsWith(RoleNameFormat.GROUP_PREFIX)) {
+        if (name.chars().anyMatch(Character::isISOControl) || RoleNameFormat.isQualified(name)) {
             throw reader.invalid(
-                    "%s without control characters that does not begin with \"%s\" or \"%s\""
-                            .formatted(
-                                    description,
-                                    RoleNameFormat.USER_PREFIX,
-                                    RoleNameFormat.GROUP_PREFIX));
+                    description
+                            + " without control characters that does not begin with \"user/\" or \"group/\"");
         }
         return name;
-    }
-
-    private static String reserved() {
-        return String.join(", ", RESERVED.stream().sorted().toList());
     }
 }

@@ -11,6 +11,7 @@ import org.slf4j.LoggerFactory;
 
 import java.security.InvalidKeyException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -32,17 +33,24 @@ public final class RealmReader {
     private static final Set<String> CONTENT_FIELDS =
             Set.of("users", "groups", "sources", "grants");
     private static final Set<String> FIELDS =
-            Stream.concat(RealmRecord.fieldNames().stream(), CONTENT_FIELDS.stream())
+            Stream.concat(RealmRecord.FIELDS.stream(), CONTENT_FIELDS.stream())
                     .collect(Collectors.toUnmodifiableSet());
 
-    private final RecordLookup lookup;
+    private static final List<String> BONDY_KEYS = List.of("type", "version");
+    private static final List<String> BONDY_REALM_KEYS = List.of("public_keys", "security_status");
+    private static final List<String> BONDY_USER_KEYS =
+            List.of("has_password", "has_authorized_keys", "type", "version");
+    private static final List<String> BONDY_PASSWORD_KEYS =
+            List.of("salt_length", "hash_function", "hash_length");
 
-    private final Map<Uri, ConfigReader> cursors = new LinkedHashMap<>();
+    private final RecordView lookup;
+
+    private final Map<Uri, ConfigReader> documents = new LinkedHashMap<>();
     private final Map<Uri, RealmRecord> realms = new HashMap<>();
     private final Map<Uri, Map<String, GroupRecord>> groups = new HashMap<>();
     private final Map<Uri, UserList> users = new HashMap<>();
 
-    public RealmReader(RecordLookup lookup) {
+    public RealmReader(RecordView lookup) {
         this.lookup = lookup;
     }
 
@@ -51,41 +59,34 @@ public final class RealmReader {
      * those.
      */
     public List<RealmDefinition> read(List<ConfigReader> items) {
-        for (ConfigReader item : items) {
-            readRealm(item);
-        }
-        for (Map.Entry<Uri, ConfigReader> entry : cursors.entrySet()) {
-            checkReferences(entry.getValue(), get(realms, entry.getKey()));
-            readGroups(entry.getKey(), entry.getValue().get("groups"));
-        }
-        var trees = new ArrayList<RealmDefinition>();
-        for (Map.Entry<Uri, ConfigReader> entry : cursors.entrySet()) {
-            checkParents(entry.getKey(), entry.getValue().get("groups"));
-            readUsers(entry.getKey(), entry.getValue().get("users"));
-            trees.add(tree(entry.getKey(), entry.getValue()));
-        }
-        trees.sort(
-                (first, second) ->
-                        Boolean.compare(
-                                isRegularRealm(first.realm()), isRegularRealm(second.realm())));
-        return trees;
+        items.forEach(this::readRealm);
+        documents.forEach(
+                (uri, item) -> {
+                    checkReferences(item, get(realms, uri));
+                    readGroups(uri, item.get("groups"));
+                });
+        var definitions = new ArrayList<RealmDefinition>();
+        documents.forEach((uri, item) -> definitions.add(readDefinition(uri, item)));
+        definitions.sort(Comparator.comparing(RealmReader::isRegularRealm));
+        return definitions;
     }
 
-    private static boolean isRegularRealm(RealmRecord realm) {
-        return !realm.isPrototype() && !realm.isSso();
+    /** Parses a single realm. */
+    public RealmDefinition realm(ConfigReader item) {
+        return read(List.of(item)).getFirst();
+    }
+
+    private static boolean isRegularRealm(RealmDefinition definition) {
+        return !definition.realm().isPrototype() && !definition.realm().isSso();
     }
 
     private static <V> V get(Map<Uri, V> map, Uri realm) {
-        V value = map.get(realm);
-        if (value == null) {
-            throw new IllegalStateException(realm.toString()); // added in an earlier pass
-        }
-        return value;
+        return Objects.requireNonNull(map.get(realm)); // added in an earlier pass
     }
 
     /** Rejects unknown keys, but only warns about keys that Bondy defines and Patchbay ignores. */
     private static void checkFields(
-            ConfigReader object, Set<String> fields, String... unusedBondyKeys) {
+            ConfigReader object, Set<String> fields, List<String> unusedBondyKeys) {
         var known = new HashSet<>(fields);
         for (String key : unusedBondyKeys) {
             if (object.has(key)) {
@@ -97,15 +98,15 @@ public final class RealmReader {
     }
 
     private void readRealm(ConfigReader item) {
-        checkFields(item, FIELDS, "public_keys", "security_status");
+        checkFields(item, FIELDS, BONDY_REALM_KEYS);
         RealmRecord realm = RealmRecord.read(item);
         if (realm.uri().equals(RealmRecord.MASTER)
                 && Boolean.FALSE.equals(realm.inheritable().securityEnabled())) {
-            throw item.get("security_enabled").invalid("true (required for the master realm)");
+            throw item.invalid("security_enabled", "true (required for the master realm)");
         }
         checkKeys(item.get("private_keys"));
-        if (cursors.putIfAbsent(realm.uri(), item) != null) {
-            throw item.get("uri").invalid("a unique realm URI");
+        if (documents.putIfAbsent(realm.uri(), item) != null) {
+            throw item.invalid("uri", "a unique realm URI");
         }
         item.get("retention").rejectUnknownKeys();
         item.get("history").rejectUnknownKeys();
@@ -118,9 +119,7 @@ public final class RealmReader {
             checkFields(
                     options.getSection("params"),
                     Set.of("kdf", "iterations", "memory"),
-                    "salt_length",
-                    "hash_function",
-                    "hash_length");
+                    BONDY_PASSWORD_KEYS);
         }
         realms.put(realm.uri(), realm);
     }
@@ -142,11 +141,12 @@ public final class RealmReader {
 
     private void checkReferences(ConfigReader item, RealmRecord realm) {
         checkPrototype(item.get("prototype_uri"), realm);
-        checkSso(item.get("sso_realm_uri"), realm);
-        Optional<RealmRecord> previous = lookup.realm(realm.uri());
-        if (previous.isPresent()) {
-            checkImmutableFields(item, previous.get(), realm);
+        Uri sso = realm.inheritable().ssoRealmUri();
+        if (sso != null && !realm(sso).map(RealmRecord::isSso).orElse(false)) {
+            throw item.invalid("sso_realm_uri", "an SSO realm");
         }
+        lookup.realm(realm.uri())
+                .ifPresent(previous -> checkImmutableFields(item, previous, realm));
     }
 
     private void checkPrototype(ConfigReader reader, RealmRecord realm) {
@@ -163,35 +163,28 @@ public final class RealmReader {
         }
     }
 
-    private void checkSso(ConfigReader reader, RealmRecord realm) {
-        Uri sso = realm.inheritable().ssoRealmUri();
-        if (sso != null && !realm(sso).map(RealmRecord::isSso).orElse(false)) {
-            throw reader.invalid("an SSO realm");
-        }
-    }
-
     private static void checkImmutableFields(
             ConfigReader item, RealmRecord previous, RealmRecord realm) {
         if (previous.isPrototype() && !realm.isPrototype()) {
-            throw item.get("is_prototype").invalid("true (cannot be changed once set)");
+            throw item.invalid("is_prototype", "true (cannot be changed once set)");
         }
         if (previous.isSso() && !realm.isSso()) {
-            throw item.get("is_sso_realm").invalid("true (cannot be changed once set)");
+            throw item.invalid("is_sso_realm", "true (cannot be changed once set)");
         }
         Uri prototype = previous.prototypeUri();
         if (prototype != null && !Objects.equals(prototype, realm.prototypeUri())) {
-            throw item.get("prototype_uri")
-                    .invalid("\"" + prototype + "\" (cannot be changed once set)");
+            throw item.invalid(
+                    "prototype_uri", "\"" + prototype + "\" (cannot be changed once set)");
         }
     }
 
     private void readGroups(Uri realm, ConfigReader list) {
         Map<String, GroupRecord> parsed = new LinkedHashMap<>();
         for (ConfigReader item : list.optionalItems("an array of groups")) {
-            checkFields(item, GroupRecord.fieldNames(), "type", "version");
+            checkFields(item, GroupRecord.FIELDS, BONDY_KEYS);
             GroupRecord group = GroupRecord.read(item);
             if (parsed.putIfAbsent(group.name(), group) != null) {
-                throw item.get("name").invalid("a unique group name");
+                throw item.invalid("name", "a unique group name");
             }
         }
         groups.put(realm, parsed);
@@ -210,25 +203,18 @@ public final class RealmReader {
         return allGroups;
     }
 
-    private void checkParents(Uri realm, ConfigReader list) {
-        Map<String, GroupRecord> allGroups = allGroups(realm);
-        for (ConfigReader item : list.optionalItems("an array of groups")) {
-            checkParents(item, allGroups);
-        }
-    }
-
     private static void checkParents(ConfigReader item, Map<String, GroupRecord> allGroups) {
         checkGroups(item.get("groups"), allGroups);
         String name = PrincipalNames.readGroup(item.get("name"));
-        if (new GroupMembershipGraph(allGroups).expand(parents(allGroups, name)).contains(name)) {
-            throw item.get("groups")
-                    .invalid("groups that do not form a cycle with \"" + name + "\"");
+        List<String> parents = Objects.requireNonNull(allGroups.get(name)).groups();
+        if (new GroupMembershipGraph(allGroups).expand(parents).contains(name)) {
+            throw item.invalid("groups", "groups that do not form a cycle with \"" + name + "\"");
         }
     }
 
     /** Parses a group for an existing realm. */
     public GroupRecord group(RealmRecord realm, ConfigReader item) {
-        checkFields(item, GroupRecord.fieldNames(), "type", "version");
+        checkFields(item, GroupRecord.FIELDS, BONDY_KEYS);
         GroupRecord group = GroupRecord.read(item);
 
         realms.put(realm.uri(), realm);
@@ -241,22 +227,10 @@ public final class RealmReader {
     public UserDefinition user(RealmRecord realm, ConfigReader item) {
         realms.put(realm.uri(), realm);
         var parsed = new UserList(realm.uri());
-        checkFields(
-                item,
-                UserRecord.fieldNames(),
-                "has_password",
-                "has_authorized_keys",
-                "type",
-                "version");
-        checkGroups(item.get("groups"), allGroups(realm.uri()));
-        UserDefinition user = parsed.add(item);
+
+        UserDefinition user = parsed.add(item, allGroups(realm.uri()));
         parsed.checkAliases(item);
         return user;
-    }
-
-    /** Parses a source definition for an existing realm into one source per user. */
-    public List<SourceRecord> sources(RealmRecord realm, ConfigReader item) {
-        return source(realm.uri(), item);
     }
 
     /** Parses a grant definition for an existing realm into one grant per role and resource. */
@@ -265,37 +239,12 @@ public final class RealmReader {
         return GrantRecord.mergeByKey(grant(realm.uri(), item, allGroups(realm.uri())));
     }
 
-    private static List<String> parents(Map<String, GroupRecord> allGroups, String name) {
-        GroupRecord group = allGroups.get(name);
-        return group == null ? List.of() : group.groups();
-    }
-
     private static void checkGroups(ConfigReader list, Map<String, GroupRecord> allGroups) {
         for (ConfigReader item : list.optionalItems("an array of group names")) {
             if (!allGroups.containsKey(PrincipalNames.readGroup(item))) {
                 throw new RecordReferenceException(
                         item, "a group of this realm", Reason.NO_SUCH_GROUP);
             }
-        }
-    }
-
-    private void readUsers(Uri realm, ConfigReader list) {
-        var parsed = new UserList(realm);
-        Map<String, GroupRecord> allGroups = allGroups(realm);
-        for (ConfigReader item : list.optionalItems("an array of users")) {
-            checkFields(
-                    item,
-                    UserRecord.fieldNames(),
-                    "has_password",
-                    "has_authorized_keys",
-                    "type",
-                    "version");
-            checkGroups(item.get("groups"), allGroups);
-            parsed.add(item);
-        }
-        users.put(realm, parsed);
-        for (ConfigReader item : list.optionalItems("an array of users")) {
-            parsed.checkAliases(item);
         }
     }
 
@@ -309,11 +258,13 @@ public final class RealmReader {
             this.realm = realm;
         }
 
-        UserDefinition add(ConfigReader item) {
+        UserDefinition add(ConfigReader item, Map<String, GroupRecord> allGroups) {
+            checkFields(item, UserRecord.FIELDS, BONDY_USER_KEYS);
+            checkGroups(item.get("groups"), allGroups);
             UserDefinition user = UserDefinition.read(item);
-            String name = user.user().username();
+            String name = user.username();
             if (byName.putIfAbsent(name, user) != null) {
-                throw item.get("username").invalid("a unique username");
+                throw item.invalid("username", "a unique username");
             }
             checkSso(item.get("sso_realm_uri"), user.user().ssoRealmUri());
             return user;
@@ -372,53 +323,53 @@ public final class RealmReader {
         return (parsed != null && parsed.byName.containsKey(name)) || lookup.hasUser(realm, name);
     }
 
-    private RealmDefinition tree(Uri uri, ConfigReader item) {
+    private RealmDefinition readDefinition(Uri uri, ConfigReader realm) {
+        Map<String, GroupRecord> allGroups = allGroups(uri);
+        for (ConfigReader item : realm.get("groups").optionalItems("an array of groups")) {
+            checkParents(item, allGroups);
+        }
+
+        var parsedUsers = new UserList(uri);
+        List<ConfigReader> userItems = realm.get("users").optionalItems("an array of users");
+        userItems.forEach(item -> parsedUsers.add(item, allGroups));
+        users.put(uri, parsedUsers);
+        userItems.forEach(parsedUsers::checkAliases);
+
+        var sources = new ArrayList<SourceRecord>();
+        for (ConfigReader item : realm.get("sources").optionalItems("an array of sources")) {
+            sources.addAll(sources(uri, item));
+        }
+        var grants = new ArrayList<GrantRecord>();
+        for (ConfigReader item : realm.get("grants").optionalItems("an array of grants")) {
+            grants.addAll(grant(uri, item, allGroups));
+            GrantRecord.rejectUnknownPermissions(item);
+        }
         return new RealmDefinition(
                 get(realms, uri),
                 List.copyOf(get(groups, uri).values()),
-                List.copyOf(get(users, uri).byName.values()),
-                sources(uri, item.get("sources")),
-                grants(uri, item.get("grants")));
+                List.copyOf(parsedUsers.byName.values()),
+                sources,
+                GrantRecord.mergeByKey(grants));
     }
 
-    private List<SourceRecord> sources(Uri realm, ConfigReader list) {
-        var sources = new ArrayList<SourceRecord>();
-        for (ConfigReader item : list.optionalItems("an array of sources")) {
-            sources.addAll(source(realm, item));
-        }
-        return sources;
-    }
-
-    private List<SourceRecord> source(Uri realm, ConfigReader item) {
-        checkFields(item, SourceRecord.fieldNames(), "type", "version");
+    /** Parses a source definition for an existing realm into one source per user. */
+    public List<SourceRecord> sources(Uri realm, ConfigReader item) {
+        checkFields(item, SourceRecord.FIELDS, BONDY_KEYS);
         List<SourceRecord> parsed = SourceRecord.read(item);
         for (int i = 0; i < parsed.size(); i++) {
             String name = parsed.get(i).username();
-            if (!name.equals(PrincipalNames.ALL)
-                    && !name.equals(PrincipalNames.ANONYMOUS)
-                    && !hasUser(realm, name)) {
+            if (!isBuiltInRole(name) && !hasUser(realm, name)) {
+                ConfigReader username = item.get("usernames").oneOrMore().get(i);
                 throw new RecordReferenceException(
-                        item.get("usernames").oneOrMore().get(i),
-                        "a user of this realm",
-                        Reason.NO_SUCH_USER);
+                        username, "a user of this realm", Reason.NO_SUCH_USER);
             }
         }
         return parsed;
     }
 
-    private List<GrantRecord> grants(Uri realm, ConfigReader list) {
-        Map<String, GroupRecord> allGroups = allGroups(realm);
-        var grants = new ArrayList<GrantRecord>();
-        for (ConfigReader item : list.optionalItems("an array of grants")) {
-            grants.addAll(grant(realm, item, allGroups));
-            GrantRecord.rejectUnknownPermissions(item);
-        }
-        return GrantRecord.mergeByKey(grants);
-    }
-
     private List<GrantRecord> grant(
             Uri realm, ConfigReader item, Map<String, GroupRecord> allGroups) {
-        item.rejectUnknownKeys(GrantRecord.fieldNames());
+        item.rejectUnknownKeys(GrantRecord.FIELDS);
         if (!item.has("effect") && item.asMap().containsKey("effect")) {
             throw item.get("effect").error("is null, expected \"allow\" or \"deny\"");
         }
@@ -427,7 +378,7 @@ public final class RealmReader {
                 throw item.invalid("match", "no value (each resource has its own match policy)");
             }
             for (ConfigReader resource : GrantRecord.resources(item)) {
-                resource.rejectUnknownKeys(GrantRecord.resourceFieldNames());
+                resource.rejectUnknownKeys(GrantRecord.RESOURCE_FIELDS);
             }
         }
         return GrantRecord.read(item, name -> role(realm, name, allGroups));
@@ -435,7 +386,7 @@ public final class RealmReader {
 
     private String role(Uri realm, ConfigReader reader, Map<String, GroupRecord> allGroups) {
         String name = PrincipalNames.normalize(reader.asString());
-        if (name.equals(PrincipalNames.ALL) || name.equals(PrincipalNames.ANONYMOUS)) {
+        if (isBuiltInRole(name)) {
             return name;
         }
         boolean namesUser = name.startsWith(RoleNameFormat.USER_PREFIX);
@@ -455,5 +406,9 @@ public final class RealmReader {
                     Reason.NO_SUCH_ROLE);
         }
         return isUser ? RoleNameFormat.user(unqualified) : RoleNameFormat.group(unqualified);
+    }
+
+    private static boolean isBuiltInRole(String name) {
+        return name.equals(PrincipalNames.ALL) || name.equals(PrincipalNames.ANONYMOUS);
     }
 }

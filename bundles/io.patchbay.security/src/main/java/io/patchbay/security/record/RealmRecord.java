@@ -47,7 +47,7 @@ public record RealmRecord(
 
     private static final int MAX_URI_LENGTH = 255;
     private static final int MAX_DESCRIPTION_BYTES = 512;
-    private static final Set<String> FIELDS =
+    static final Set<String> FIELDS =
             Set.of(
                     "uri",
                     "description",
@@ -84,20 +84,15 @@ public record RealmRecord(
         }
     }
 
-    /** Returns the names of the JSON fields that this record reads. */
-    public static Set<String> fieldNames() {
-        return FIELDS;
-    }
-
     /** Parses a realm definition or the output of {@link #toJson}. */
     public static RealmRecord read(ConfigReader realm) {
-        ConfigReader prototype = realm.get("prototype_uri");
+
         var parsed =
                 new RealmRecord(
                         readUri(realm.get("uri")),
                         description(realm.get("description")),
                         realm.get("is_prototype").asBoolean(false),
-                        prototype.value() == null ? null : readUri(prototype),
+                        readOptionalUri(realm.get("prototype_uri")),
                         realm.get("is_sso_realm").asBoolean(false),
                         InheritableSettings.read(realm),
                         RealmRulesCodec.read(realm),
@@ -115,13 +110,17 @@ public record RealmRecord(
 
     private void validate(ConfigReader realm) {
         if (isPrototype && prototypeUri != null) {
-            throw realm.get("prototype_uri")
-                    .invalid("no value (a prototype cannot have a prototype)");
+            throw realm.invalid("prototype_uri", "no value (a prototype cannot have a prototype)");
         }
         if (isSso && inheritable.ssoRealmUri() != null) {
-            throw realm.get("sso_realm_uri")
-                    .invalid("no value (an SSO realm cannot have an SSO realm)");
+            throw realm.invalid(
+                    "sso_realm_uri", "no value (an SSO realm cannot have an SSO realm)");
         }
+    }
+
+    /** Like {@link #readUri}, but returns {@code null} if the value is absent. */
+    public static @Nullable Uri readOptionalUri(ConfigReader reader) {
+        return reader.value() == null ? null : readUri(reader);
     }
 
     /** Parses and normalizes a realm URI. */

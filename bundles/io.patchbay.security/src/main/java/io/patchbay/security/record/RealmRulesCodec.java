@@ -11,10 +11,7 @@ import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -31,22 +28,16 @@ final class RealmRulesCodec {
 
     static RealmRules read(ConfigReader realm) {
         return new RealmRules(
-                uriRule(realm.get("uri_rule")),
+                EnumNames.read(realm.get("uri_rule"), UriRule.LOOSE),
                 features(realm.get("disabled_features", "features_off")),
-                disclosure(realm.get("caller_disclosure")),
-                disclosure(realm.get("publisher_disclosure")),
+                EnumNames.read(realm.get("caller_disclosure"), DisclosurePolicy.ON_REQUEST),
+                EnumNames.read(realm.get("publisher_disclosure"), DisclosurePolicy.ON_REQUEST),
                 realm.has("retention")
                         ? retention(realm.get("retention"))
                         : RetentionLimits.DEFAULT,
-                history(realm.get("history")));
-    }
-
-    private static UriRule uriRule(ConfigReader reader) {
-        return switch (reader.asString("loose")) {
-            case "loose" -> UriRule.LOOSE;
-            case "strict" -> UriRule.STRICT;
-            default -> throw reader.invalid("\"loose\" or \"strict\"");
-        };
+                realm.get("history").optionalItems("an array of rules").stream()
+                        .map(RealmRulesCodec::historyRule)
+                        .toList());
     }
 
     private static Set<Feature> features(ConfigReader list) {
@@ -61,35 +52,16 @@ final class RealmRulesCodec {
         return features;
     }
 
-    private static DisclosurePolicy disclosure(ConfigReader reader) {
-        return switch (reader.asString("on_request")) {
-            case "on_request" -> DisclosurePolicy.ON_REQUEST;
-            case "always" -> DisclosurePolicy.ALWAYS;
-            case "never" -> DisclosurePolicy.NEVER;
-            default -> throw reader.invalid("\"on_request\", \"always\" or \"never\"");
-        };
-    }
-
     private static RetentionLimits retention(ConfigReader reader) {
         RetentionLimits defaults = RetentionLimits.DEFAULT;
         return new RetentionLimits(
                 reader.get("events_max").asInt(defaults.events()),
-                (int) reader.getSize("bytes_max", defaults.bytes(), 0, Integer.MAX_VALUE),
-                (int)
-                        reader.getSize(
-                                "event_bytes_max", defaults.eventBytes(), 0, Integer.MAX_VALUE));
-    }
-
-    private static List<HistoryRule> history(ConfigReader list) {
-        var rules = new ArrayList<HistoryRule>();
-        for (ConfigReader item : list.optionalItems("an array of rules")) {
-            rules.add(historyRule(item));
-        }
-        return rules;
+                size(reader, "bytes_max", defaults.bytes()),
+                size(reader, "event_bytes_max", defaults.eventBytes()));
     }
 
     private static HistoryRule historyRule(ConfigReader rule) {
-        MatchPolicy match = match(rule.get("match"));
+        MatchPolicy match = EnumNames.read(rule.get("match"), MatchPolicy.EXACT);
         Uri uri = Uri.of(rule.get("uri").asString());
         if (match == MatchPolicy.EXACT
                 ? !uri.isValid(UriRule.LOOSE)
@@ -100,28 +72,19 @@ final class RealmRulesCodec {
                 match,
                 uri,
                 rule.get("events_max").asInt(HistoryRule.DEFAULT_EVENTS),
-                (int) rule.getSize("bytes_max", HistoryRule.DEFAULT_BYTES, 0, Integer.MAX_VALUE),
+                size(rule, "bytes_max", HistoryRule.DEFAULT_BYTES),
                 Duration.ofSeconds(rule.getInt("age_max_s", 0, 0, Integer.MAX_VALUE)),
                 rule.get("is_durable").asBoolean(false));
     }
 
-    private static MatchPolicy match(ConfigReader reader) {
-        return switch (reader.asString("exact")) {
-            case "exact" -> MatchPolicy.EXACT;
-            case "prefix" -> MatchPolicy.PREFIX;
-            case "wildcard" -> MatchPolicy.WILDCARD;
-            default -> throw reader.invalid("\"exact\", \"prefix\" or \"wildcard\"");
-        };
-    }
-
     static void write(RealmRules rules, Map<String, Object> json) {
         RetentionLimits retention = rules.retention();
-        json.put("uri_rule", lowerCase(rules.uriRule()));
+        json.put("uri_rule", EnumNames.of(rules.uriRule()));
         json.put(
                 "disabled_features",
                 rules.disabledFeatures().stream().map(Feature::wireName).sorted().toList());
-        json.put("caller_disclosure", lowerCase(rules.callerDisclosure()));
-        json.put("publisher_disclosure", lowerCase(rules.publisherDisclosure()));
+        json.put("caller_disclosure", EnumNames.of(rules.callerDisclosure()));
+        json.put("publisher_disclosure", EnumNames.of(rules.publisherDisclosure()));
         json.put(
                 "retention",
                 Map.of(
@@ -141,7 +104,7 @@ final class RealmRulesCodec {
                 "is_durable", rule.isDurable());
     }
 
-    private static String lowerCase(Enum<?> constant) {
-        return constant.name().toLowerCase(Locale.ROOT);
+    private static int size(ConfigReader object, String key, int defaultBytes) {
+        return (int) object.getSize(key, defaultBytes, 0, Integer.MAX_VALUE);
     }
 }

@@ -32,15 +32,6 @@ public final class RecordJsonCodec {
         }
     }
 
-    /** Reads a document received from a peer; see {@link Json#readUntrusted}. */
-    public static @Nullable Object readUntrusted(String document, byte[] json) {
-        try {
-            return Json.readUntrusted(json);
-        } catch (InvalidJsonException e) {
-            throw new ConfigException(document + ", " + e.getMessage());
-        }
-    }
-
     /** Writes canonical JSON, so that equal values produce equal bytes. */
     public static byte[] write(Object value) {
         return Json.canonical(value);

@@ -2,13 +2,13 @@ package io.patchbay.security.record;
 
 import io.patchbay.api.store.Change;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /** A view of the records with uncommitted changes overlaid. Not thread-safe. */
 public final class RecordTransaction implements RecordView {
@@ -32,9 +32,17 @@ public final class RecordTransaction implements RecordView {
         apply(id.remove());
     }
 
+    /** Removes those of the given records that satisfy the condition. */
+    public <R> void removeIf(Map<RecordId, R> records, Predicate<R> condition) {
+        for (var entry : records.entrySet()) {
+            if (condition.test(entry.getValue())) {
+                remove(entry.getKey());
+            }
+        }
+    }
+
     public void apply(Change change) {
-        byte @Nullable [] value = change.value();
-        overlay.put(RecordId.of(change), Optional.ofNullable(value));
+        overlay.put(RecordId.of(change), Optional.ofNullable(change.value()));
         changes.add(change);
     }
 
@@ -50,19 +58,19 @@ public final class RecordTransaction implements RecordView {
     }
 
     @Override
-    public void forEach(String map, String prefix, Visitor visitor) {
+    public void forEach(String map, String prefix, BiConsumer<RecordId, byte[]> visitor) {
         base.forEach(
                 map,
                 prefix,
                 (id, value) -> {
                     if (!overlay.containsKey(id)) {
-                        visitor.visit(id, value);
+                        visitor.accept(id, value);
                     }
                 });
         overlay.forEach(
                 (id, value) -> {
                     if (id.map().equals(map) && id.key().startsWith(prefix)) {
-                        value.ifPresent(bytes -> visitor.visit(id, bytes));
+                        value.ifPresent(bytes -> visitor.accept(id, bytes));
                     }
                 });
     }

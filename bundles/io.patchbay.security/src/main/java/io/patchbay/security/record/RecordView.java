@@ -4,83 +4,116 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.wamp.Uri;
 
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /** Read access to security records. Lookups treat corrupt or unparsable records as absent. */
-public interface RecordView extends UserLookup, RecordLookup {
+public interface RecordView extends UserLookup {
+    /** A view without records. */
+    RecordView EMPTY =
+            new RecordView() {
+                @Override
+                public Optional<byte[]> bytes(RecordId id) {
+                    return Optional.empty();
+                }
+
+                @Override
+                public void forEach(
+                        String map, String prefix, BiConsumer<RecordId, byte[]> visitor) {}
+            };
+
     /** Returns the stored value, or empty if it is absent or corrupt. */
     Optional<byte[]> bytes(RecordId id);
 
     /** Visits all records of a map whose keys start with the prefix. */
-    void forEach(String map, String prefix, Visitor visitor);
+    void forEach(String map, String prefix, BiConsumer<RecordId, byte[]> visitor);
 
-    /** A callback for iterating over records. */
-    @FunctionalInterface
-    interface Visitor {
-        void visit(RecordId id, byte[] value);
-    }
-
-    /** A parser for one record type. */
-    @FunctionalInterface
-    interface Parser<R> {
-        R read(ConfigReader json);
-    }
-
-    static <R> R parse(RecordId id, byte[] value, Parser<R> parser) {
+    static <R> R parse(RecordId id, byte[] value, Function<ConfigReader, R> parser) {
         String document = id.toString();
-        return parser.read(ConfigReader.of(document, RecordJsonCodec.read(document, value)));
+        return parser.apply(ConfigReader.of(document, RecordJsonCodec.read(document, value)));
     }
 
     /** Parses a record, or logs the error and returns empty if it is invalid. */
-    static <R> Optional<R> read(RecordId id, byte[] value, Parser<R> parser) {
+    static <R> Optional<R> read(RecordId id, byte[] value, Function<ConfigReader, R> parser) {
         try {
             return Optional.of(parse(id, value, parser));
         } catch (ConfigException e) {
-            log().error("Ignoring invalid security record: {}", e.getMessage());
+            LoggerFactory.getLogger(RecordView.class)
+                    .error("Ignoring invalid security record: {}", e.getMessage());
             return Optional.empty();
         }
     }
 
-    private static Logger log() {
-        return LoggerFactory.getLogger(RecordView.class);
-    }
-
-    private <R> Optional<R> record(RecordId id, Parser<R> parser) {
+    /** Returns the parsed record with the given ID. */
+    default <R> Optional<R> find(RecordId id, Function<ConfigReader, R> parser) {
         return bytes(id).flatMap(value -> read(id, value, parser));
     }
 
-    @Override
-    default Optional<RealmRecord> realm(Uri uri) {
-        return record(RecordId.realm(uri), RealmRecord::read);
+    /** Returns a modifiable list of the parsed records whose keys start with the prefix. */
+    default <R> List<R> findAll(String map, String prefix, Function<ConfigReader, R> parser) {
+        var found = new ArrayList<R>();
+        forEach(map, prefix, (id, value) -> read(id, value, parser).ifPresent(found::add));
+        return found;
     }
 
-    @Override
+    /** Returns the parsed records of a realm by ID. */
+    default <R> Map<RecordId, R> findById(String map, Uri realm, Function<ConfigReader, R> parser) {
+        var found = new LinkedHashMap<RecordId, R>();
+        forEach(
+                map,
+                RecordId.prefix(realm),
+                (id, value) -> read(id, value, parser).ifPresent(parsed -> found.put(id, parsed)));
+        return found;
+    }
+
+    /** Returns the IDs of the records whose keys start with the prefix. */
+    default List<RecordId> ids(String map, String prefix) {
+        var ids = new ArrayList<RecordId>();
+        forEach(map, prefix, (id, value) -> ids.add(id));
+        return ids;
+    }
+
+    default boolean contains(RecordId id) {
+        return bytes(id).isPresent();
+    }
+
+    default Map<RecordId, SourceRecord> sources(Uri realm) {
+        return findById(RecordId.SOURCES, realm, SourceRecord::readStored);
+    }
+
+    default Map<RecordId, GrantRecord> grants(Uri realm) {
+        return findById(RecordId.GRANTS, realm, GrantRecord::readStored);
+    }
+
+    default Optional<RealmRecord> realm(Uri uri) {
+        return find(RecordId.realm(uri), RealmRecord::read);
+    }
+
+    /** Returns the realm's own groups by name, excluding those of its prototype. */
     default Map<String, GroupRecord> groups(Uri realm) {
         var groups = new TreeMap<String, GroupRecord>();
-        forEach(
-                RecordId.GROUPS,
-                RecordId.prefix(realm),
-                (id, value) ->
-                        read(id, value, GroupRecord::read)
-                                .ifPresent(group -> groups.put(group.name(), group)));
+        findAll(RecordId.GROUPS, RecordId.prefix(realm), GroupRecord::read)
+                .forEach(group -> groups.put(group.name(), group));
         return groups;
     }
 
     @Override
     default Optional<UserRecord> findUser(Uri realm, String username) {
-        return record(RecordId.user(realm, username), UserRecord::readStored);
+        return find(RecordId.user(realm, username), UserRecord::readStored);
     }
 
-    @Override
     default boolean hasUser(Uri realm, String username) {
-        return bytes(RecordId.user(realm, username)).isPresent();
+        return contains(RecordId.user(realm, username));
     }
 
     @Override

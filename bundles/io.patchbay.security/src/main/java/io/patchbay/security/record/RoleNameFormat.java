@@ -17,4 +17,9 @@ public final class RoleNameFormat {
     public static String group(String name) {
         return GROUP_PREFIX + name;
     }
+
+    /** Returns whether the name starts with {@code user/} or {@code group/}. */
+    static boolean isQualified(String name) {
+        return name.startsWith(USER_PREFIX) || name.startsWith(GROUP_PREFIX);
+    }
 }

@@ -1,5 +1,7 @@
 package io.patchbay.security.record;
 
+import static java.util.stream.Collectors.toSet;
+
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.CorruptRecordException;
@@ -16,16 +18,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 
 /** The store-backed security records. Thread-safe and non-blocking. */
-public final class SecurityRepository implements RecordView {
+public record SecurityRepository(Store store) implements RecordView {
     private static final Logger LOG = LoggerFactory.getLogger(SecurityRepository.class);
-
-    private final Store store;
-
-    public SecurityRepository(Store store) {
-        this.store = store;
-    }
 
     public ListenerRegistration listen(Store.ChangeListener listener) {
         return store.listen(listener);
@@ -52,16 +49,16 @@ public final class SecurityRepository implements RecordView {
     }
 
     @Override
-    public void forEach(String map, String prefix, Visitor visitor) {
+    public void forEach(String map, String prefix, BiConsumer<RecordId, byte[]> visitor) {
         store.map(map)
-                .forEach(prefix, (key, value) -> visitor.visit(new RecordId(map, key), value));
+                .forEach(prefix, (key, value) -> visitor.accept(new RecordId(map, key), value));
     }
 
     /** Returns the IDs of a map's corrupt records. */
     public Set<RecordId> corruptIds(String map) {
-        var ids = new HashSet<RecordId>();
-        store.map(map).corruptKeys().forEach(key -> ids.add(new RecordId(map, key)));
-        return ids;
+        return store.map(map).corruptKeys().stream()
+                .map(key -> new RecordId(map, key))
+                .collect(toSet());
     }
 
     /** Returns the changes that delete a realm and its contents. */

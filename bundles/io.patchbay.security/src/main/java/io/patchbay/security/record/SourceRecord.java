@@ -15,23 +15,17 @@ import java.util.Set;
  */
 public record SourceRecord(
         String username, String authmethod, Cidr cidr, Map<String, Object> meta) {
-    private static final Set<String> FIELDS = Set.of("usernames", "authmethod", "cidr", "meta");
+    static final Set<String> FIELDS = Set.of("usernames", "authmethod", "cidr", "meta");
     private static final int MAX_METHOD_LENGTH = 64;
-
-    public static Set<String> fieldNames() {
-        return FIELDS;
-    }
 
     /** Parses a source definition into one source per user. */
     public static List<SourceRecord> read(ConfigReader source) {
         var sources = new ArrayList<SourceRecord>();
         for (ConfigReader name : source.get("usernames").oneOrMore()) {
-            sources.add(
-                    new SourceRecord(
-                            username(name),
-                            authmethod(source.get("authmethod")),
-                            cidr(source.get("cidr")),
-                            source.get("meta").asMap()));
+            String username = username(name);
+            String authmethod = authmethod(source.get("authmethod"));
+            Cidr cidr = cidr(source.get("cidr"));
+            sources.add(new SourceRecord(username, authmethod, cidr, source.get("meta").asMap()));
         }
         return sources;
     }
@@ -77,5 +71,11 @@ public record SourceRecord(
                 cidr.toString(),
                 "meta",
                 meta);
+    }
+
+    /** Returns whether this source applies to a user, or to {@code anonymous}. */
+    public boolean appliesTo(String name) {
+        return username.equals(name)
+                || (username.equals(PrincipalNames.ALL) && !name.equals(PrincipalNames.ANONYMOUS));
     }
 }

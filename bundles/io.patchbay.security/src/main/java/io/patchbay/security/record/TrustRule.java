@@ -63,11 +63,7 @@ public record TrustRule(Set<String> roles, Uri uri, MatchPolicy match, int level
             case PrincipalNames.ALL, PrincipalNames.ANONYMOUS -> text;
             case "", RoleNameFormat.USER_PREFIX, RoleNameFormat.GROUP_PREFIX ->
                     throw name.invalid("\"all\", \"anonymous\", a group, or \"user/\" and a name");
-            default ->
-                    text.startsWith(RoleNameFormat.USER_PREFIX)
-                                    || text.startsWith(RoleNameFormat.GROUP_PREFIX)
-                            ? text
-                            : RoleNameFormat.group(text);
+            default -> RoleNameFormat.isQualified(text) ? text : RoleNameFormat.group(text);
         };
     }
 

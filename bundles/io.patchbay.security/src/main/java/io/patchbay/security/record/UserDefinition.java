@@ -1,7 +1,9 @@
 package io.patchbay.security.record;
 
+import static io.patchbay.security.password.PasswordHashExecutor.MAX_PASSWORD_LENGTH;
+import static io.patchbay.security.password.PasswordHashExecutor.MIN_PASSWORD_LENGTH;
+
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.security.password.PasswordHashExecutor;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,15 +22,13 @@ public record UserDefinition(UserRecord user, @Nullable String password) {
     /** Parses and validates a clear-text password. */
     public static String readPassword(ConfigReader reader) {
         if (reader.value() instanceof String text
-                && text.length() >= PasswordHashExecutor.MIN_PASSWORD_LENGTH
-                && text.length() <= PasswordHashExecutor.MAX_PASSWORD_LENGTH) {
+                && text.length() >= MIN_PASSWORD_LENGTH
+                && text.length() <= MAX_PASSWORD_LENGTH) {
             return text;
         }
         throw reader.invalidSecret(
                 "a string of %d to %d characters"
-                        .formatted(
-                                PasswordHashExecutor.MIN_PASSWORD_LENGTH,
-                                PasswordHashExecutor.MAX_PASSWORD_LENGTH));
+                        .formatted(MIN_PASSWORD_LENGTH, MAX_PASSWORD_LENGTH));
     }
 
     public boolean hasCredentials() {
@@ -38,5 +38,9 @@ public record UserDefinition(UserRecord user, @Nullable String password) {
     @Override
     public String toString() {
         return "UserDefinition[" + user.username() + "]";
+    }
+
+    public String username() {
+        return user.username();
     }
 }

@@ -39,7 +39,7 @@ public record UserRecord(
     /** A field of the persisted form only, which callers can neither set nor read. */
     private static final String PASSWORD_FIELD = "password_record";
 
-    private static final Set<String> FIELDS =
+    public static final Set<String> FIELDS =
             Set.of(
                     "username",
                     "password",
@@ -60,43 +60,19 @@ public record UserRecord(
         authorizedKeys = List.copyOf(authorizedKeys);
     }
 
-    public UserRecord(
-            String username,
-            boolean isEnabled,
-            List<String> groups,
-            List<String> aliases,
-            List<String> authorizedKeys,
-            Map<String, Object> meta,
-            @Nullable Uri ssoRealmUri,
-            Map<String, Object> passwordHash) {
-        this(
-                username,
-                isEnabled,
-                groups,
-                aliases,
-                authorizedKeys,
-                meta,
-                ssoRealmUri,
-                passwordHash,
-                UserRevision.of(""));
-    }
-
-    public static Set<String> fieldNames() {
-        return FIELDS;
-    }
-
     /** Parses a user definition, ignoring its clear-text password. */
     public static UserRecord read(ConfigReader user) {
-        return read(user, Map.of());
+        return read(user, Map.of(), UserRevision.of(""));
     }
 
     /** Parses the output of {@link #toJson}. */
     public static UserRecord readStored(ConfigReader user) {
-        return read(user, user.get(PASSWORD_FIELD).asMap()).withRevision(UserRevision.read(user));
+        return read(user, user.get(PASSWORD_FIELD).asMap(), UserRevision.read(user));
     }
 
-    private static UserRecord read(ConfigReader user, Map<String, Object> passwordHash) {
-        ConfigReader sso = user.get("sso_realm_uri");
+    private static UserRecord read(
+            ConfigReader user, Map<String, Object> passwordHash, UserRevision revision) {
+
         String username = PrincipalNames.readUsername(user.get("username"));
         return new UserRecord(
                 username,
@@ -105,8 +81,9 @@ public record UserRecord(
                 aliases(user.get("aliases"), username),
                 keys(user.get("authorized_keys")),
                 user.get("meta").asMap(),
-                sso.value() == null ? null : RealmRecord.readUri(sso),
-                passwordHash);
+                RealmRecord.readOptionalUri(user.get("sso_realm_uri")),
+                passwordHash,
+                revision);
     }
 
     private static List<String> aliases(ConfigReader list, String username) {
@@ -190,52 +167,29 @@ public record UserRecord(
     }
 
     public UserRecord withPassword(Map<String, Object> newHash) {
-        return new UserRecord(
-                username,
-                isEnabled,
-                groups,
-                aliases,
-                authorizedKeys,
-                meta,
-                ssoRealmUri,
-                newHash,
-                UserRevision.of(revision.id()));
+        return withCredentials(authorizedKeys, newHash);
     }
 
     /** Returns a copy with the given credentials. */
     public UserRecord withCredentials(List<String> keys, Map<String, Object> newHash) {
-        return new UserRecord(
-                username,
-                isEnabled,
-                groups,
-                aliases,
-                keys,
-                meta,
-                ssoRealmUri,
-                newHash,
-                UserRevision.of(revision.id()));
+        return with(keys, newHash, UserRevision.of(revision.id()));
     }
 
     /**
      * Returns a copy with a new hash of the same password and unchanged {@link #credentialsDigest}.
      */
     public UserRecord withRehashedPassword(Map<String, Object> hash) {
-        return withPassword(hash)
-                .withRevision(
-                        new UserRevision(revision.id(), credentialsDigest(), revision.changedBy()));
+        var unchanged = new UserRevision(revision.id(), credentialsDigest(), revision.changedBy());
+        return with(authorizedKeys, hash, unchanged);
     }
 
     UserRecord withRevision(UserRevision newRevision) {
+        return with(authorizedKeys, passwordHash, newRevision);
+    }
+
+    private UserRecord with(List<String> keys, Map<String, Object> hash, UserRevision newRevision) {
         return new UserRecord(
-                username,
-                isEnabled,
-                groups,
-                aliases,
-                authorizedKeys,
-                meta,
-                ssoRealmUri,
-                passwordHash,
-                newRevision);
+                username, isEnabled, groups, aliases, keys, meta, ssoRealmUri, hash, newRevision);
     }
 
     /** Omits the credentials. */

@@ -1,5 +1,6 @@
 package io.patchbay.security.record;
 
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
@@ -13,27 +14,14 @@ import java.util.Optional;
 /**
  * Builds the records to store for a user: the user, its aliases and, with SSO, the user in the SSO
  * realm.
+ *
+ * @param newId the account ID for a user that does not exist yet
+ * @param session the ID of the session that requests the change, or 0
  */
-public final class UserRecordBuilder {
-    private final UserLookup users;
-    private final BlockingPasswordHasher hasher;
-    private final String newId;
-    private final long session;
-
+public record UserRecordBuilder(
+        UserLookup users, BlockingPasswordHasher hasher, String newId, long session) {
     public UserRecordBuilder(UserLookup users, BlockingPasswordHasher hasher) {
         this(users, hasher, "", 0);
-    }
-
-    /**
-     * @param newId the account ID for a user that does not exist yet
-     * @param session the ID of the session that requests the change, or 0
-     */
-    public UserRecordBuilder(
-            UserLookup users, BlockingPasswordHasher hasher, String newId, long session) {
-        this.newId = newId;
-        this.session = session;
-        this.users = users;
-        this.hasher = hasher;
     }
 
     /**
@@ -59,37 +47,31 @@ public final class UserRecordBuilder {
 
     private UserRecord ssoUser(
             RealmRecord sso, UserDefinition user, Optional<UserRecord> existing) {
-        String username = user.user().username();
         UserRecord previous =
                 existing.orElseGet(
                         () ->
-                                new UserRecord(
-                                        username, true, List.of(), List.of(), List.of(), Map.of(),
-                                        null, Map.of()));
+                                UserRecord.read(
+                                        ConfigReader.of(Map.of("username", user.username()))));
         List<String> keys = user.user().authorizedKeys();
         return previous.withCredentials(
                 keys.isEmpty() ? previous.authorizedKeys() : keys,
-                passwordHash(sso, username, user.password(), previous.passwordHash()));
+                passwordHash(sso, user, previous.passwordHash()));
     }
 
     private UserRecord withPassword(RealmRecord realm, UserDefinition user) {
         Map<String, Object> previous =
-                users.findUser(realm.uri(), user.user().username())
+                users.findUser(realm.uri(), user.username())
                         .map(UserRecord::passwordHash)
                         .orElse(Map.of());
-        return user.user()
-                .withPassword(
-                        passwordHash(realm, user.user().username(), user.password(), previous));
+        return user.user().withPassword(passwordHash(realm, user, previous));
     }
 
     private Map<String, Object> passwordHash(
-            RealmRecord realm,
-            String username,
-            @Nullable String password,
-            Map<String, Object> previous) {
+            RealmRecord realm, UserDefinition user, Map<String, Object> previous) {
+        String password = user.password();
         return password == null
                 ? previous
-                : hasher.hashBlocking(username, password, realm, previous);
+                : hasher.hashBlocking(user.username(), password, realm, previous);
     }
 
     private UserRevision revision(Uri realm, UserRecord user) {

@@ -17,14 +17,14 @@ public record UserRevision(String id, String credentials, long changedBy) {
     private static final String CREDENTIALS = "credentials_version";
     private static final String CHANGED_BY = "credentials_changed_by";
 
-    static UserRevision of(String id) {
+    public static UserRevision of(String id) {
         return new UserRevision(id, "", 0);
     }
 
     static UserRevision read(ConfigReader user) {
         return new UserRevision(
-                user.has(ID) ? user.get(ID).asString() : "",
-                user.has(CREDENTIALS) ? user.get(CREDENTIALS).asString() : "",
+                user.get(ID).asString(""),
+                user.get(CREDENTIALS).asString(""),
                 user.has(CHANGED_BY) ? user.get(CHANGED_BY).asLong() : 0);
     }
 

@@ -45,12 +45,7 @@ public record Ticket(
                 claims.get("expires_at").asLong(),
                 TicketScope.read(claims.get("scope")),
                 claims.get("kid").asString(),
-                roles(claims.get(ROLES)));
-    }
-
-    private static List<String> roles(ConfigReader claim) {
-        List<String> roles = claim.value() == null ? null : claim.asStrings();
-        return roles == null ? List.of() : List.copyOf(roles);
+                claims.has(ROLES) ? claims.get(ROLES).asStrings() : List.of());
     }
 
     /** Returns the claims to sign. */

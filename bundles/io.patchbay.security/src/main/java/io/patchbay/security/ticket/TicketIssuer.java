@@ -1,5 +1,9 @@
 package io.patchbay.security.ticket;
 
+import static io.patchbay.security.operation.OperationRejectedException.INVALID_VALUE;
+import static io.patchbay.security.operation.OperationRejectedException.NOT_ALLOWED;
+import static io.patchbay.security.operation.OperationRejectedException.NO_SUCH_USERS;
+
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.realm.JoinDecision;
@@ -27,7 +31,6 @@ import io.patchbay.wamp.Uri;
 import org.jspecify.annotations.Nullable;
 
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -67,7 +70,7 @@ public final class TicketIssuer implements AutoCloseable {
         this.settings = settings;
         this.clock = clock;
         this.storeRegistration = repository.listen(this::onCommit);
-        directory.addUserListener(this::dropOfDeletedSsoUser);
+        directory.addUserListener(this::revokeTicketsOfDeletedSsoUser);
     }
 
     public void setSettings(TicketSettings newSettings) {
@@ -82,9 +85,21 @@ public final class TicketIssuer implements AutoCloseable {
     public record IssuedTicket(Ticket ticket, String token) {
         @Override
         public String toString() {
-            return "Issued[" + ticket.id() + "]";
+            return "IssuedTicket[" + ticket.id() + "]";
         }
     }
+
+    /**
+     * The holder of a new ticket.
+     *
+     * @param notAfter the latest expiry time of the ticket, in epoch seconds
+     */
+    private record Subject(
+            String authid,
+            String authmethod,
+            List<String> roles,
+            TokenAccountBinding binding,
+            long notAfter) {}
 
     /** Returns whether sessions authenticated with the method may request tickets. */
     public boolean allowsMethod(String authmethod) {
@@ -117,10 +132,9 @@ public final class TicketIssuer implements AutoCloseable {
 
     private static OperationRejectedException notAuthenticated(Identity user) {
         return new OperationRejectedException(
-                OperationRejectedException.NO_SUCH_USERS,
-                "user '"
-                        + user.authid()
-                        + "' does not exist, is disabled or has changed since login");
+                NO_SUCH_USERS,
+                "user '%s' does not exist, is disabled or has changed since login"
+                        .formatted(user.authid()));
     }
 
     /**
@@ -150,7 +164,7 @@ public final class TicketIssuer implements AutoCloseable {
 
     private static OperationRejectedException invalid(String argument, String expected) {
         return new OperationRejectedException(
-                OperationRejectedException.INVALID_VALUE, "'" + argument + "' must be " + expected);
+                INVALID_VALUE, "'" + argument + "' must be " + expected);
     }
 
     /**
@@ -167,21 +181,17 @@ public final class TicketIssuer implements AutoCloseable {
                         .find(realm)
                         .flatMap(security -> security.bind(user, session))
                         .orElseThrow(() -> notAuthenticated(user));
-        if (authentication(user).expiresAt() <= clock.instant().getEpochSecond()) {
+        Authentication verified = authentication(user);
+        if (verified.expiresAt() <= now()) {
             throw new OperationRejectedException(
-                    OperationRejectedException.NOT_ALLOWED,
-                    "the credential that authenticated this session has expired");
+                    NOT_ALLOWED, "the credential that authenticated this session has expired");
         }
-        Uri authrealm = scope.realm() == null ? authentication(user).realm() : realm;
+        Uri authrealm = scope.realm() == null ? verified.realm() : realm;
+        var subject =
+                new Subject(
+                        user.authid(), user.authmethod(), List.of(), binding, verified.expiresAt());
         return keys.getOrCreate(authrealm)
-                .thenCompose(
-                        key -> {
-                            Ticket ticket = ticket(authrealm, user, scope, lifetimeS, key);
-
-                            return store(ticket, binding)
-                                    .thenApply(stored -> Jws.sign(key, ticket.claims()))
-                                    .thenApply(token -> new IssuedTicket(ticket, token));
-                        });
+                .thenCompose(key -> issue(authrealm, key, subject, scope, lifetimeS));
     }
 
     /**
@@ -190,7 +200,8 @@ public final class TicketIssuer implements AutoCloseable {
      * @throws OperationRejectedException if there is no such enabled user
      */
     public CompletionStage<IssuedTicket> issueToFederatedUser(
-            Uri realm, String authid, TicketScope scope, long lifetimeS) {
+            Uri realm, String authid, long lifetimeS) {
+        var scope = new TicketScope(realm, null, UUID.randomUUID().toString());
         Identity claimed = Identity.ofUser(authid, FEDERATED_AUTHMETHOD);
         JoinDecision admission =
                 directory
@@ -203,25 +214,6 @@ public final class TicketIssuer implements AutoCloseable {
         throw notAuthenticated(claimed);
     }
 
-    private Ticket ticket(
-            Uri authrealm, Identity user, TicketScope scope, long lifetimeS, SigningKey key) {
-        long now = clock.instant().getEpochSecond();
-        long maxLifetimeS = settings.lifetimeS();
-        return new Ticket(
-                UUID.randomUUID().toString(),
-                authrealm,
-                user.authid(),
-                user.authmethod(),
-                user.authid(),
-                now,
-                Math.min(
-                        authentication(user).expiresAt(),
-                        now + (lifetimeS == 0 ? maxLifetimeS : Math.min(lifetimeS, maxLifetimeS))),
-                scope,
-                key.kid(),
-                List.of());
-    }
-
     /**
      * Issues a ticket to a federated user, who is not a user of the realm.
      *
@@ -230,46 +222,51 @@ public final class TicketIssuer implements AutoCloseable {
      */
     public CompletionStage<IssuedTicket> issueFederated(
             Uri realm, String authid, List<String> roles, long lifetimeS) {
-        long now = clock.instant().getEpochSecond();
-        long maxLifetimeS = settings.lifetimeS();
+        var subject =
+                new Subject(
+                        authid,
+                        FEDERATED_AUTHMETHOD,
+                        List.copyOf(roles),
+                        TokenAccountBinding.FEDERATED_USER,
+                        Long.MAX_VALUE);
+        var scope = new TicketScope(realm, null, UUID.randomUUID().toString());
         return keys.getOrCreate(realm)
-                .thenCompose(
-                        key -> {
-                            var ticket =
-                                    new Ticket(
-                                            UUID.randomUUID().toString(),
-                                            realm,
-                                            authid,
-                                            FEDERATED_AUTHMETHOD,
-                                            authid,
-                                            now,
-                                            now
-                                                    + (lifetimeS == 0
-                                                            ? maxLifetimeS
-                                                            : Math.min(lifetimeS, maxLifetimeS)),
-                                            new TicketScope(
-                                                    realm, null, UUID.randomUUID().toString()),
-                                            key.kid(),
-                                            List.copyOf(roles));
-                            return store(ticket, TokenAccountBinding.FEDERATED_USER)
-                                    .thenApply(stored -> Jws.sign(key, ticket.claims()))
-                                    .thenApply(token -> new IssuedTicket(ticket, token));
-                        });
+                .thenCompose(key -> issue(realm, key, subject, scope, lifetimeS));
     }
 
-    private CompletionStage<Void> store(Ticket ticket, TokenAccountBinding binding) {
+    private CompletionStage<IssuedTicket> issue(
+            Uri authrealm, SigningKey key, Subject subject, TicketScope scope, long lifetimeS) {
+        long now = now();
+        long maxLifetimeS = settings.lifetimeS();
+        long expiresAt = now + (lifetimeS == 0 ? maxLifetimeS : Math.min(lifetimeS, maxLifetimeS));
+        var ticket =
+                new Ticket(
+                        UUID.randomUUID().toString(),
+                        authrealm,
+                        subject.authid(),
+                        subject.authmethod(),
+                        subject.authid(),
+                        now,
+                        Math.min(expiresAt, subject.notAfter()),
+                        scope,
+                        key.kid(),
+                        subject.roles());
         return executor.execute(
-                (transaction, events) -> {
-                    transaction.put(ticket.recordId(), new StoredTicket(ticket, binding).toJson());
-                    evictTickets(transaction, ticket);
-                });
+                        (transaction, events) -> store(transaction, ticket, subject.binding()))
+                .thenApply(stored -> new IssuedTicket(ticket, Jws.sign(key, ticket.claims())));
+    }
+
+    private long now() {
+        return clock.instant().getEpochSecond();
     }
 
     /**
-     * Removes the user's expired tickets and, above the per-user limit, those that expire first.
+     * Stores a ticket. Removes the user's expired tickets and, above the per-user limit, those that
+     * expire first.
      */
-    private void evictTickets(RecordTransaction transaction, Ticket added) {
-        long now = clock.instant().getEpochSecond();
+    private void store(RecordTransaction transaction, Ticket added, TokenAccountBinding binding) {
+        transaction.put(added.recordId(), new StoredTicket(added, binding).toJson());
+        long now = now();
         List<StoredTicket> others = storedTickets(transaction, added.authrealm(), added.authid());
         others.removeIf(other -> other.ticket().id().equals(added.id()));
         others.sort(Comparator.comparingLong(other -> -other.ticket().expiresAt()));
@@ -282,13 +279,8 @@ public final class TicketIssuer implements AutoCloseable {
     }
 
     private static List<StoredTicket> storedTickets(RecordView view, Uri realm, String username) {
-        var stored = new ArrayList<StoredTicket>();
-        view.forEach(
-                RecordId.TICKETS,
-                RecordId.userPrefix(realm, username),
-                (id, value) ->
-                        RecordView.read(id, value, StoredTicket::read).ifPresent(stored::add));
-        return stored;
+        return view.findAll(
+                RecordId.TICKETS, RecordId.userPrefix(realm, username), StoredTicket::read);
     }
 
     /**
@@ -309,7 +301,7 @@ public final class TicketIssuer implements AutoCloseable {
         }
         boolean isValid =
                 ticket.kid().equals(jws.kid())
-                        && clock.instant().getEpochSecond() < ticket.expiresAt()
+                        && now() < ticket.expiresAt()
                         && keys.find(ticket.authrealm(), jws.kid())
                                 .filter(jws::isSignedBy)
                                 .isPresent();
@@ -322,13 +314,7 @@ public final class TicketIssuer implements AutoCloseable {
     }
 
     private Optional<TokenSubject> holder(Uri realm, Ticket ticket) {
-        Optional<StoredTicket> stored =
-                repository
-                        .bytes(ticket.recordId())
-                        .flatMap(
-                                value ->
-                                        RecordView.read(
-                                                ticket.recordId(), value, StoredTicket::read));
+        Optional<StoredTicket> stored = repository.find(ticket.recordId(), StoredTicket::read);
         if (stored.isEmpty() || !stored.get().ticket().equals(ticket)) {
             return Optional.empty();
         }
@@ -338,17 +324,16 @@ public final class TicketIssuer implements AutoCloseable {
                     : Optional.empty();
         }
         TokenAccountBinding binding = stored.get().binding();
+        List<String> roleLimit = binding.roleLimit(realm);
         return directory
                 .find(realm)
                 .flatMap(security -> security.exactAccount(ticket.authid()))
-                .filter(
-                        account ->
-                                isValidIn(realm, ticket, account)
-                                        && binding.matches(realm, account))
+                .filter(account -> isValidIn(realm, ticket, account))
+                .filter(account -> binding.matches(realm, account))
                 .map(
                         account ->
-                                binding.authentication(
-                                        realm, account, ticket.authrealm(), ticket.expiresAt()))
+                                account.authentication(
+                                        ticket.authrealm(), roleLimit, ticket.expiresAt()))
                 .map(verified -> TokenSubject.ofUser(ticket.authid(), verified));
     }
 
@@ -401,20 +386,21 @@ public final class TicketIssuer implements AutoCloseable {
             RecordId id = RecordId.of(change);
             if (id.map().equals(RecordId.USERS)
                     && !storedTickets(repository, id.realm(), id.name()).isEmpty()) {
-                dropObsolete(id.realm(), id.name());
+                revokeObsolete(id.realm(), id.name());
             }
         }
     }
 
-    private void dropOfDeletedSsoUser(StoredRealmSecurity security, Uri realm, String username) {
+    private void revokeTicketsOfDeletedSsoUser(
+            StoredRealmSecurity security, Uri realm, String username) {
         if (!security.uri().equals(realm)
                 && !repository.hasUser(realm, username)
                 && !storedTickets(repository, security.uri(), username).isEmpty()) {
-            dropObsolete(security.uri(), username);
+            revokeObsolete(security.uri(), username);
         }
     }
 
-    private void dropObsolete(Uri realm, String username) {
+    private void revokeObsolete(Uri realm, String username) {
         executor.execute(
                 (transaction, events) -> {
                     Optional<UserRecord> user = transaction.findUser(realm, username);
@@ -423,11 +409,9 @@ public final class TicketIssuer implements AutoCloseable {
                             sso == null ? user : transaction.findUser(sso, username);
                     String currentDigest =
                             credentialOwner.map(UserRecord::credentialsDigest).orElse("");
-                    removeAll(
-                            transaction,
-                            realm,
-                            username,
-                            stored -> !stored.binding().credentials().equals(currentDigest));
+                    Predicate<StoredTicket> isObsolete =
+                            stored -> !stored.binding().credentials().equals(currentDigest);
+                    removeAll(transaction, realm, username, isObsolete);
                 });
     }
 

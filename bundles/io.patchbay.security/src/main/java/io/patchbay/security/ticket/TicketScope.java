@@ -27,9 +27,9 @@ public record TicketScope(
     private static final String DEVICE = "device_id";
 
     static TicketScope read(ConfigReader json) {
-        ConfigReader realm = json.get(REALM);
+
         return new TicketScope(
-                realm.value() == null ? null : RealmRecord.readUri(realm),
+                RealmRecord.readOptionalUri(json.get(REALM)),
                 optionalString(json.get(CLIENT)),
                 optionalString(json.get(DEVICE)));
     }

@@ -3,6 +3,8 @@ package io.patchbay.security.token;
 import com.nimbusds.jose.JWSObject;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.json.InvalidJsonException;
+import io.patchbay.json.Json;
 import io.patchbay.security.key.SigningKey;
 import io.patchbay.security.record.RecordJsonCodec;
 
@@ -24,12 +26,9 @@ public final class Jws {
     private final JWSObject jws;
     private final ConfigReader claims;
 
-    private Jws(JWSObject jws) {
+    private Jws(JWSObject jws) throws InvalidJsonException {
         this.jws = jws;
-        this.claims =
-                ConfigReader.of(
-                        "claims",
-                        RecordJsonCodec.readUntrusted("claims", jws.getPayload().toBytes()));
+        this.claims = ConfigReader.of("claims", Json.readUntrusted(jws.getPayload().toBytes()));
     }
 
     /** Signs the claims. Takes a few hundred microseconds. */
@@ -51,7 +50,7 @@ public final class Jws {
             return jws.getHeader().getKeyID() == null
                     ? Optional.empty()
                     : Optional.of(new Jws(jws));
-        } catch (ParseException | RuntimeException e) {
+        } catch (ParseException | InvalidJsonException | RuntimeException e) {
             // Nimbus throws unchecked exceptions for some malformed headers.
             return Optional.empty();
         }

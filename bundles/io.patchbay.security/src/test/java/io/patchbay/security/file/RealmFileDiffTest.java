@@ -13,6 +13,7 @@ import io.patchbay.security.record.GroupRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordJsonCodec;
 import io.patchbay.security.record.UserRecord;
+import io.patchbay.security.record.UserRevision;
 import io.patchbay.testkit.MemoryStore;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
@@ -97,7 +98,15 @@ class RealmFileDiffTest {
         Uri other = Uri.of("com.other");
         var jim =
                 new UserRecord(
-                        "jim", true, List.of(), List.of(), List.of(), Map.of(), null, Map.of());
+                        "jim",
+                        true,
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        Map.of(),
+                        null,
+                        Map.of(),
+                        UserRevision.of(""));
         fixture.repository()
                 .commit(
                         List.of(

@@ -18,7 +18,7 @@ import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.record.GrantRecord;
 import io.patchbay.security.record.RealmDefinition;
 import io.patchbay.security.record.RealmReader;
-import io.patchbay.security.record.RecordLookup;
+import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.testkit.MemoryStore;
 
@@ -241,7 +241,7 @@ class RealmFileTest {
         watcher.reloadIfChanged();
         Files.writeString(file, json.replace('\'', '"'));
 
-        assertThatThrownBy(() -> new RealmFile(file).read(RecordLookup.EMPTY))
+        assertThatThrownBy(() -> new RealmFile(file).read(RecordView.EMPTY))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageStartingWith(file.toString())
                 .hasMessageContaining(expectedMessage);
@@ -259,7 +259,7 @@ class RealmFileTest {
         Files.writeString(file, json.formatted(resource).replace('\'', '"'));
 
         GrantRecord grant =
-                new RealmFile(file).read(RecordLookup.EMPTY).getFirst().grants().getFirst();
+                new RealmFile(file).read(RecordView.EMPTY).getFirst().grants().getFirst();
 
         assertThat(grant.toJson()).containsEntry("uri", "").containsEntry("match", "prefix");
     }
@@ -347,10 +347,10 @@ class RealmFileTest {
             Path file = tempDir.resolve("realms.json");
             String json = "[{\"uri\": \"a\", \"%s\": \"%s\"}]}]";
             Files.writeString(file, json.formatted(field, "ä".repeat(127)));
-            assertThat(new RealmFile(file).read(RecordLookup.EMPTY)).hasSize(1);
+            assertThat(new RealmFile(file).read(RecordView.EMPTY)).hasSize(1);
 
             Files.writeString(file, json.formatted(field, "ä".repeat(127) + "x"));
-            assertThatThrownBy(() -> new RealmFile(file).read(RecordLookup.EMPTY))
+            assertThatThrownBy(() -> new RealmFile(file).read(RecordView.EMPTY))
                     .isInstanceOf(ConfigException.class)
                     .hasMessageContaining("to 254 bytes");
         }
@@ -365,7 +365,7 @@ class RealmFileTest {
         var logger = (Logger) LoggerFactory.getLogger(RealmReader.class);
         logger.addAppender(log);
 
-        List<RealmDefinition> trees = new RealmFile(file).read(RecordLookup.EMPTY);
+        List<RealmDefinition> trees = new RealmFile(file).read(RecordView.EMPTY);
         logger.detachAppender(log);
 
         assertThat(trees)
@@ -400,7 +400,7 @@ class RealmFileTest {
 
         var rule =
                 new RealmFile(file)
-                        .read(RecordLookup.EMPTY)
+                        .read(RecordView.EMPTY)
                         .getFirst()
                         .realm()
                         .rules()

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.RealmFixture;
-import io.patchbay.security.record.SourceRecord;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,7 +11,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.Optional;
 
 class EffectiveRealmPolicyTest {
     private static final String REALMS =
@@ -34,11 +32,11 @@ class EffectiveRealmPolicyTest {
 
     private final RealmFixture fixture = new RealmFixture(REALMS);
 
-    private Optional<SourceRecord> source(String method, String username, String address) {
+    private boolean hasSource(String method, String username, String address) {
         var remote = new InetSocketAddress(address, 1);
         return fixture.security("com.child")
                 .policy()
-                .findSource(
+                .hasSource(
                         method,
                         username,
                         new ConnectionInfo("test", "test", remote, false, List.of()));
@@ -46,18 +44,19 @@ class EffectiveRealmPolicyTest {
 
     @ParameterizedTest
     @CsvSource({
-        "trust, joe, 10.1.0.1, 10.1.0.0/16",
-        "trust, jim, 10.1.0.1, 10.0.0.0/8",
-        "trust, joe, 10.2.0.1, 10.0.0.0/8",
-        "trust, joe, 11.0.0.1, ",
-        "trust, anonymous, 10.1.0.1, ",
-        "trust, anonymous, ::1, 0:0:0:0:0:0:0:1/128",
-        "ticket, jim, 11.0.0.1, 0.0.0.0/0",
-        "other, joe, 10.1.0.1, "
+        "trust, joe, 10.1.0.1, true",
+        "trust, jim, 10.1.0.1, true",
+        "trust, joe, 10.2.0.1, true",
+        "trust, joe, 11.0.0.1, false",
+        "trust, anonymous, 10.1.0.1, false",
+        "trust, anonymous, ::1, true",
+        "ticket, jim, 11.0.0.1, true",
+        "trust, joe, ::1, false",
+        "other, joe, 10.1.0.1, false"
     })
-    void selectsMostSpecificSource(String method, String username, String address, String range) {
-        assertThat(source(method, username, address).map(source -> source.cidr().toString()))
-                .isEqualTo(Optional.ofNullable(range));
+    void matchesSourceByMethodUserAndAddress(
+            String method, String username, String address, boolean matches) {
+        assertThat(hasSource(method, username, address)).isEqualTo(matches);
     }
 
     @Test

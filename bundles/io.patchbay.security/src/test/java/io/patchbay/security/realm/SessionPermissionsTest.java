@@ -17,6 +17,7 @@ import io.patchbay.security.record.InheritableSettings;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.UserLookup;
 import io.patchbay.security.record.UserRecord;
+import io.patchbay.security.record.UserRevision;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
@@ -339,7 +340,15 @@ class SessionPermissionsTest {
 
     private static UserRecord joe(boolean enabled, List<String> groups, @Nullable Uri sso) {
         return new UserRecord(
-                "joe", enabled, groups, List.of(), List.of(), Map.of(), sso, Map.of());
+                "joe",
+                enabled,
+                groups,
+                List.of(),
+                List.of(),
+                Map.of(),
+                sso,
+                Map.of(),
+                UserRevision.of(""));
     }
 
     @Provide

@@ -13,6 +13,7 @@ import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordJsonCodec;
 import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.security.record.UserRecord;
+import io.patchbay.security.record.UserRevision;
 import io.patchbay.testkit.MemoryStore;
 import io.patchbay.wamp.Uri;
 
@@ -70,7 +71,8 @@ class UserScaleTest {
                             List.of(),
                             Map.of(),
                             null,
-                            password);
+                            password,
+                            UserRevision.of(""));
             byte[] value = RecordJsonCodec.write(user.toJson());
             bytes = value.length;
             commit(RecordId.user(REALM, name(i)).put(value));

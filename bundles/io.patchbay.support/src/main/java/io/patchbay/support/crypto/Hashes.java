@@ -3,6 +3,7 @@ package io.patchbay.support.crypto;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.util.Base64;
 
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -19,6 +20,12 @@ public final class Hashes {
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /** Returns the S256 code challenge of a PKCE code verifier (RFC 7636, section 4.2). */
+    public static String pkceChallenge(String verifier) {
+        byte[] hash = sha256(verifier.getBytes(StandardCharsets.US_ASCII));
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(hash);
     }
 
     /** Returns the HMAC of the UTF-8 encoding of a text. The key must not be empty. */
