@@ -14,6 +14,8 @@ import io.patchbay.wamp.Uri;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -39,7 +41,7 @@ record AuthorizationEndpoint(Uri realm, AccessTokens tokens, PasswordAuthenticat
         }
         try {
             Fields fields =
-                    isPost ? OAuthHttpMessages.parseForm(request) : Fields.of(request.query());
+                    isPost ? OAuthHttpMessages.parseForm(request) : new Fields(request.query());
             String redirectUri = validateRedirectUri(fields);
             try {
                 AuthorizationRequest authorization = parseRequest(fields, redirectUri);
@@ -47,12 +49,9 @@ record AuthorizationEndpoint(Uri realm, AccessTokens tokens, PasswordAuthenticat
                         ? login(authorization, fields, request)
                         : CompletableFuture.completedStage(LoginForm.empty(fields));
             } catch (OAuthException e) {
-                return CompletableFuture.completedStage(
-                        Redirect.of(redirectUri)
-                                .withParameter("error", e.error())
-                                .withParameter("error_description", e.description())
-                                .withParameter("state", fields.get("state"))
-                                .response());
+                String uri = withParameter(redirectUri, "error", e.error());
+                uri = withParameter(uri, "error_description", e.description());
+                return CompletableFuture.completedStage(redirect(uri, fields.get("state")));
             }
         } catch (OAuthException e) {
             return CompletableFuture.completedStage(LoginForm.errorPage(e.description()));
@@ -91,6 +90,7 @@ record AuthorizationEndpoint(Uri realm, AccessTokens tokens, PasswordAuthenticat
 
     private CompletionStage<HttpResponse> login(
             AuthorizationRequest authorization, Fields fields, HttpRequest request) {
+        String redirectUri = authorization.binding.redirectUri();
         return authenticator
                 .authenticateOwner(realm, fields.get("username"), fields.get("password"), request)
                 .thenCompose(
@@ -100,12 +100,8 @@ record AuthorizationEndpoint(Uri realm, AccessTokens tokens, PasswordAuthenticat
                             var grant = new Grant(owner, authorization.client, device, true);
                             return tokens.issueCode(realm, grant, authorization.binding);
                         })
-                .thenApply(
-                        code ->
-                                Redirect.of(authorization.binding.redirectUri())
-                                        .withParameter("code", code.orElseThrow())
-                                        .withParameter("state", authorization.state)
-                                        .response())
+                .thenApply(code -> withParameter(redirectUri, "code", code.orElseThrow()))
+                .thenApply(uri -> redirect(uri, authorization.state))
                 .exceptionally(failure -> loginFailed(fields, failure));
     }
 
@@ -115,5 +111,18 @@ record AuthorizationEndpoint(Uri realm, AccessTokens tokens, PasswordAuthenticat
             LOG.error("OAuth 2 login failed unexpectedly; showing the login form again", cause);
         }
         return LoginForm.retry(fields);
+    }
+
+    private static HttpResponse redirect(String uri, String state) {
+        return HttpResponse.of(303)
+                .withHeader("location", withParameter(uri, "state", state))
+                .withHeader("cache-control", "no-store")
+                .withHeader("referrer-policy", "no-referrer");
+    }
+
+    /** Appends a query parameter to a URI, unless its value is empty. */
+    private static String withParameter(String uri, String name, String value) {
+        String parameter = name + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8);
+        return value.isEmpty() ? uri : uri + (uri.contains("?") ? "&" : "?") + parameter;
     }
 }

@@ -17,14 +17,13 @@ import java.util.concurrent.CompletionStage;
 record JwksEndpoint(Uri realm, AccessTokens tokens) implements HttpHandler {
     @Override
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
-        HttpResponse response =
-                request.method().equals("GET")
-                        ? HttpResponse.of(
-                                        200,
-                                        "application/jwk-set+json",
-                                        Json.write(Map.of("keys", tokens.jwks(realm))))
-                                .withHeader("cache-control", "public, max-age=300")
-                        : HttpResponse.of(405).withHeader("allow", "GET, HEAD");
-        return CompletableFuture.completedStage(response);
+        if (!request.method().equals("GET")) {
+            return CompletableFuture.completedStage(
+                    HttpResponse.of(405).withHeader("allow", "GET, HEAD"));
+        }
+        byte[] jwks = Json.write(Map.of("keys", tokens.jwks(realm)));
+        return CompletableFuture.completedStage(
+                HttpResponse.of(200, "application/jwk-set+json", jwks)
+                        .withHeader("cache-control", "public, max-age=300"));
     }
 }

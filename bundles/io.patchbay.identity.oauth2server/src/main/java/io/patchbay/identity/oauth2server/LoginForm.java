@@ -17,6 +17,8 @@ final class LoginForm {
                     "code_challenge_method",
                     "state");
 
+    private static final String HIDDEN_INPUT = "<input type=hidden name=%s value=\"%s\">";
+
     private static final String PAGE =
             """
             <!doctype html>
@@ -52,11 +54,7 @@ final class LoginForm {
     private static String form(Fields fields, String notice) {
         var form = new StringBuilder("<h1>Log in</h1>").append(notice).append("<form method=post>");
         for (String name : HIDDEN_FIELDS) {
-            form.append("<input type=hidden name=")
-                    .append(name)
-                    .append(" value=\"")
-                    .append(escapeHtml(fields.get(name)))
-                    .append("\">");
+            form.append(HIDDEN_INPUT.formatted(name, escapeHtml(fields.get(name))));
         }
         return form.append("<label>User <input name=username autocomplete=username required>")
                 .append("</label><label>Password <input name=password type=password")

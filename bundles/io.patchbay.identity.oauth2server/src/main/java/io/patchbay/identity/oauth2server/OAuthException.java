@@ -1,7 +1,6 @@
 package io.patchbay.identity.oauth2server;
 
 import io.patchbay.api.http.HttpResponse;
-import io.patchbay.json.Json;
 
 import java.util.Map;
 
@@ -53,10 +52,8 @@ final class OAuthException extends RuntimeException {
     }
 
     HttpResponse response() {
-        HttpResponse response =
-                OAuthHttpMessages.noStoreJson(
-                        status,
-                        Json.write(Map.of("error", error, "error_description", description)));
+        Map<String, Object> body = Map.of("error", error, "error_description", description);
+        HttpResponse response = OAuthHttpMessages.noStoreJson(status, body);
         return status == 401
                 ? response.withHeader("www-authenticate", "Basic realm=\"oauth2\"")
                 : response;

@@ -4,6 +4,7 @@ import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.WampException;
+import io.patchbay.json.Json;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,8 +20,8 @@ final class OAuthHttpMessages {
     private OAuthHttpMessages() {}
 
     /** Creates a JSON response that must not be cached. */
-    static HttpResponse noStoreJson(int status, byte[] json) {
-        return HttpResponse.of(status, "application/json", json)
+    static HttpResponse noStoreJson(int status, Map<String, Object> body) {
+        return HttpResponse.of(status, "application/json", Json.write(body))
                 .withHeader("cache-control", "no-store")
                 .withHeader("pragma", "no-cache");
     }
@@ -56,7 +57,7 @@ final class OAuthHttpMessages {
      */
     static Fields parseForm(HttpRequest request) {
         try {
-            return Fields.of(request.form());
+            return new Fields(request.form());
         } catch (IllegalArgumentException e) {
             throw OAuthException.invalidRequest(String.valueOf(e.getMessage()));
         }
@@ -64,15 +65,13 @@ final class OAuthHttpMessages {
 
     /** Request parameters, each of which may occur only once (RFC 6749, section 3.1). */
     record Fields(Map<String, List<String>> parameters) {
-        static Fields of(Map<String, List<String>> parameters) {
-            parameters.forEach(
-                    (name, values) -> {
-                        if (values.size() > 1) {
-                            throw OAuthException.invalidRequest(
-                                    "'" + name + "' must not be repeated");
-                        }
-                    });
-            return new Fields(parameters);
+        Fields {
+            for (var parameter : parameters.entrySet()) {
+                if (parameter.getValue().size() > 1) {
+                    throw OAuthException.invalidRequest(
+                            "'" + parameter.getKey() + "' must not be repeated");
+                }
+            }
         }
 
         /** Returns the parameter's value, or an empty string if it is absent. */

@@ -26,32 +26,32 @@ import java.util.function.Predicate;
 record PasswordAuthenticator(LocalSessions sessions, AccessTokens tokens) {
 
     /**
-     * Authenticates the client by HTTP Basic authentication and returns its ID. Fails with {@link
-     * OAuthException} if it is not a valid client.
+     * Authenticates the client by HTTP Basic authentication and returns its identity. Fails with
+     * {@link OAuthException} if it is not a valid client.
      */
     CompletionStage<Identity> authenticateClient(Uri realm, HttpRequest request) {
-        List<String> headers = request.header("authorization");
-        if (headers.size() != 1 || !headers.get(0).regionMatches(true, 0, "Basic ", 0, 6)) {
-            return CompletableFuture.failedStage(OAuthException.invalidClient());
-        }
-        String credentials;
-        try {
-            byte[] decoded = Base64.getDecoder().decode(headers.get(0).substring(6).strip());
-            credentials = new String(decoded, StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException e) {
-            return CompletableFuture.failedStage(OAuthException.invalidClient());
-        }
+        OAuthException rejection = OAuthException.invalidClient();
+        String credentials = basicCredentials(request.header("authorization"));
         int colon = credentials.indexOf(':');
         if (colon < 1) {
-            return CompletableFuture.failedStage(OAuthException.invalidClient());
+            return CompletableFuture.failedStage(rejection);
         }
-        return authenticate(
-                realm,
-                percentDecode(credentials.substring(0, colon)),
-                percentDecode(credentials.substring(colon + 1)),
-                request,
-                AccountInfo::isClient,
-                OAuthException.invalidClient());
+        String id = percentDecode(credentials.substring(0, colon));
+        String secret = percentDecode(credentials.substring(colon + 1));
+        return authenticate(realm, id, secret, request, AccountInfo::isClient, rejection);
+    }
+
+    /** Decodes a single Basic header, or returns an empty string if it is absent or malformed. */
+    private static String basicCredentials(List<String> headers) {
+        if (headers.size() != 1 || !headers.get(0).regionMatches(true, 0, "Basic ", 0, 6)) {
+            return "";
+        }
+        try {
+            byte[] decoded = Base64.getDecoder().decode(headers.get(0).substring(6).strip());
+            return new String(decoded, StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) {
+            return "";
+        }
     }
 
     /**
@@ -67,18 +67,13 @@ record PasswordAuthenticator(LocalSessions sessions, AccessTokens tokens) {
     }
 
     /**
-     * Authenticates a resource owner and returns its username. Fails with {@link OAuthException} if
+     * Authenticates a resource owner and returns its identity. Fails with {@link OAuthException} if
      * it is not a valid resource owner.
      */
     CompletionStage<Identity> authenticateOwner(
             Uri realm, String name, String password, HttpRequest request) {
-        return authenticate(
-                realm,
-                name,
-                password,
-                request,
-                AccountInfo::isOwner,
-                OAuthException.invalidGrant("invalid username or password"));
+        OAuthException rejection = OAuthException.invalidGrant("invalid username or password");
+        return authenticate(realm, name, password, request, AccountInfo::isOwner, rejection);
     }
 
     private CompletionStage<Identity> authenticate(
@@ -92,12 +87,11 @@ record PasswordAuthenticator(LocalSessions sessions, AccessTokens tokens) {
         return sessions.join(
                         realm, hello, password, request.connection(), request.exchange().loop())
                 .thenApply(PasswordAuthenticator::identityOf)
-                .exceptionally(
-                        failure -> {
-                            throw toOAuthException(failure, rejection);
-                        })
-                .thenApply(
-                        identity -> {
+                .handle(
+                        (identity, failure) -> {
+                            if (failure != null) {
+                                throw toOAuthException(failure, rejection);
+                            }
                             if (tokens.accountInfo(realm, identity).filter(condition).isEmpty()) {
                                 throw rejection;
                             }

@@ -1,5 +1,8 @@
 package io.patchbay.identity.oauth2server;
 
+import static io.patchbay.identity.oauth2server.OAuthHttpMessages.noStoreJson;
+import static io.patchbay.identity.oauth2server.OAuthHttpMessages.parseForm;
+
 import io.patchbay.api.auth.AccessTokens;
 import io.patchbay.api.auth.AccessTokens.Grant;
 import io.patchbay.api.auth.AccessTokens.TokenResponse;
@@ -8,31 +11,33 @@ import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.Identity;
 import io.patchbay.identity.oauth2server.OAuthHttpMessages.Fields;
-import io.patchbay.json.Json;
 import io.patchbay.wamp.Uri;
 
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 
 /** The token, revocation and introspection endpoints of a realm. Thread-safe. */
 record TokenEndpoints(Uri realm, AccessTokens tokens, PasswordAuthenticator authenticator) {
-    private static final String TOKEN = "token";
 
     /** Returns the token endpoint (RFC 6749, section 3.2). */
     HttpHandler token() {
+        return forClient(
+                (client, request) ->
+                        issueTokens(client, parseForm(request), request)
+                                .thenApply(TokenEndpoints::toResponse));
+    }
+
+    /** Creates an endpoint that accepts only POST requests from authenticated clients. */
+    private HttpHandler forClient(
+            BiFunction<Identity, HttpRequest, CompletionStage<HttpResponse>> handler) {
         return OAuthHttpMessages.postOnly(
                 request ->
                         authenticator
                                 .authenticateClient(realm, request)
-                                .thenCompose(
-                                        client ->
-                                                issueTokens(
-                                                        client,
-                                                        OAuthHttpMessages.parseForm(request),
-                                                        request))
-                                .thenApply(TokenEndpoints::toResponse));
+                                .thenCompose(client -> handler.apply(client, request)));
     }
 
     private CompletionStage<Optional<TokenResponse>> issueTokens(
@@ -41,13 +46,11 @@ record TokenEndpoints(Uri realm, AccessTokens tokens, PasswordAuthenticator auth
         return switch (form.require("grant_type")) {
             case "password" -> {
                 String device = form.get("client_device_id");
+                String username = form.require("username");
                 yield authenticator
-                        .authenticateOwner(
-                                realm, form.require("username"), form.require("password"), request)
-                        .thenCompose(
-                                owner ->
-                                        tokens.grant(
-                                                realm, new Grant(owner, client, device, true)));
+                        .authenticateOwner(realm, username, form.require("password"), request)
+                        .thenApply(owner -> new Grant(owner, client, device, true))
+                        .thenCompose(grant -> tokens.grant(realm, grant));
             }
             case "client_credentials" ->
                     tokens.grant(realm, new Grant(authenticated, client, "", false));
@@ -68,50 +71,34 @@ record TokenEndpoints(Uri realm, AccessTokens tokens, PasswordAuthenticator auth
     }
 
     private static HttpResponse toResponse(Optional<TokenResponse> result) {
-        TokenResponse response =
-                result.orElseThrow(
-                        () ->
-                                OAuthException.invalidGrant(
-                                        "the grant is invalid, expired or revoked"));
-        var body = new LinkedHashMap<String, Object>();
-        body.put("token_type", "bearer");
-        body.put("access_token", response.accessToken());
-        body.put("expires_in", response.lifetimeS());
-        body.put("scope", response.scope());
-        response.refreshToken().ifPresent(token -> body.put("refresh_token", token));
-        return OAuthHttpMessages.noStoreJson(200, Json.write(body));
+        if (result.isEmpty()) {
+            throw OAuthException.invalidGrant("the grant is invalid, expired or revoked");
+        }
+        return noStoreJson(200, result.get().toJson());
     }
 
     /** Returns the revocation endpoint (RFC 7009). Revoking an invalid token succeeds. */
     HttpHandler revoke() {
-        return OAuthHttpMessages.postOnly(
-                request ->
-                        authenticator
-                                .authenticateClient(realm, request)
-                                .thenCompose(
-                                        client ->
-                                                tokens.revoke(
-                                                        realm, client.authid(), tokenOf(request)))
-                                .thenApply(done -> HttpResponse.of(200)));
+        return forClient(this::revoke);
+    }
+
+    private CompletionStage<HttpResponse> revoke(Identity client, HttpRequest request) {
+        return tokens.revoke(realm, client.authid(), tokenOf(request))
+                .thenApply(done -> HttpResponse.of(200));
     }
 
     /** Returns the introspection endpoint (RFC 7662). */
     HttpHandler introspect() {
-        return OAuthHttpMessages.postOnly(
-                request ->
-                        authenticator
-                                .authenticateClient(realm, request)
-                                .thenApply(client -> tokens.introspect(realm, tokenOf(request)))
-                                .thenApply(
-                                        introspection ->
-                                                introspection.orElse(Map.of("active", false)))
-                                .thenApply(
-                                        body ->
-                                                OAuthHttpMessages.noStoreJson(
-                                                        200, Json.write(body))));
+        return forClient(
+                (client, request) -> CompletableFuture.completedStage(introspect(request)));
+    }
+
+    private HttpResponse introspect(HttpRequest request) {
+        Optional<Map<String, Object>> claims = tokens.introspect(realm, tokenOf(request));
+        return noStoreJson(200, claims.orElse(Map.of("active", false)));
     }
 
     private static String tokenOf(HttpRequest request) {
-        return OAuthHttpMessages.parseForm(request).require(TOKEN);
+        return parseForm(request).require("token");
     }
 }

@@ -1,14 +1,13 @@
 package io.patchbay.identity.oidcclient;
 
-import io.patchbay.api.auth.FederatedLogins;
-import io.patchbay.api.http.HttpHandler;
+import static io.patchbay.identity.oidcclient.OidcHttpMessages.parameter;
+import static io.patchbay.identity.oidcclient.OidcHttpMessages.redirect;
+import static io.patchbay.identity.oidcclient.OidcHttpMessages.secretEquals;
+
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.support.jwt.IssuerMetadata;
-import io.patchbay.wamp.Uri;
 
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,29 +20,14 @@ import java.util.concurrent.CompletionStage;
  * The redirection endpoint that receives the identity provider's authentication response (OpenID
  * Connect Core, section 3.1.2.5). Thread-safe.
  */
-record CallbackEndpoint(
-        Uri realm,
-        FederatedLogins logins,
-        OidcProviders providers,
-        LoginCookies cookies,
-        OidcClient client)
-        implements HttpHandler {
+record CallbackEndpoint(OidcProviders providers, LoginCookies cookies, OidcClient client) {
 
-    @Override
-    public CompletionStage<HttpResponse> handle(HttpRequest request) {
-        return OidcLoginException.withErrorHandling(this::completeLogin).handle(request);
-    }
-
-    private CompletionStage<HttpResponse> completeLogin(HttpRequest request) {
-        PendingLogin pending =
-                cookies.pending(request)
-                        .filter(login -> matchesPendingLogin(request, login))
-                        .orElseThrow(
-                                () ->
-                                        new OidcLoginException(
-                                                403,
-                                                "The login state is missing, invalid or expired"));
-        if (!LoginRedirectEndpoint.parameter(request, "error").isEmpty()) {
+    CompletionStage<HttpResponse> completeLogin(HttpRequest request) {
+        PendingLogin pending = cookies.pending(request).orElse(null);
+        if (pending == null || !matchesPendingLogin(request, pending)) {
+            throw new OidcLoginException(403, "The login state is missing, invalid or expired");
+        }
+        if (!parameter(request, "error").isEmpty()) {
             throw new OidcLoginException(403, "The identity provider denied the login");
         }
         OidcProvider provider = providers.get(pending.provider());
@@ -54,13 +38,8 @@ record CallbackEndpoint(
 
     private static boolean matchesPendingLogin(HttpRequest request, PendingLogin login) {
         return request.method().equals("GET")
-                && request.path()
-                        .endsWith(
-                                LoginRedirectEndpoint.PATH_PREFIX + login.provider() + "/callback")
-                && MessageDigest.isEqual(
-                        login.state().getBytes(StandardCharsets.UTF_8),
-                        LoginRedirectEndpoint.parameter(request, "state")
-                                .getBytes(StandardCharsets.UTF_8));
+                && request.path().endsWith(LoginRedirectEndpoint.callbackPath(login.provider()))
+                && secretEquals(login.state(), parameter(request, "state"));
     }
 
     /**
@@ -75,25 +54,27 @@ record CallbackEndpoint(
         var fields =
                 Map.of(
                         "grant_type", "authorization_code",
-                        "code", LoginRedirectEndpoint.parameter(request, "code"),
+                        "code", parameter(request, "code"),
                         "redirect_uri", LoginRedirectEndpoint.callbackUri(request, provider),
                         "code_verifier", pending.verifier());
         return client.post(metadata.endpoint("token_endpoint"), provider, fields)
-                .thenCompose(
-                        tokens -> {
-                            String idToken = String.valueOf(tokens.get("id_token"));
-                            return client.validateIdToken(provider, idToken, pending.nonce())
-                                    .thenCompose(
-                                            claims ->
-                                                    withUserInfo(
-                                                            provider, metadata, tokens, claims));
-                        });
+                .thenCompose(tokens -> readClaims(provider, metadata, tokens, pending.nonce()));
+    }
+
+    private CompletionStage<Map<String, Object>> readClaims(
+            OidcProvider provider,
+            IssuerMetadata metadata,
+            Map<String, Object> tokens,
+            String nonce) {
+        String accessToken = String.valueOf(tokens.get("access_token"));
+        return client.validateIdToken(provider, String.valueOf(tokens.get("id_token")), nonce)
+                .thenCompose(claims -> withUserInfo(provider, metadata, accessToken, claims));
     }
 
     private CompletionStage<Map<String, Object>> withUserInfo(
             OidcProvider provider,
             IssuerMetadata metadata,
-            Map<String, Object> tokens,
+            String token,
             Map<String, Object> claims) {
         boolean hasRequiredClaims =
                 claims.containsKey(provider.authidClaim())
@@ -101,20 +82,20 @@ record CallbackEndpoint(
         if (hasRequiredClaims || !metadata.has("userinfo_endpoint")) {
             return CompletableFuture.completedStage(claims);
         }
-        String token = String.valueOf(tokens.get("access_token"));
+
         return client.get(metadata.endpoint("userinfo_endpoint"), provider, token)
-                .thenApply(
-                        userInfo -> {
-                            if (!Objects.equals(claims.get("sub"), userInfo.get("sub"))) {
-                                throw new OidcLoginException(
-                                        502,
-                                        "The 'sub' claim in the UserInfo response does"
-                                                + " not match the ID token");
-                            }
-                            var merged = new LinkedHashMap<>(userInfo);
-                            merged.putAll(claims);
-                            return merged;
-                        });
+                .thenApply(userInfo -> merge(claims, userInfo));
+    }
+
+    private static Map<String, Object> merge(
+            Map<String, Object> claims, Map<String, Object> userInfo) {
+        if (!Objects.equals(claims.get("sub"), userInfo.get("sub"))) {
+            throw new OidcLoginException(
+                    502, "The 'sub' claim in the UserInfo response does not match the ID token");
+        }
+        var merged = new LinkedHashMap<>(userInfo);
+        merged.putAll(claims);
+        return merged;
     }
 
     /**
@@ -130,19 +111,14 @@ record CallbackEndpoint(
         if (roles.filter(List::isEmpty).isPresent()) {
             throw noAccount();
         }
-        return logins.issueTicket(
-                        realm,
-                        provider.authid(claims),
-                        roles.orElse(List.of()),
-                        provider.ticketLifetimeS())
+        String authid = provider.authid(claims);
+        long lifetimeS = provider.ticketLifetimeS();
+        HttpResponse redirect = redirect(pending.target());
+        return providers
+                .logins()
+                .issueTicket(providers.realm(), authid, roles.orElse(List.of()), lifetimeS)
                 .thenApply(ticket -> ticket.orElseThrow(CallbackEndpoint::noAccount))
-                .thenApply(
-                        ticket ->
-                                cookies.setTicket(
-                                        LoginRedirectEndpoint.redirect(pending.target()),
-                                        request,
-                                        provider,
-                                        ticket));
+                .thenApply(ticket -> cookies.setTicket(redirect, request, provider, ticket));
     }
 
     private static OidcLoginException noAccount() {

@@ -5,8 +5,6 @@ import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.wamp.Uri;
 
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -15,10 +13,8 @@ record LoginCookies(Uri realm) {
     private static final int PENDING_MAX_AGE_S = 300;
 
     private String name(String kind) {
-        return ConnectionInfo.COOKIE_PREFIX
-                + kind
-                + "_"
-                + realm.toString().toLowerCase(Locale.ROOT);
+        String realmName = realm.toString().toLowerCase(Locale.ROOT);
+        return ConnectionInfo.COOKIE_PREFIX + kind + "_" + realmName;
     }
 
     /**
@@ -26,12 +22,8 @@ record LoginCookies(Uri realm) {
      * would not be sent on the redirect from the provider.
      */
     HttpResponse setPendingLogin(HttpResponse response, HttpRequest request, PendingLogin pending) {
-        String value = "%s; Path=/; Max-Age=%d; HttpOnly; SameSite=Lax%s";
-        return response.withHeader(
-                "set-cookie",
-                name("oidc")
-                        + "="
-                        + value.formatted(pending.encode(), PENDING_MAX_AGE_S, secure(request)));
+        String attributes = "; Path=/; Max-Age=" + PENDING_MAX_AGE_S + "; HttpOnly; SameSite=Lax";
+        return set(response, "oidc", pending.encode() + attributes + secure(request));
     }
 
     Optional<PendingLogin> pending(HttpRequest request) {
@@ -48,16 +40,18 @@ record LoginCookies(Uri realm) {
         String maxAge =
                 provider.ticketLifetimeS() == 0 ? "" : "; Max-Age=" + provider.ticketLifetimeS();
         String attributes = maxAge + attributes(request, provider);
-        return expire(response, "oidc", "")
-                .withHeader("set-cookie", name("ticket") + "=" + ticket + attributes + "; HttpOnly")
-                .withHeader(
-                        "set-cookie", name("csrf") + "=" + PendingLogin.randomToken() + attributes);
+        HttpResponse withTicket =
+                set(expire(response, "oidc", ""), "ticket", ticket + attributes + "; HttpOnly");
+        return set(withTicket, "csrf", PendingLogin.randomToken() + attributes);
     }
 
     private static String attributes(HttpRequest request, OidcProvider provider) {
-        String domain =
-                provider.cookieDomain().isEmpty() ? "" : "; Domain=" + provider.cookieDomain();
-        return "; Path=/" + domain + "; SameSite=" + provider.sameSite() + secure(request);
+
+        return "; Path=/"
+                + domain(provider)
+                + "; SameSite="
+                + provider.sameSite()
+                + secure(request);
     }
 
     private static String secure(HttpRequest request) {
@@ -72,20 +66,24 @@ record LoginCookies(Uri realm) {
     boolean hasValidCsrfToken(HttpRequest request) {
         String expected = request.cookies().getOrDefault(name("csrf"), "");
         String sent = String.join(",", request.header("x-csrf-token"));
-        return !expected.isEmpty()
-                && MessageDigest.isEqual(
-                        expected.getBytes(StandardCharsets.UTF_8),
-                        sent.getBytes(StandardCharsets.UTF_8));
+        return !expected.isEmpty() && OidcHttpMessages.secretEquals(expected, sent);
     }
 
     /** Expires the ticket and CSRF cookies. */
     HttpResponse clear(HttpResponse response, OidcProvider provider) {
-        String domain =
-                provider.cookieDomain().isEmpty() ? "" : "; Domain=" + provider.cookieDomain();
-        return expire(expire(response, "ticket", domain), "csrf", domain);
+
+        return expire(expire(response, "ticket", domain(provider)), "csrf", domain(provider));
     }
 
     private HttpResponse expire(HttpResponse response, String kind, String attributes) {
-        return response.withHeader("set-cookie", name(kind) + "=; Path=/; Max-Age=0" + attributes);
+        return set(response, kind, "; Path=/; Max-Age=0" + attributes);
+    }
+
+    private HttpResponse set(HttpResponse response, String kind, String valueAndAttributes) {
+        return response.withHeader("set-cookie", name(kind) + "=" + valueAndAttributes);
+    }
+
+    private static String domain(OidcProvider provider) {
+        return provider.cookieDomain().isEmpty() ? "" : "; Domain=" + provider.cookieDomain();
     }
 }

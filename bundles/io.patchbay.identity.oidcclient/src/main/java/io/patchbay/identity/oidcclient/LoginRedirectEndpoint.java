@@ -1,12 +1,14 @@
 package io.patchbay.identity.oidcclient;
 
-import io.patchbay.api.http.HttpHandler;
+import static io.patchbay.identity.oidcclient.OidcHttpMessages.parameter;
+import static io.patchbay.identity.oidcclient.OidcHttpMessages.redirect;
+
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.support.jwt.IssuerMetadata;
 
+import java.net.URI;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -16,22 +18,14 @@ import java.util.concurrent.CompletionStage;
  * <p>Query parameters: {@code provider}, and {@code redirect_uri}, the same-origin page to open
  * after login.
  */
-record LoginRedirectEndpoint(OidcProviders providers, LoginCookies cookies, OidcClient client)
-        implements HttpHandler {
+record LoginRedirectEndpoint(OidcProviders providers, LoginCookies cookies, OidcClient client) {
     /** The path prefix of the callback endpoints. */
-    static final String PATH_PREFIX = "/oidc/";
+    private static final String PATH_PREFIX = "/oidc/";
 
-    @Override
-    public CompletionStage<HttpResponse> handle(HttpRequest request) {
-        return OidcLoginException.withErrorHandling(this::start).handle(request);
-    }
-
-    private CompletionStage<HttpResponse> start(HttpRequest request) {
+    CompletionStage<HttpResponse> start(HttpRequest request) {
         OidcProvider provider = providers.get(parameter(request, "provider"));
-        PendingLogin pending =
-                PendingLogin.begin(
-                        provider.name(),
-                        PendingLogin.sanitizeTarget(parameter(request, "redirect_uri"), request));
+        String target = PendingLogin.sanitizeTarget(parameter(request, "redirect_uri"), request);
+        PendingLogin pending = PendingLogin.begin(provider.name(), target);
         return client.metadata(provider)
                 .thenApply(metadata -> redirectToProvider(request, provider, pending, metadata));
     }
@@ -50,32 +44,21 @@ record LoginRedirectEndpoint(OidcProviders providers, LoginCookies cookies, Oidc
         query.put("nonce", pending.nonce());
         query.put("code_challenge", pending.challenge());
         query.put("code_challenge_method", "S256");
-        String endpoint = metadata.endpoint("authorization_endpoint").toString();
-        String uri = endpoint + (endpoint.contains("?") ? "&" : "?") + OidcClient.encodeForm(query);
-        return cookies.setPendingLogin(redirect(uri), request, pending);
+        URI endpoint = metadata.endpoint("authorization_endpoint");
+        return cookies.setPendingLogin(redirect(endpoint, query), request, pending);
     }
 
     /** Returns the configured redirect URI, or derives one from the request URL. */
     static String callbackUri(HttpRequest request, OidcProvider provider) {
+        if (!provider.redirectUri().isEmpty()) {
+            return provider.redirectUri();
+        }
         String path = request.target().path();
-        int prefixStart = path.lastIndexOf(PATH_PREFIX);
-        return provider.redirectUri().isEmpty()
-                ? request.target().origin()
-                        + path.substring(0, prefixStart)
-                        + PATH_PREFIX
-                        + provider.name()
-                        + "/callback"
-                : provider.redirectUri();
+        String base = request.target().origin() + path.substring(0, path.lastIndexOf(PATH_PREFIX));
+        return base + callbackPath(provider.name());
     }
 
-    static HttpResponse redirect(String uri) {
-        return HttpResponse.of(303)
-                .withHeader("location", uri)
-                .withHeader("cache-control", "no-store");
-    }
-
-    /** Returns a query parameter, or an empty string if it is absent. */
-    static String parameter(HttpRequest request, String name) {
-        return request.query().getOrDefault(name, List.of("")).get(0);
+    static String callbackPath(String provider) {
+        return PATH_PREFIX + provider + "/callback";
     }
 }

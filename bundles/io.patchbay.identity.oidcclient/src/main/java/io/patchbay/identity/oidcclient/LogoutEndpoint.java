@@ -1,11 +1,11 @@
 package io.patchbay.identity.oidcclient;
 
-import io.patchbay.api.auth.FederatedLogins;
-import io.patchbay.api.http.HttpHandler;
+import static io.patchbay.identity.oidcclient.OidcHttpMessages.parameter;
+import static io.patchbay.identity.oidcclient.OidcHttpMessages.redirect;
+
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.support.jwt.IssuerMetadata;
-import io.patchbay.wamp.Uri;
 
 import java.util.LinkedHashMap;
 import java.util.concurrent.CompletableFuture;
@@ -19,51 +19,34 @@ import java.util.concurrent.CompletionStage;
  * parameters: {@code provider}, and {@code redirect_uri}, to which the provider redirects after
  * logout.
  */
-record LogoutEndpoint(
-        Uri realm,
-        FederatedLogins logins,
-        OidcProviders providers,
-        LoginCookies cookies,
-        OidcClient client)
-        implements HttpHandler {
+record LogoutEndpoint(OidcProviders providers, LoginCookies cookies, OidcClient client) {
 
-    @Override
-    public CompletionStage<HttpResponse> handle(HttpRequest request) {
-        return OidcLoginException.withErrorHandling(this::logout).handle(request);
-    }
-
-    private CompletionStage<HttpResponse> logout(HttpRequest request) {
+    CompletionStage<HttpResponse> logout(HttpRequest request) {
         if (!request.method().equals("GET")
                 && !(request.method().equals("POST") && cookies.hasValidCsrfToken(request))) {
             throw new OidcLoginException(
                     403, "The x-csrf-token header is missing or does not match the CSRF cookie");
         }
-        OidcProvider provider = providers.get(LoginRedirectEndpoint.parameter(request, "provider"));
+        OidcProvider provider = providers.get(parameter(request, "provider"));
         return cookies.ticket(request)
-                .map(ticket -> logins.revoke(realm, ticket))
+                .map(ticket -> providers.logins().revoke(providers.realm(), ticket))
                 .orElseGet(() -> CompletableFuture.completedStage(null))
                 .thenCompose(done -> client.metadata(provider))
-                .thenApply(
-                        metadata ->
-                                cookies.clear(
-                                        logoutRedirect(request, provider, metadata), provider));
+                .thenApply(metadata -> logoutRedirect(request, provider, metadata))
+                .thenApply(response -> cookies.clear(response, provider));
     }
 
     private static HttpResponse logoutRedirect(
             HttpRequest request, OidcProvider provider, IssuerMetadata metadata) {
+        String target = parameter(request, "redirect_uri");
         if (!metadata.has("end_session_endpoint")) {
-            String requestedUri = LoginRedirectEndpoint.parameter(request, "redirect_uri");
-            return LoginRedirectEndpoint.redirect(
-                    PendingLogin.sanitizeTarget(requestedUri, request));
+            return redirect(PendingLogin.sanitizeTarget(target, request));
         }
-        String endpoint = metadata.endpoint("end_session_endpoint").toString();
         var query = new LinkedHashMap<String, String>();
         query.put("client_id", provider.clientId());
-        String postLogoutUri = LoginRedirectEndpoint.parameter(request, "redirect_uri");
-        if (!postLogoutUri.isEmpty()) {
-            query.put("post_logout_redirect_uri", postLogoutUri);
+        if (!target.isEmpty()) {
+            query.put("post_logout_redirect_uri", target);
         }
-        return LoginRedirectEndpoint.redirect(
-                endpoint + (endpoint.contains("?") ? "&" : "?") + OidcClient.encodeForm(query));
+        return redirect(metadata.endpoint("end_session_endpoint"), query);
     }
 }

@@ -1,5 +1,7 @@
 package io.patchbay.identity.oidcclient;
 
+import static io.patchbay.identity.oidcclient.OidcLoginException.withErrorHandling;
+
 import io.patchbay.api.auth.FederatedLogins;
 import io.patchbay.api.config.SecretProvider;
 import io.patchbay.api.http.HttpHandler;
@@ -48,11 +50,13 @@ public final class OidcLoginEndpoints implements LoginEndpoints {
         String defaultProvider = security.get("provider") instanceof String name ? name : "";
         var providers = new OidcProviders(realm, logins, defaultProvider, secrets);
         var cookies = new LoginCookies(realm);
-        var callback = new CallbackEndpoint(realm, logins, providers, cookies, client);
+        var login = new LoginRedirectEndpoint(providers, cookies, client);
+        var logout = new LogoutEndpoint(providers, cookies, client);
+        var callback = new CallbackEndpoint(providers, cookies, client);
         return Map.of(
-                "/oidc/login", new LoginRedirectEndpoint(providers, cookies, client),
-                "/oidc/logout", new LogoutEndpoint(realm, logins, providers, cookies, client),
-                "/oidc/:provider/callback", callback);
+                "/oidc/login", withErrorHandling(login::start),
+                "/oidc/logout", withErrorHandling(logout::logout),
+                "/oidc/:provider/callback", withErrorHandling(callback::completeLogin));
     }
 
     @Deactivate

@@ -5,6 +5,7 @@ import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.WampException;
 import io.patchbay.support.jwt.IssuerException;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,11 +19,10 @@ final class OidcLoginException extends RuntimeException {
     private final int status;
 
     OidcLoginException(int status, String message) {
-        super(message);
-        this.status = status;
+        this(status, message, null);
     }
 
-    OidcLoginException(int status, String message, Throwable cause) {
+    OidcLoginException(int status, String message, @Nullable Throwable cause) {
         super(message, cause);
         this.status = status;
     }

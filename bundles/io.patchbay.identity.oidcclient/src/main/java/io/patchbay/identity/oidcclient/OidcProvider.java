@@ -5,10 +5,10 @@ import io.patchbay.support.secret.SecretReferences;
 import org.jspecify.annotations.Nullable;
 
 import java.net.URI;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -46,33 +46,26 @@ record OidcProvider(
                 "https".equals(issuer.getScheme())
                         || Boolean.TRUE.equals(config.get("allow_unsafe_http"));
         if (issuer.getHost() == null || !isSchemeAllowed) {
-            throw new IllegalArgumentException(
-                    "provider '" + name + "': 'issuer' must be an https URL");
+            throw invalid(name, "'issuer' must be an https URL");
         }
         String sameSite = getString(config, "cookie_same_site", "lax");
         if (!List.of("lax", "strict", "none").contains(sameSite)) {
-            throw new IllegalArgumentException(
-                    "provider '" + name + "': 'cookie_same_site' must be lax, strict or none");
+            throw invalid(name, "'cookie_same_site' must be lax, strict or none");
         }
         var mapping = new LinkedHashMap<String, String>();
         if (config.get("role_mapping") instanceof Map<?, ?> configuredMapping) {
             configuredMapping.forEach(
                     (claim, role) -> mapping.put(claim.toString(), role.toString()));
         }
-        String secret =
-                secrets.resolve(getString(config, "client_secret", ""))
-                        .orElseThrow(
-                                () ->
-                                        new IllegalArgumentException(
-                                                "provider '"
-                                                        + name
-                                                        + "': cannot resolve the secret"
-                                                        + " referenced by 'client_secret'"));
+        Optional<String> secret = secrets.resolve(getString(config, "client_secret", ""));
+        if (secret.isEmpty()) {
+            throw invalid(name, "cannot resolve the secret referenced by 'client_secret'");
+        }
         return new OidcProvider(
                 name,
                 issuer,
                 getString(config, "client_id", ""),
-                secret,
+                secret.get(),
                 getString(config, "redirect_uri", ""),
                 toStringList(config.get("scopes"), List.of("openid", "profile", "email")),
                 getString(config, "authid_claim", "preferred_username"),
@@ -85,6 +78,10 @@ record OidcProvider(
                         : 0,
                 getString(config, "cookie_domain", ""),
                 sameSite);
+    }
+
+    private static IllegalArgumentException invalid(String name, String problem) {
+        return new IllegalArgumentException("provider '" + name + "': " + problem);
     }
 
     private static String getString(Map<?, ?> config, String key, String defaultValue) {
@@ -121,14 +118,7 @@ record OidcProvider(
     }
 
     private List<String> mapRoles(List<String> values) {
-        var roles = new ArrayList<String>();
-        for (String value : values) {
-            String role = roleMapping.get(value);
-            if (role != null && !roles.contains(role)) {
-                roles.add(role);
-            }
-        }
-        return roles;
+        return values.stream().map(roleMapping::get).filter(Objects::nonNull).distinct().toList();
     }
 
     /** Omits the client secret. */

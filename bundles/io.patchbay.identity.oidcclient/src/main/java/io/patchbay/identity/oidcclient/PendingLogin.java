@@ -6,7 +6,6 @@ import io.patchbay.json.Json;
 import io.patchbay.support.crypto.Hashes;
 import io.patchbay.support.crypto.RandomSecrets;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
@@ -33,8 +32,7 @@ record PendingLogin(String provider, String state, String nonce, String verifier
 
     /** Returns the S256 PKCE code challenge. */
     String challenge() {
-        byte[] ascii = verifier.getBytes(StandardCharsets.US_ASCII);
-        return ENCODER.encodeToString(Hashes.sha256(ascii));
+        return Hashes.pkceChallenge(verifier);
     }
 
     String encode() {
