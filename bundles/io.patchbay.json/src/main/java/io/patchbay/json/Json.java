@@ -90,16 +90,19 @@ public final class Json {
     }
 
     private static InvalidJsonException invalid(@Nullable JsonLocation location, String message) {
-        String prefix =
-                location == null
-                        ? ""
-                        : "line "
-                                + location.getLineNr()
-                                + ", column "
-                                + location.getColumnNr()
-                                + ": ";
-        String reason = SOURCE_LOCATION.matcher(message).replaceAll("line $1, column $2");
-        return new InvalidJsonException(prefix + "expected JSON, " + reason);
+        String problem =
+                "expected JSON, "
+                        + SOURCE_LOCATION.matcher(message).replaceAll("line $1, column $2");
+        if (location == null) {
+            return new InvalidJsonException(problem);
+        }
+        return new InvalidJsonException(
+                "line "
+                        + location.getLineNr()
+                        + ", column "
+                        + location.getColumnNr()
+                        + ": "
+                        + problem);
     }
 
     private static @Nullable Object readValue(JsonParser parser) throws IOException {

@@ -1,5 +1,6 @@
 package io.patchbay.metrics;
 
+import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.metrics.MetricSource;
 
 import java.lang.management.BufferPoolMXBean;
@@ -22,20 +23,19 @@ final class JvmMetrics implements MetricSource {
         collectThreads(sink);
         collectGc(sink);
         collectProcess(sink);
-        sink.gauge(
-                "jvm_info",
-                "JVM version and vendor; always 1",
-                1,
-                "version",
-                Runtime.version().toString(),
-                "vendor",
-                System.getProperty("java.vendor", "unknown"));
+        String[] labels = {
+            "version",
+            Runtime.version().toString(),
+            "vendor",
+            System.getProperty("java.vendor", "unknown")
+        };
+        sink.gauge("jvm_info", "JVM version and vendor; always 1", 1, labels);
     }
 
     private static void collectMemory(Sink sink) {
         var memory = ManagementFactory.getMemoryMXBean();
-        collectMemory(sink, "heap", memory.getHeapMemoryUsage());
-        collectMemory(sink, "nonheap", memory.getNonHeapMemoryUsage());
+        collectMemory(sink, memory.getHeapMemoryUsage(), "area", "heap");
+        collectMemory(sink, memory.getNonHeapMemoryUsage(), "area", "nonheap");
         for (var pool : ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class)) {
             sink.gauge(
                     "jvm_buffer_pool_used_bytes",
@@ -46,21 +46,12 @@ final class JvmMetrics implements MetricSource {
         }
     }
 
-    private static void collectMemory(Sink sink, String area, MemoryUsage usage) {
-        sink.gauge(
-                "jvm_memory_used_bytes", "Memory in use", (double) usage.getUsed(), "area", area);
-        sink.gauge(
-                "jvm_memory_committed_bytes",
-                "Memory committed by the JVM",
-                (double) usage.getCommitted(),
-                "area",
-                area);
-        sink.gauge(
-                "jvm_memory_max_bytes",
-                "Maximum memory, or -1 if unlimited",
-                (double) usage.getMax(),
-                "area",
-                area);
+    private static void collectMemory(Sink sink, MemoryUsage usage, String... labels) {
+        double committed = (double) usage.getCommitted();
+        double max = (double) usage.getMax();
+        sink.gauge("jvm_memory_used_bytes", "Memory in use", (double) usage.getUsed(), labels);
+        sink.gauge("jvm_memory_committed_bytes", "Memory committed by the JVM", committed, labels);
+        sink.gauge("jvm_memory_max_bytes", "Maximum memory, or -1 if unlimited", max, labels);
     }
 
     private static void collectThreads(Sink sink) {
@@ -76,38 +67,27 @@ final class JvmMetrics implements MetricSource {
 
     private static void collectGc(Sink sink) {
         for (GarbageCollectorMXBean gc : ManagementFactory.getGarbageCollectorMXBeans()) {
+            String[] labels = {"gc", gc.getName()};
+            double count = (double) Math.max(0, gc.getCollectionCount());
+            double seconds = Math.max(0, gc.getCollectionTime()) / MILLIS_PER_SECOND;
+            sink.counter("jvm_gc_collections_total", "Garbage collections", count, labels);
             sink.counter(
-                    "jvm_gc_collections_total",
-                    "Garbage collections",
-                    (double) Math.max(0, gc.getCollectionCount()),
-                    "gc",
-                    gc.getName());
-            sink.counter(
-                    "jvm_gc_seconds_total",
-                    "Time spent in garbage collections",
-                    Math.max(0, gc.getCollectionTime()) / MILLIS_PER_SECOND,
-                    "gc",
-                    gc.getName());
+                    "jvm_gc_seconds_total", "Time spent in garbage collections", seconds, labels);
         }
     }
 
     private static void collectProcess(Sink sink) {
-        osAttribute("ProcessCpuTime")
-                .ifPresent(
-                        cpu ->
-                                sink.counter(
-                                        "process_cpu_seconds_total",
-                                        "User and system CPU time",
-                                        Math.max(0, cpu) / NANOS_PER_SECOND));
-        osAttribute("OpenFileDescriptorCount")
-                .ifPresent(open -> sink.gauge("process_open_fds", "Open file descriptors", open));
-        osAttribute("MaxFileDescriptorCount")
-                .ifPresent(
-                        max ->
-                                sink.gauge(
-                                        "process_max_fds",
-                                        "Maximum number of file descriptors",
-                                        max));
+        OptionalDouble cpuNanos = osAttribute("ProcessCpuTime");
+        if (cpuNanos.isPresent()) {
+            double seconds = Math.max(0, cpuNanos.getAsDouble()) / NANOS_PER_SECOND;
+            sink.counter("process_cpu_seconds_total", "User and system CPU time", seconds);
+        }
+        osGauge(sink, "process_open_fds", "Open file descriptors", "OpenFileDescriptorCount");
+        osGauge(
+                sink,
+                "process_max_fds",
+                "Maximum number of file descriptors",
+                "MaxFileDescriptorCount");
         sink.gauge(
                 "process_start_time_seconds",
                 "Process start time, in seconds since the Unix epoch",
@@ -120,16 +100,17 @@ final class JvmMetrics implements MetricSource {
      */
     private static OptionalDouble osAttribute(String attribute) {
         try {
-            Object value =
-                    ManagementFactory.getPlatformMBeanServer()
-                            .getAttribute(
-                                    new ObjectName(ManagementFactory.OPERATING_SYSTEM_MXBEAN_NAME),
-                                    attribute);
+            var name = new ObjectName(ManagementFactory.OPERATING_SYSTEM_MXBEAN_NAME);
+            Object value = ManagementFactory.getPlatformMBeanServer().getAttribute(name, attribute);
             return value instanceof Number number
                     ? OptionalDouble.of(number.doubleValue())
                     : OptionalDouble.empty();
         } catch (JMException unsupported) {
             return OptionalDouble.empty();
         }
+    }
+
+    private static void osGauge(Sink sink, String name, String help, String attribute) {
+        osAttribute(attribute).ifPresent(value -> sink.gauge(name, help, value));
     }
 }

@@ -3,13 +3,19 @@ package io.patchbay.metrics;
 import io.patchbay.api.metrics.MetricSource;
 import io.prometheus.metrics.config.EscapingScheme;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.prometheus.metrics.model.snapshots.PrometheusNaming;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -23,6 +29,32 @@ final class PrometheusMetricSink implements MetricSource.Sink {
     private static final String TOTAL_SUFFIX = "_total";
 
     private final Map<String, MetricFamily> families = new TreeMap<>();
+
+    /** The samples of one metric from all sources. Samples with identical labels are summed. */
+    private record MetricFamily(
+            String name, String help, boolean isCounter, Map<Labels, Double> samples) {
+        MetricSnapshot snapshot() {
+            return isCounter ? counters() : gauges();
+        }
+
+        private MetricSnapshot counters() {
+            var family = CounterSnapshot.builder().name(name).help(help);
+            for (var sample : samples.entrySet()) {
+                var point = CounterDataPointSnapshot.builder().labels(sample.getKey());
+                family.dataPoint(point.value(sample.getValue()).build());
+            }
+            return family.build();
+        }
+
+        private MetricSnapshot gauges() {
+            var family = GaugeSnapshot.builder().name(name).help(help);
+            for (var sample : samples.entrySet()) {
+                var point = GaugeDataPointSnapshot.builder().labels(sample.getKey());
+                family.dataPoint(point.value(sample.getValue()).build());
+            }
+            return family.build();
+        }
+    }
 
     @Override
     public void counter(String name, String help, double value, String... labels) {
@@ -48,11 +80,12 @@ final class PrometheusMetricSink implements MetricSource.Sink {
         }
         Labels checked = labels(name, labels);
         MetricFamily family =
-                families.computeIfAbsent(name, n -> new MetricFamily(n, help, counter));
+                families.computeIfAbsent(
+                        name, n -> new MetricFamily(n, help, counter, new LinkedHashMap<>()));
         if (family.isCounter() != counter) {
             throw new IllegalArgumentException(name + ": reported as both a counter and a gauge");
         }
-        family.add(checked, value);
+        family.samples().merge(checked, value, Double::sum);
     }
 
     private static Labels labels(String metric, String... labels) {

@@ -5,6 +5,7 @@ import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.ChannelBinding;
 import io.patchbay.api.auth.CredentialType;
 import io.patchbay.api.auth.Principal;
+import io.patchbay.api.session.Identity;
 import io.patchbay.wamp.Dict;
 
 import java.security.MessageDigest;
@@ -57,12 +58,9 @@ final class CryptosignExchange implements AuthExchange {
     @Override
     public CompletionStage<AuthOutcome> authenticate(String signature, Dict extra) {
         boolean valid = isValidSignature(signature) & isAuthorizedKey();
+        Identity identity = principal.identity(CryptosignAuth.NAME);
         return CompletableFuture.completedStage(
-                AuthOutcome.of(
-                        valid,
-                        principal,
-                        CredentialType.KEY,
-                        principal.identity(CryptosignAuth.NAME)));
+                AuthOutcome.of(valid, principal, CredentialType.KEY, identity));
     }
 
     /** Verifies a hex-encoded signature, optionally followed by the signed message. */

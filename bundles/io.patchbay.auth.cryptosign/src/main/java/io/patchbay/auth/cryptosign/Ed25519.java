@@ -5,6 +5,7 @@ import java.security.KeyFactory;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.security.spec.X509EncodedKeySpec;
+import java.util.Arrays;
 import java.util.HexFormat;
 
 /** Ed25519 signature verification (RFC 8032) with raw 32-byte public keys. */
@@ -30,8 +31,7 @@ final class Ed25519 {
     }
 
     private static PublicKey decodeKey(byte[] publicKey) throws GeneralSecurityException {
-        byte[] encoded = new byte[X509_PREFIX.length + KEY_BYTES];
-        System.arraycopy(X509_PREFIX, 0, encoded, 0, X509_PREFIX.length);
+        byte[] encoded = Arrays.copyOf(X509_PREFIX, X509_PREFIX.length + KEY_BYTES);
         System.arraycopy(publicKey, 0, encoded, X509_PREFIX.length, KEY_BYTES);
         return KeyFactory.getInstance("Ed25519").generatePublic(new X509EncodedKeySpec(encoded));
     }

@@ -62,11 +62,7 @@ public final class JwtAuth implements AuthMethod {
         if (trusted.isEmpty() || token.length() > MAX_TOKEN_LENGTH) {
             return Optional.empty();
         }
-        return JwtSubjectResolver.unverifiedIssuer(token)
-                .flatMap(
-                        name ->
-                                trusted.stream()
-                                        .filter(candidate -> candidate.isNamed(name))
-                                        .findFirst());
+        String name = JwtSubjectResolver.unverifiedIssuer(token).orElse(null);
+        return trusted.stream().filter(issuer -> name != null && issuer.isNamed(name)).findFirst();
     }
 }

@@ -76,7 +76,9 @@ final class JwtSubjectResolver {
             return subject(verifier.verify(token));
         } catch (IssuerException e) {
             LOG.warn(
-                    "Failed to fetch the JWKS of issuer {}: {}", settings.issuer(), e.getMessage());
+                    "Failed to fetch the JWKS of issuer {}: {}; rejecting the login as unavailable",
+                    settings.issuer(),
+                    e.getMessage());
             throw new WampException(WampError.UNAVAILABLE, Payload.EMPTY);
         } catch (BadJOSEException e) {
             LOG.debug("Rejected a JWT from issuer {}: {}", settings.issuer(), e.getMessage());
@@ -101,12 +103,9 @@ final class JwtSubjectResolver {
     }
 
     private List<String> roles(JWTClaimsSet claims) {
+        Map<String, String> mapping = settings.rolesMap();
         return toStringList(claimAt(claims.getClaims(), settings.rolesClaim())).stream()
-                .map(
-                        value ->
-                                settings.rolesMap().isEmpty()
-                                        ? value
-                                        : settings.rolesMap().get(value))
+                .map(value -> mapping.isEmpty() ? value : mapping.get(value))
                 .filter(Objects::nonNull)
                 .map(role -> role.toLowerCase(Locale.ROOT))
                 .distinct()

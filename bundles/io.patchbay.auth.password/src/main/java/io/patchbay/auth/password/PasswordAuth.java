@@ -32,12 +32,10 @@ public final class PasswordAuth implements AuthMethod {
                 password ->
                         principal
                                 .verifyPassword(password)
-                                .thenApply(
-                                        valid ->
-                                                AuthOutcome.of(
-                                                        valid,
-                                                        principal,
-                                                        CredentialType.PASSWORD,
-                                                        principal.identity("password"))));
+                                .thenApply(valid -> outcome(valid, principal)));
+    }
+
+    private static AuthOutcome outcome(boolean valid, Principal user) {
+        return AuthOutcome.of(valid, user, CredentialType.PASSWORD, user.identity("password"));
     }
 }

@@ -46,20 +46,13 @@ record ScramExchange(AuthRequest request, String nonce, ChannelBinding binding)
     public CompletionStage<AuthOutcome> authenticate(String signature, Dict extra) {
         ScramKey key = request.principal().scram();
         String authMessage = authMessage(key);
+        byte[] proof = decodeBase64(signature).orElse(new byte[0]);
         boolean valid =
                 matchesNonceAndBinding(extra)
-                        & decodeBase64(signature)
-                                .filter(
-                                        proof ->
-                                                ScramProof.verify(
-                                                        key.storedKey(), authMessage, proof))
-                                .isPresent();
+                        & ScramProof.verify(key.storedKey(), authMessage, proof);
+        Identity identity = identity(Hashes.hmacSha256(key.serverKey(), authMessage));
         return CompletableFuture.completedStage(
-                AuthOutcome.of(
-                        valid,
-                        request.principal(),
-                        CredentialType.SCRAM,
-                        identity(Hashes.hmacSha256(key.serverKey(), authMessage))));
+                AuthOutcome.of(valid, request.principal(), CredentialType.SCRAM, identity));
     }
 
     private Identity identity(byte[] signature) {
@@ -73,20 +66,12 @@ record ScramExchange(AuthRequest request, String nonce, ChannelBinding binding)
         Base64.Encoder base64 = Base64.getEncoder();
         String authid = request.details().string("authid", "");
         String clientNonce = request.details().dict("authextra").string("nonce", "");
-        return "n="
-                + authid.replace("=", "=3D").replace(",", "=2C")
-                + ",r="
-                + clientNonce
-                + ",r="
-                + nonce
-                + ",s="
-                + base64.encodeToString(key.salt())
-                + ",i="
-                + key.iterations()
-                + ",c="
-                + base64.encodeToString(ScramProof.channelBindingInput(binding))
-                + ",r="
-                + nonce;
+        String clientFirst =
+                "n=" + authid.replace("=", "=3D").replace(",", "=2C") + ",r=" + clientNonce;
+        String serverFirst =
+                "r=" + nonce + ",s=" + base64.encodeToString(key.salt()) + ",i=" + key.iterations();
+        String bindingInput = base64.encodeToString(ScramProof.channelBindingInput(binding));
+        return clientFirst + "," + serverFirst + ",c=" + bindingInput + ",r=" + nonce;
     }
 
     /** Returns whether AUTHENTICATE repeats this exchange's nonce and channel binding. */

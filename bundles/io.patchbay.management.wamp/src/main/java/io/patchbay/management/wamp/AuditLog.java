@@ -77,9 +77,7 @@ final class AuditLog {
     private static void addArgument(
             Map<String, Object> details, String name, @Nullable Object value) {
         if (value instanceof Map<?, ?> data) {
-            data.forEach(
-                    (field, fieldValue) ->
-                            addIfIdentifying(details, String.valueOf(field), fieldValue));
+            data.forEach((key, field) -> addIfIdentifying(details, String.valueOf(key), field));
             details.put("fields", data.keySet().stream().map(String::valueOf).sorted().toList());
         } else {
             addIfIdentifying(details, name, value);

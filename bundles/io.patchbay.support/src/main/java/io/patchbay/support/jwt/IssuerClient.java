@@ -88,31 +88,27 @@ public final class IssuerClient {
     public CompletionStage<Map<String, Object>> fetch(HttpRequest.Builder builder) {
         HttpRequest request = builder.header("accept", "application/json, */*;q=0.1").build();
         return http.send(request, options.timeout(), MAX_RESPONSE_BYTES)
-                .exceptionally(
-                        failure -> {
-                            throw new IssuerException(
-                                    "request to "
-                                            + request.uri()
-                                            + " failed: "
-                                            + failure.getCause());
-                        })
-                .thenApply(IssuerClient::parse);
+                .handle((response, failure) -> parse(request.uri(), response, failure));
     }
 
-    private static Map<String, Object> parse(HttpResponse<byte[]> response) {
+    private static Map<String, Object> parse(
+            URI uri, HttpResponse<byte[]> response, @Nullable Throwable failure) {
+        if (failure != null) {
+            throw new IssuerException("request to " + uri + " failed: " + failure.getCause());
+        }
         int status = response.statusCode();
         if (status != 200) {
-            throw new IssuerException(response.uri() + " returned HTTP status " + status, status);
+            throw new IssuerException(uri + " returned HTTP status " + status, status);
         }
         try {
             if (!(Json.readUntrusted(response.body()) instanceof Map<?, ?> map)) {
-                throw new IssuerException(response.uri() + " did not return a JSON object");
+                throw new IssuerException(uri + " did not return a JSON object");
             }
             var object = new LinkedHashMap<String, Object>();
             map.forEach((key, value) -> object.put(String.valueOf(key), value));
             return object;
         } catch (InvalidJsonException e) {
-            throw new IssuerException(response.uri() + " returned invalid JSON");
+            throw new IssuerException(uri + " returned invalid JSON");
         }
     }
 }

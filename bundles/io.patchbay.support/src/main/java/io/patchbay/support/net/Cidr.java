@@ -28,16 +28,12 @@ public record Cidr(byte[] network, int prefixLength) {
         String address = slash < 0 ? text : text.substring(0, slash);
         byte[] network = parseAddress(address).getAddress();
         int maxPrefixLength = network.length * 8;
-        try {
-            int prefixLength =
-                    slash < 0 ? maxPrefixLength : Integer.parseInt(text.substring(slash + 1));
-            if (prefixLength < 0 || prefixLength > maxPrefixLength) {
-                throw new IllegalArgumentException(text);
-            }
-            return new Cidr(masked(network, prefixLength), prefixLength);
-        } catch (NumberFormatException e) {
-            throw new IllegalArgumentException(text, e);
+        int prefixLength =
+                slash < 0 ? maxPrefixLength : Integer.parseInt(text.substring(slash + 1));
+        if (prefixLength < 0 || prefixLength > maxPrefixLength) {
+            throw new IllegalArgumentException("invalid prefix length in CIDR range " + text);
         }
+        return new Cidr(masked(network, prefixLength), prefixLength);
     }
 
     /**
@@ -47,12 +43,12 @@ public record Cidr(byte[] network, int prefixLength) {
      */
     public static InetAddress parseAddress(String text) {
         if (!ADDRESS.matcher(text).matches()) {
-            throw new IllegalArgumentException(text);
+            throw new IllegalArgumentException("not an IP address: " + text);
         }
         try {
             return InetAddress.getByName(text);
         } catch (UnknownHostException e) {
-            throw new IllegalArgumentException(text, e);
+            throw new IllegalArgumentException("not an IP address: " + text, e);
         }
     }
 

@@ -73,15 +73,11 @@ public final class SpecRepository<T> implements ReadyCheck {
     public void configure(String file, Supplier<Map<String, Object>> source) {
         try {
             var specs = new HashMap<String, T>();
-            source.get()
-                    .forEach(
-                            (name, json) ->
-                                    specs.put(
-                                            name,
-                                            parser.apply(
-                                                    ConfigReader.of(
-                                                            file + ", " + kind + " " + name, json),
-                                                    UnknownKeyPolicy.REJECT)));
+            for (var document : source.get().entrySet()) {
+                String name = document.getKey();
+                var reader = ConfigReader.of(file + ", " + kind + " " + name, document.getValue());
+                specs.put(name, parser.apply(reader, UnknownKeyPolicy.REJECT));
+            }
             configure(specs);
         } catch (ConfigException e) {
             startupError =
@@ -135,18 +131,14 @@ public final class SpecRepository<T> implements ReadyCheck {
             return;
         }
         var specs = new HashMap<String, T>();
-        json.forEach(
-                (name, document) -> {
-                    try {
-                        specs.put(
-                                name,
-                                parser.apply(
-                                        ConfigReader.of(kind + " " + name, document),
-                                        UnknownKeyPolicy.WARN));
-                    } catch (ConfigException e) {
-                        LOG.error("Ignoring stored {}", e.getMessage());
-                    }
-                });
+        for (String name : json.keySet()) {
+            try {
+                var reader = ConfigReader.of(kind + " " + name, json.get(name));
+                specs.put(name, parser.apply(reader, UnknownKeyPolicy.WARN));
+            } catch (ConfigException e) {
+                LOG.error("Ignoring stored {}", e.getMessage());
+            }
+        }
         documents = Collections.unmodifiableMap(json);
         stored = specs;
     }

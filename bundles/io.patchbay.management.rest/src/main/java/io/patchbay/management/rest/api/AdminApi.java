@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -69,13 +70,9 @@ public final class AdminApi implements HttpRoute {
             return CompletableFuture.completedStage(JsonResponse.of(200, AdminOpenApi.document()));
         }
         if (path.equals(GenericCallRequest.PATH) && request.method().equals("POST")) {
-            HttpCredentials credentials = credentials(request);
+
             return runInSession(
-                    request,
-                    credentials,
-                    session ->
-                            GenericCallRequest.of(ArgumentBinder.parseBody(request))
-                                    .execute(session));
+                    request, session -> GenericCallRequest.of(request).execute(session));
         }
         Map<String, Match<AdminOperation>> matches = AdminOperations.find(path);
         Match<AdminOperation> match = matches.get(request.method());
@@ -106,57 +103,43 @@ public final class AdminApi implements HttpRoute {
                                 : operationMethods.stream();
         var allowed = new TreeSet<>(methods.toList());
         if (allowed.isEmpty()) {
-            return new AdminApiException(
-                            404, "bondy.error.not_found", "no resource found at this path")
-                    .toResponse();
+            return error(404, "not_found", "no resource found at this path");
         }
         allowed.add("OPTIONS");
         HttpResponse response =
                 request.method().equals("OPTIONS")
                         ? HttpResponse.of(204)
-                        : new AdminApiException(
-                                        405, "bondy.error.invalid_data", "method not allowed")
-                                .toResponse();
+                        : error(405, "invalid_data", "method not allowed");
         return response.withHeader("allow", String.join(", ", allowed));
     }
 
     private CompletionStage<HttpResponse> serve(Match<AdminOperation> match, HttpRequest request) {
-        HttpCredentials credentials = credentials(request);
+
         AdminOperation operation = match.endpoint();
         var bindings = new HashMap<>(match.bindings());
         bindings.replaceAll((name, value) -> PercentEncoding.decode(value));
         Uri procedure = Uri.of(operation.procedure());
         return runInSession(
                 request,
-                credentials,
-                session ->
-                        session.call(
-                                        procedure,
-                                        DEFAULT_CALL_OPTIONS,
-                                        new ArgumentBinder(operation, bindings, request).payload())
-                                .thenApply(result -> response(operation, request, result)));
+                session -> {
+                    Payload payload = new ArgumentBinder(operation, bindings, request).payload();
+                    return session.call(procedure, DEFAULT_CALL_OPTIONS, payload)
+                            .thenApply(result -> response(operation, request, result));
+                });
     }
 
-    private static HttpCredentials credentials(HttpRequest request) {
-        return HttpCredentials.of(request)
-                .orElseThrow(
-                        () ->
-                                new AdminApiException(
-                                        401,
-                                        "wamp.error.authentication_failed",
-                                        "authentication required: expected a username"
-                                                + " and password (Basic), a ticket (Bearer) or a"
-                                                + " client certificate"));
-    }
-
-    /** A task that runs in the session of a request. */
-    @FunctionalInterface
-    interface SessionTask {
-        CompletionStage<HttpResponse> execute(LocalSession session);
+    private static AdminApiException authenticationRequired() {
+        return new AdminApiException(
+                401,
+                "wamp.error.authentication_failed",
+                "authentication required: expected a username and password (Basic), a ticket"
+                        + " (Bearer) or a client certificate");
     }
 
     private CompletionStage<HttpResponse> runInSession(
-            HttpRequest request, HttpCredentials credentials, SessionTask task) {
+            HttpRequest request, Function<LocalSession, CompletionStage<HttpResponse>> task) {
+        HttpCredentials credentials =
+                HttpCredentials.of(request).orElseThrow(AdminApi::authenticationRequired);
         return sessions.join(
                         MASTER_REALM,
                         credentials.hello(),
@@ -167,7 +150,7 @@ public final class AdminApi implements HttpRoute {
                         session -> {
                             request.exchange().markAuthenticated();
                             return CompletableFuture.completedStage(session)
-                                    .thenCompose(task::execute)
+                                    .thenCompose(task)
                                     .whenComplete((response, failure) -> session.close());
                         });
     }
@@ -178,14 +161,9 @@ public final class AdminApi implements HttpRoute {
             return HttpResponse.of(204);
         }
         HttpResponse response = JsonResponse.of(operation.status(), value);
-        return operation.status() == 201
-                ? resourceId(value)
-                        .map(
-                                name ->
-                                        response.withHeader(
-                                                "location", request.target().path() + "/" + name))
-                        .orElse(response)
-                : response;
+        Optional<String> id = operation.status() == 201 ? resourceId(value) : Optional.empty();
+        return id.map(name -> response.withHeader("location", request.target().path() + "/" + name))
+                .orElse(response);
     }
 
     /**
@@ -209,10 +187,12 @@ public final class AdminApi implements HttpRoute {
             case AdminApiException apiError -> apiError.toResponse();
             case null, default -> {
                 LOG.error("Admin API request failed unexpectedly; responding with 500", cause);
-                yield new AdminApiException(
-                                500, "bondy.error.internal_error", "internal server error")
-                        .toResponse();
+                yield error(500, "internal_error", "internal server error");
             }
         };
+    }
+
+    private static HttpResponse error(int status, String name, String message) {
+        return new AdminApiException(status, "bondy.error." + name, message).toResponse();
     }
 }

@@ -3,8 +3,6 @@ package io.patchbay.management.rest.api;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -66,34 +64,30 @@ final class AdminOpenApi {
         return object("Problem", json("Error details", reference("schemas", "Problem")));
     }
 
-    private static Map<String, Object> paths() {
-        var paths = new LinkedHashMap<String, Object>();
+    private static Map<String, ?> paths() {
+        var paths = new LinkedHashMap<String, Map<String, Object>>();
         paths.put("/ping", object("get", publicOperation("Check liveness")));
         paths.put("/ready", object("get", publicOperation("Check readiness")));
         paths.put("/metrics", object("get", publicOperation("Get metrics in Prometheus format")));
         paths.put(PATH, object("get", publicOperation("Get this OpenAPI document")));
         paths.put(GenericCallRequest.PATH, object("post", genericCall()));
         for (AdminOperation operation : AdminOperations.ALL) {
-            @SuppressWarnings("unchecked")
-            var methods =
-                    (Map<String, Object>)
-                            paths.computeIfAbsent(
-                                    operation.path().toOpenApiPath(),
-                                    path -> new LinkedHashMap<String, Object>());
-            methods.put(operation.method().toLowerCase(Locale.ROOT), describe(operation));
+            paths.computeIfAbsent(operation.path().toOpenApiPath(), path -> object())
+                    .put(operation.method().toLowerCase(Locale.ROOT), describe(operation));
         }
         return paths;
     }
 
     /** Describes an operation that requires no authentication. */
     private static Map<String, Object> publicOperation(String summary) {
+        Object response = object("description", "The status code indicates the result");
         return object(
-                "summary", summary,
-                "security", List.of(),
+                "summary",
+                summary,
+                "security",
+                List.of(),
                 "responses",
-                        object(
-                                "default",
-                                object("description", "The status code indicates the result")));
+                object("default", response));
     }
 
     private static Map<String, Object> genericCall() {
@@ -114,7 +108,8 @@ final class AdminOpenApi {
             definition.put("requestBody", body(operation.schema()));
         }
         definition.put("x-wamp-procedure", operation.procedure());
-        definition.put("responses", operationResponses(String.valueOf(operation.status()), null));
+        definition.put(
+                "responses", operationResponses(String.valueOf(operation.status()), object()));
         return definition;
     }
 
@@ -153,29 +148,22 @@ final class AdminOpenApi {
     }
 
     private static Object body(String schema) {
-        return object(
-                "required",
-                true,
-                "content",
-                object("application/json", object("schema", reference("schemas", schema))));
+        return object("required", true, "content", jsonContent(reference("schemas", schema)));
     }
 
-    private static Object operationResponses(String status, @Nullable Object schema) {
-        return object(
-                status,
-                json("Success", schema == null ? object() : schema),
-                "204",
-                object("description", "Success with no content"),
-                "default",
-                reference("responses", "Problem"));
+    private static Object operationResponses(String status, Object schema) {
+        Map<String, Object> responses = object(status, json("Success", schema));
+        responses.put("204", object("description", "Success with no content"));
+        responses.put("default", reference("responses", "Problem"));
+        return responses;
     }
 
     private static Map<String, Object> json(String description, Object schema) {
-        return object(
-                "description",
-                description,
-                "content",
-                object("application/json", object("schema", schema)));
+        return object("description", description, "content", jsonContent(schema));
+    }
+
+    private static Object jsonContent(Object schema) {
+        return object("application/json", object("schema", schema));
     }
 
     private static Map<String, Object> reference(String kind, String name) {

@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeSet;
 
 /** Binds the path, query and body of an HTTP request to procedure arguments. */
@@ -64,14 +63,12 @@ final class ArgumentBinder {
 
     private void checkQuery() {
         var allowed = new TreeSet<>(operation.queryParameters());
-        Set<String> unknown = new TreeSet<>(request.query().keySet());
+        var unknown = new TreeSet<>(request.query().keySet());
         unknown.removeAll(allowed);
         if (!unknown.isEmpty()) {
+            String expected = allowed.isEmpty() ? "none" : "one of " + allowed;
             throw AdminApiException.invalid(
-                    "unknown query parameter '"
-                            + unknown.iterator().next()
-                            + "', expected "
-                            + (allowed.isEmpty() ? "none" : "one of " + allowed));
+                    "unknown query parameter '" + unknown.first() + "', expected " + expected);
         }
     }
 
@@ -147,15 +144,13 @@ final class ArgumentBinder {
 
     private Map<String, Object> keywords() {
         var keywords = new HashMap<String, Object>();
-        operation
-                .keywords()
-                .forEach(
-                        (name, type) -> {
-                            String value = parameter(name);
-                            if (value != null) {
-                                keywords.put(name, convert(name, type, value));
-                            }
-                        });
+        for (var keyword : operation.keywords().entrySet()) {
+            String name = keyword.getKey();
+            String value = parameter(name);
+            if (value != null) {
+                keywords.put(name, convert(name, keyword.getValue(), value));
+            }
+        }
         return keywords;
     }
 

@@ -2,6 +2,7 @@ package io.patchbay.management.rest.api;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.management.rest.JsonResponse;
@@ -12,7 +13,6 @@ import io.patchbay.wamp.Uri;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /** A call to an arbitrary procedure that is named in the request body. */
@@ -23,9 +23,10 @@ record GenericCallRequest(Uri procedure, Dict options, Payload payload) {
      * @throws AdminApiException if {@code procedure} is missing or a field is unknown or has the
      *     wrong type
      */
-    static GenericCallRequest of(Map<?, ?> body) {
+    static GenericCallRequest of(HttpRequest request) {
         try {
-            ConfigReader fields = ConfigReader.of("request body", body);
+            ConfigReader fields =
+                    ConfigReader.of("request body", ArgumentBinder.parseBody(request));
             fields.rejectUnknownKeys(List.of("procedure", "options", "args", "kwargs"));
             var options = new LinkedHashMap<>(AdminApi.DEFAULT_CALL_OPTIONS.asMap());
             options.putAll(fields.get("options").asMap());
