@@ -37,6 +37,8 @@ import io.patchbay.bridge.spec.SpecNames;
 import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
+import io.patchbay.support.plugin.Plugins;
+import io.patchbay.support.plugin.Providers;
 import io.patchbay.support.reload.FileReloader;
 import io.patchbay.support.secret.SecretReferences;
 
@@ -65,7 +67,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -103,7 +104,7 @@ public final class BridgeComponent
     private final ScheduledExecutorService worker =
             Executors.newSingleThreadScheduledExecutor(
                     task -> Thread.ofPlatform().name("patchbay-bridge").daemon().unstarted(task));
-    private final Map<String, Serializer> serializers = new ConcurrentHashMap<>();
+    private final Providers<Serializer> serializers = new Providers<>(Serializer.class);
     private final SecretReferences secrets = new SecretReferences();
     private final DedicatedEventLoop diskLoop = new DedicatedEventLoop("patchbay-bridge-replicas");
     private final ShardAssignment shardAssignment = new ShardAssignment();
@@ -166,7 +167,7 @@ public final class BridgeComponent
                         Map.of("node", "patchbay", "agent", agent),
                         shardAssignment,
                         replicator);
-        secrets.add(new FileSecretProvider(base.resolve("etc/secrets")));
+        secrets.add(new FileSecretProvider(base.resolve("etc/secrets")), Providers.BUILT_IN);
         this.bridges = new LinkAndMappingManager(context, new LinkSecretResolver(secrets));
         this.validator = new SpecValidator(bridges, new LinkSecretResolver(secrets), this::dryRun);
         this.procedures = new BridgeProcedures(this, task -> Thread.ofVirtual().start(task));
@@ -218,7 +219,8 @@ public final class BridgeComponent
     private boolean passes(ServiceReference<ReadyCheck> reference) {
         ReadyCheck check = bundle.getService(reference);
         try {
-            return check != null && check.unmetCondition().isEmpty();
+            return check != null
+                    && Plugins.guard(ReadyCheck.class, check).unmetCondition().isEmpty();
         } finally {
             bundle.ungetService(reference);
         }
@@ -353,8 +355,8 @@ public final class BridgeComponent
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    void addSecrets(SecretProvider provider) {
-        secrets.add(provider);
+    void addSecrets(SecretProvider provider, Map<String, Object> properties) {
+        secrets.add(provider, properties);
     }
 
     void removeSecrets(SecretProvider provider) {
@@ -362,12 +364,12 @@ public final class BridgeComponent
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    void addSerializer(Serializer serializer) {
-        serializers.put(serializer.name(), serializer);
+    void addSerializer(Serializer serializer, Map<String, Object> properties) {
+        serializers.add(serializer, properties, Serializer::name);
     }
 
     void removeSerializer(Serializer serializer) {
-        serializers.remove(serializer.name(), serializer);
+        serializers.remove(serializer);
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)

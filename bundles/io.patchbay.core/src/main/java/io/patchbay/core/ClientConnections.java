@@ -7,7 +7,11 @@ import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.core.connection.HandshakeService;
 import io.patchbay.core.connection.WampConnectionHandler;
 import io.patchbay.core.runtime.LoopState;
+import io.patchbay.support.plugin.Plugins;
 import io.patchbay.wamp.WampError;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.Collection;
@@ -21,6 +25,7 @@ import java.util.function.Predicate;
 
 /** Accepts client connections from the transports and closes them on shutdown. Thread-safe. */
 final class ClientConnections implements ConnectionAcceptor {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientConnections.class);
     private final RouterContext context;
     private final HandshakeService handshakeService;
     private final Set<WampConnectionHandler> handlers = ConcurrentHashMap.newKeySet();
@@ -44,11 +49,23 @@ final class ClientConnections implements ConnectionAcceptor {
             return Optional.empty();
         }
         LoopState state = context.acquireLoop(connection.loop());
-        var handler =
-                new WampConnectionHandler(
-                        connection, serializer, state, context, handshakeService, this::onClosed);
-        handlers.add(handler);
-        return Optional.of(handler);
+        try {
+            var handler =
+                    new WampConnectionHandler(
+                            connection,
+                            serializer,
+                            state,
+                            context,
+                            handshakeService,
+                            this::onClosed);
+            handlers.add(handler);
+            return Optional.of(handler);
+        } catch (RuntimeException | Error e) {
+            context.releaseLoop(connection.loop());
+            Plugins.logFailure(
+                    LOG, "Failed to create a codec; refusing the connection", serializer, e);
+            return Optional.empty();
+        }
     }
 
     private void onClosed(WampConnectionHandler handler) {

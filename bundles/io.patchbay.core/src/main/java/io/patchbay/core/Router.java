@@ -25,6 +25,8 @@ import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmRegistry;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
+import io.patchbay.support.concurrent.LoopWatchdog;
+import io.patchbay.support.plugin.Plugins;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.WampError;
 
@@ -134,6 +136,7 @@ public final class Router {
     private final HandshakeService handshakeService;
     private final ClientConnections connections;
     private final DedicatedEventLoop localLoop = new DedicatedEventLoop("patchbay-local");
+    private final ListenerRegistration localLoopWatch;
     private final Map<RealmDirectory, ListenerRegistration> directoryListeners =
             new ConcurrentHashMap<>();
     private final Map<Cluster, ListenerRegistration> clusters = new ConcurrentHashMap<>();
@@ -145,6 +148,7 @@ public final class Router {
                 new HandshakeService(realms, "Patchbay-" + bundle.getBundle().getVersion());
         this.connections = new ClientConnections(context, handshakeService);
         context.setSettings(CoreSettings.of(properties));
+        this.localLoopWatch = LoopWatchdog.watch(localLoop);
     }
 
     /**
@@ -165,27 +169,28 @@ public final class Router {
     void deactivate() {
         connections.close(handler -> true);
         realms.close();
+        localLoopWatch.close();
         localLoop.stop();
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    void addSerializer(Serializer serializer) {
-        context.addSerializer(serializer);
+    void addSerializer(Serializer serializer, Map<String, Object> properties) {
+        context.addSerializer(serializer, properties);
         realms.restoreEvents();
     }
 
     /** Unbinds a serializer and closes only the sessions that use it. */
     void removeSerializer(Serializer serializer) {
-        context.removeSerializer(serializer);
-        connections.close(handler -> handler.format() == serializer);
+        List<Serializer> formats = context.removeSerializer(serializer);
+        connections.close(handler -> Plugins.unwrap(handler.format()) == serializer);
         for (LoopState state : context.loops().all()) {
-            state.loop().execute(() -> state.codecs().evict(serializer));
+            state.loop().execute(() -> formats.forEach(state.codecs()::evict));
         }
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void addAuthMethod(AuthMethod method, Map<String, Object> properties) {
-        handshakeService.add(String.valueOf(properties.get(AuthMethod.NAME)), method);
+        handshakeService.add(String.valueOf(properties.get(AuthMethod.NAME)), method, properties);
     }
 
     void removeAuthMethod(AuthMethod method) {
@@ -236,20 +241,20 @@ public final class Router {
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void addAuthorizer(Authorizer authorizer) {
-        context.authorizers().add(authorizer);
+        context.authorizers().add(Plugins.guard(Authorizer.class, authorizer));
     }
 
     void removeAuthorizer(Authorizer authorizer) {
-        context.authorizers().remove(authorizer);
+        context.authorizers().remove(Plugins.guard(Authorizer.class, authorizer));
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void addTransport(Transport transport) {
-        transports.add(transport);
+        transports.add(Plugins.guard(Transport.class, transport));
     }
 
     void removeTransport(Transport transport) {
-        transports.remove(transport);
+        transports.remove(Plugins.guard(Transport.class, transport));
     }
 
     /** Binds the cluster service, which is absent on a standalone router. */
@@ -291,7 +296,14 @@ public final class Router {
      */
     void drain() {
         context.startDraining();
-        transports.forEach(Transport::stopAccepting);
+        for (Transport transport : transports) {
+            try {
+                transport.stopAccepting();
+            } catch (RuntimeException e) {
+                Plugins.logFailure(
+                        LOG, "Transport failed to stop accepting connections", transport, e);
+            }
+        }
         LOG.info(
                 "Stopping: {} sessions, {} calls in flight",
                 context.counters().openSessions(),
@@ -317,9 +329,18 @@ public final class Router {
                         .findFirst();
         return pendingSync.or(
                 () ->
-                        transports.stream().allMatch(transport -> transport.addresses().isEmpty())
+                        transports.stream().noneMatch(Router::isListening)
                                 ? Optional.of("no transport is listening")
                                 : Optional.empty());
+    }
+
+    private static boolean isListening(Transport transport) {
+        try {
+            return !transport.addresses().isEmpty();
+        } catch (RuntimeException e) {
+            Plugins.logFailure(LOG, "Transport failed to report its addresses", transport, e);
+            return false;
+        }
     }
 
     RouterContext context() {

@@ -8,6 +8,7 @@ import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.core.session.RouterHost;
+import io.patchbay.support.plugin.Providers;
 
 import org.jspecify.annotations.Nullable;
 
@@ -15,8 +16,8 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 
 /** The settings, serializers, authorizers and counters shared by all sessions. Thread-safe. */
 final class RouterContext implements RouterHost {
@@ -29,7 +30,7 @@ final class RouterContext implements RouterHost {
     private static final Comparator<Serializer> SERIALIZER_ORDER =
             Comparator.comparing(serializer -> -PREFERRED_SERIALIZERS.indexOf(serializer.name()));
 
-    private final Map<String, Serializer> serializers = new ConcurrentHashMap<>();
+    private final Providers<Serializer> serializers = new Providers<>(Serializer.class);
     private final List<Authorizer> authorizers = new CopyOnWriteArrayList<>();
     private final LoopRegistry loops = new LoopRegistry();
     private final RouterCounters counters = new RouterCounters();
@@ -52,17 +53,28 @@ final class RouterContext implements RouterHost {
         return loops;
     }
 
-    void addSerializer(Serializer serializer) {
-        serializers.put(serializer.name(), serializer);
+    void addSerializer(Serializer serializer, Map<String, Object> properties) {
+        serializers.add(
+                serializer,
+                properties,
+                added -> {
+                    // Negotiation calls these for every client, so a failure must exclude the
+                    // serializer.
+                    added.subprotocol();
+                    added.rawSocketId();
+                    return added.name();
+                });
     }
 
-    void removeSerializer(Serializer serializer) {
-        serializers.remove(serializer.name(), serializer);
+    /** Removes a serializer and returns the formats that sessions may use for it. */
+    List<Serializer> removeSerializer(Serializer serializer) {
+        return Stream.concat(serializers.remove(serializer).stream(), Stream.of(serializer))
+                .toList();
     }
 
     @Override
     public Collection<Serializer> serializers() {
-        return serializers.values().stream().sorted(SERIALIZER_ORDER).toList();
+        return serializers.asMap().values().stream().sorted(SERIALIZER_ORDER).toList();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.patchbay.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.patchbay.api.access.Authorizer;
 import io.patchbay.api.auth.AuthMethod;
 import io.patchbay.api.cluster.Cluster;
 import io.patchbay.api.cluster.Node;
@@ -32,6 +33,8 @@ import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.ValueReader;
+import io.patchbay.wamp.format.ValueWriter;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -52,6 +55,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -98,7 +102,7 @@ class RouterTest {
 
     private Router router() {
         var created = new Router(context(), Map.of());
-        created.addSerializer(RouterKit.JSON);
+        created.addSerializer(RouterKit.JSON, Map.of());
         created.addAuthMethod(
                 ScriptedAuth.accepting("anonymous"), Map.of(AuthMethod.NAME, "anonymous"));
         return created;
@@ -278,9 +282,97 @@ class RouterTest {
     }
 
     @Test
+    void failsOnlyTheRequestWhenAuthorizerThrows() {
+        TestClient client = TestClient.connect(router.connections(), loop, RouterKit.JSON);
+        client.join(RouterKit.REALM);
+        Authorizer broken =
+                (session, action, uri, match) -> {
+                    throw new AssertionError("broken");
+                };
+        router.addAuthorizer(broken);
+
+        client.call("com.example.procedure");
+        assertThat(client.next(Message.Error.class).error())
+                .isEqualTo(WampError.AUTHORIZATION_FAILED);
+
+        router.removeAuthorizer(broken);
+        assertThat(client.subscribe("com.example.topic")).isPositive();
+    }
+
+    @Test
+    void rejectsClientsUntilFailingAuthMethodIsRemoved() {
+        AuthMethod broken =
+                request -> {
+                    throw new NoClassDefFoundError("broken");
+                };
+        router.addAuthMethod(broken, Map.of(AuthMethod.NAME, "anonymous"));
+        assertThat(hello(router, loop, RouterKit.REALM).next(Message.Abort.class).reason())
+                .isEqualTo(WampError.AUTHENTICATION_FAILED);
+
+        router.removeAuthMethod(broken);
+        hello(router, loop, RouterKit.REALM).next(Message.Welcome.class);
+    }
+
+    @Test
+    void closesSubscriberButNotPublisherWhenEncoderThrows() {
+        var isBroken = new AtomicBoolean();
+        Serializer working = new MsgPackSerializer();
+        Serializer fragile =
+                new Serializer() {
+                    @Override
+                    public String name() {
+                        return "fragile";
+                    }
+
+                    @Override
+                    public int rawSocketId() {
+                        return 0;
+                    }
+
+                    @Override
+                    public boolean isText() {
+                        return false;
+                    }
+
+                    @Override
+                    public ValueReader newReader() {
+                        return working.newReader();
+                    }
+
+                    @Override
+                    public ValueWriter newWriter() {
+                        ValueWriter writer = working.newWriter();
+                        return (ValueWriter)
+                                Proxy.newProxyInstance(
+                                        ValueWriter.class.getClassLoader(),
+                                        new Class<?>[] {ValueWriter.class},
+                                        (proxy, method, args) -> {
+                                            if (isBroken.get()) {
+                                                throw new AssertionError("broken");
+                                            }
+                                            return method.invoke(writer, args);
+                                        });
+                    }
+                };
+        router.addSerializer(fragile, Map.of());
+        TestClient subscriber = TestClient.connect(router.connections(), loop, fragile);
+        TestClient publisher = TestClient.connect(router.connections(), loop, RouterKit.JSON);
+        subscriber.join(RouterKit.REALM);
+        publisher.join(RouterKit.REALM);
+        subscriber.subscribe("com.example.topic");
+
+        isBroken.set(true);
+        publisher.publish("com.example.topic", 1);
+        loop.runUntilIdle();
+
+        assertThat(subscriber.connection().isClosed()).isTrue();
+        assertThat(publisher.connection().isClosed()).isFalse();
+    }
+
+    @Test
     void closesOnlySessionsOfRemovedSerializer() {
         Serializer removed = new MsgPackSerializer();
-        router.addSerializer(removed);
+        router.addSerializer(removed, Map.of());
         TestClient msgPack = TestClient.connect(router.connections(), loop, removed);
         TestClient json = TestClient.connect(router.connections(), loop, RouterKit.JSON);
         msgPack.join(RouterKit.REALM);
@@ -320,7 +412,7 @@ class RouterTest {
     /** Uses the serializer both for a session and for transcoding a payload, then removes it. */
     private Serializer useAndRemoveSerializer() {
         Serializer removed = new MsgPackSerializer();
-        router.addSerializer(removed);
+        router.addSerializer(removed, Map.of());
         TestClient json = TestClient.connect(router.connections(), loop, RouterKit.JSON);
         json.join(RouterKit.REALM);
         json.subscribe("com.example.topic");

@@ -4,6 +4,7 @@ import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.metrics.MetricSource;
+import io.patchbay.support.plugin.Plugins;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
@@ -13,11 +14,10 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicReference;
 public final class MetricsRoute implements HttpRoute {
     private static final Logger LOG = LoggerFactory.getLogger(MetricsRoute.class);
 
-    private final Map<MetricSource, AtomicBoolean> sources = new ConcurrentHashMap<>();
+    private final Set<MetricSource> sources = ConcurrentHashMap.newKeySet();
     private final AtomicReference<@Nullable CompletableFuture<HttpResponse>> inFlight =
             new AtomicReference<>();
 
@@ -38,11 +38,11 @@ public final class MetricsRoute implements HttpRoute {
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void bind(MetricSource source) {
-        sources.put(source, new AtomicBoolean());
+        sources.add(Plugins.guard(MetricSource.class, source));
     }
 
     void unbind(MetricSource source) {
-        sources.remove(source);
+        sources.remove(Plugins.guard(MetricSource.class, source));
     }
 
     @Override
@@ -80,22 +80,14 @@ public final class MetricsRoute implements HttpRoute {
 
     private PrometheusMetricSink collect() {
         var scrape = new PrometheusMetricSink();
-        sources.forEach((source, failureLogged) -> collect(source, failureLogged, scrape));
-        return scrape;
-    }
-
-    private static void collect(
-            MetricSource source, AtomicBoolean failureLogged, PrometheusMetricSink scrape) {
-        try {
-            source.collect(scrape);
-        } catch (RuntimeException | LinkageError e) {
-            // A failing source must not affect the others.
-            if (failureLogged.compareAndSet(false, true)) {
-                LOG.warn(
-                        "Metric source {} failed; its metrics are incomplete",
-                        source.getClass().getName(),
-                        e);
+        for (MetricSource source : sources) {
+            try {
+                source.collect(scrape);
+            } catch (RuntimeException e) {
+                Plugins.logFailure(
+                        LOG, "Metric source failed; its metrics are incomplete", source, e);
             }
         }
+        return scrape;
     }
 }

@@ -71,7 +71,7 @@ class MetricsRouteTest {
         route.bind(
                 sink -> {
                     sink.gauge("patchbay_before", "Before", 1);
-                    throw new IllegalStateException("broken");
+                    throw new AssertionError("broken");
                 });
         route.bind(sink -> sink.gauge("not a name", "", 1));
         route.bind(sink -> sink.gauge("patchbay_odd", "Odd", 1, "label"));

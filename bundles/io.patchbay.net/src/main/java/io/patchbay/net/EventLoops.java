@@ -12,8 +12,10 @@ import io.netty.util.internal.PlatformDependent;
 import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.support.concurrent.LoopWatchdog;
 
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -29,6 +31,7 @@ import org.slf4j.LoggerFactory;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -86,6 +89,7 @@ public final class EventLoops implements MetricSource {
     private final IoTransport transport;
     private final MultiThreadIoEventLoopGroup group;
     private final IdentityHashMap<EventExecutor, NettyLoop> loops = new IdentityHashMap<>();
+    private final List<ListenerRegistration> watches;
     private final Settings settings;
     private final MemoryBudget unauthenticatedBudget;
     private final MemoryBudget inboundBudget =
@@ -108,6 +112,7 @@ public final class EventLoops implements MetricSource {
         }
         unauthenticatedBudget =
                 new MemoryBudget(UNAUTHENTICATED_LIMIT, settings.unauthenticatedLimit);
+        watches = loops.values().stream().map(LoopWatchdog::watch).toList();
         LOG.info("Started {} event loops using {}", loops.size(), transport.name());
     }
 
@@ -128,6 +133,7 @@ public final class EventLoops implements MetricSource {
     /** Stops the threads. All channels must already be closed. */
     @Deactivate
     public synchronized void close() {
+        watches.forEach(ListenerRegistration::close);
         Future<?> stopped = group.shutdownGracefully(0, STOP_TIMEOUT_S, TimeUnit.SECONDS);
         if (stopped.awaitUninterruptibly(STOP_TIMEOUT_S, TimeUnit.SECONDS)) {
             loops.values().forEach(NettyLoop::release);
@@ -146,6 +152,10 @@ public final class EventLoops implements MetricSource {
 
     @Override
     public void collect(Sink sink) {
+        sink.counter(
+                "patchbay_event_loop_blocked_total",
+                "Times that an event loop was blocked for over a second",
+                (double) LoopWatchdog.blockedCount());
         sink.gauge(
                 "patchbay_unauthenticated_bytes",
                 "Estimated memory held for unauthenticated connections and requests",

@@ -15,6 +15,7 @@ import io.patchbay.relay.link.RealmLink;
 import io.patchbay.relay.link.RelayCounters;
 import io.patchbay.relay.spec.RelaySpec;
 import io.patchbay.relay.spec.RelaySpecReader;
+import io.patchbay.support.plugin.Providers;
 import io.patchbay.support.spec.SpecRepository;
 
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -60,7 +60,7 @@ public final class RelayComponent implements ManagementProcedures, MetricSource,
     private final ExecutorService worker =
             Executors.newSingleThreadExecutor(
                     task -> Thread.ofPlatform().name("patchbay-relay").daemon().unstarted(task));
-    private final Map<String, Serializer> serializers = new ConcurrentHashMap<>();
+    private final Providers<Serializer> serializers = new Providers<>(Serializer.class);
     private final SpecRepository<RelaySpec> specs;
     private final Store store;
     private final RelayRegistry relays;
@@ -136,12 +136,12 @@ public final class RelayComponent implements ManagementProcedures, MetricSource,
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    void addSerializer(Serializer serializer) {
-        serializers.put(serializer.name(), serializer);
+    void addSerializer(Serializer serializer, Map<String, Object> properties) {
+        serializers.add(serializer, properties, Serializer::name);
     }
 
     void removeSerializer(Serializer serializer) {
-        serializers.remove(serializer.name(), serializer);
+        serializers.remove(serializer);
     }
 
     @Reference(

@@ -11,8 +11,8 @@ import java.util.Collection;
 @ConsumerType
 public interface ManagementProcedures {
     /**
-     * Returns the procedures; the result must be constant. If several procedures have the same
-     * name, the one registered first is called.
+     * Returns the procedures; the result must be constant. If several services provide the same
+     * name, the highest service ranking wins, then the highest bundle version, then the newest.
      */
     Collection<ManagementProcedure> procedures();
 }

@@ -19,7 +19,7 @@ class LinkSecretResolverTest {
 
     private LinkSecretResolver resolver() {
         var secrets = new SecretReferences();
-        secrets.add(new FileSecretProvider(directory));
+        secrets.add(new FileSecretProvider(directory), Map.of());
         return new LinkSecretResolver(secrets);
     }
 

@@ -10,6 +10,7 @@ import io.patchbay.wamp.Message.ToClient;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.codec.MessageCodec;
+import io.patchbay.wamp.codec.ProtocolViolationException;
 
 /** The session output for a client connected through a transport. */
 final class ConnectionOutput implements SessionOutput {
@@ -18,6 +19,7 @@ final class ConnectionOutput implements SessionOutput {
     private final MessageCodec codec;
     private final LoopState loopState;
     private int pauseCount;
+    private boolean hasEncoderFailed;
 
     ConnectionOutput(
             WampConnectionHandler handler,
@@ -32,8 +34,12 @@ final class ConnectionOutput implements SessionOutput {
 
     @Override
     public boolean send(ToClient message) {
-        if (!codec.tryEncode(message, connection.maxMessageBytes())) {
-            return false;
+        try {
+            if (!codec.tryEncode(message, connection.maxMessageBytes())) {
+                return false;
+            }
+        } catch (RuntimeException | Error e) {
+            return closeAfterEncoderFailure(e);
         }
         Payload tail = codec.tail();
         loopState.sent(message.type());
@@ -44,13 +50,30 @@ final class ConnectionOutput implements SessionOutput {
 
     @Override
     public boolean send(EncodedEvent event) {
-        byte[] bytes = event.bytes(codec);
+        byte[] bytes;
+        try {
+            bytes = event.bytes(codec);
+        } catch (RuntimeException | Error e) {
+            return closeAfterEncoderFailure(e);
+        }
         if (bytes == null || bytes.length > connection.maxMessageBytes()) {
             return false;
         }
         loopState.sent(Message.EVENT);
         connection.send(bytes, bytes.length, bytes, 0, 0);
         return true;
+    }
+
+    /** Closes this connection instead of failing the sender, which may be on the call stack. */
+    private boolean closeAfterEncoderFailure(Throwable failure) {
+        if (failure instanceof ProtocolViolationException malformedBySender) {
+            throw malformedBySender;
+        }
+        if (!hasEncoderFailed) {
+            hasEncoderFailed = true;
+            loopState.loop().execute(() -> handler.onInternalError(failure));
+        }
+        return false;
     }
 
     @Override

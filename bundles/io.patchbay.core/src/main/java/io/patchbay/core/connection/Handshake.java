@@ -14,6 +14,7 @@ import io.patchbay.core.realm.Realm;
 import io.patchbay.core.runtime.ErrorText;
 import io.patchbay.core.session.ClientFeatures;
 import io.patchbay.core.session.ClientRole;
+import io.patchbay.support.plugin.Plugins;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.InvalidOptionException;
@@ -350,9 +351,12 @@ public final class Handshake {
         } else if (cause instanceof InvalidOptionException invalid) {
             client.abort(WampError.INVALID_ARGUMENT, String.valueOf(invalid.getMessage()));
         } else {
-            LOG.error(
-                    "Authentication method {} failed unexpectedly; rejecting the client",
-                    method,
+            Plugins.logFailure(
+                    LOG,
+                    "Authentication method "
+                            + method
+                            + " failed unexpectedly; rejecting the client",
+                    service.method(method).map(HandshakeService.NamedMethod::method).orElse(null),
                     cause);
             reject(JoinDecision.AUTHENTICATION_FAILED);
         }

@@ -34,7 +34,7 @@ public interface HandshakeClient {
     void abort(Uri reason, String text);
 
     /** Ends the handshake after an unexpected exception in the router. */
-    void onInternalError(RuntimeException cause);
+    void onInternalError(Throwable cause);
 
     /** See {@link io.patchbay.api.transport.Connection#retainMemory}. */
     default Runnable retainMemory() {

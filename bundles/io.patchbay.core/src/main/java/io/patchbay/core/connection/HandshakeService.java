@@ -6,6 +6,7 @@ import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmRegistry;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.support.plugin.Providers;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message.Hello;
 import io.patchbay.wamp.Uri;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 
 /**
@@ -30,7 +30,7 @@ public final class HandshakeService {
 
     private final RealmRegistry realms;
     private final String agent;
-    private final Map<String, AuthMethod> methods = new ConcurrentHashMap<>();
+    private final Providers<AuthMethod> methods = new Providers<>(AuthMethod.class);
     private volatile BiFunction<Uri, ConnectionInfo, CompletionStage<Boolean>> realmCreator =
             NO_AUTO_CREATE;
 
@@ -42,11 +42,16 @@ public final class HandshakeService {
     }
 
     public void add(String name, AuthMethod method) {
-        methods.put(name, method);
+        add(name, method, Map.of());
+    }
+
+    /** Adds a method with its service properties; see {@link Providers}. */
+    public void add(String name, AuthMethod method, Map<String, ?> properties) {
+        methods.add(method, properties, added -> name);
     }
 
     public void remove(AuthMethod method) {
-        methods.values().remove(method);
+        methods.remove(method);
     }
 
     /** Sets whether this node is isolated, in which case only the master realm accepts sessions. */

@@ -15,6 +15,7 @@ import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.session.ClientFeatures;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionContext;
+import io.patchbay.support.plugin.Plugins;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.Abort;
@@ -109,7 +110,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
     }
 
     /** Closes the connection after message handling threw an exception. */
-    void failed(RuntimeException e) {
+    void failed(Throwable e) {
         if (e instanceof ProtocolViolationException) {
             abort(WampError.PROTOCOL_VIOLATION, String.valueOf(e.getMessage()));
         } else {
@@ -126,7 +127,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
             Message message = codec.decode(data, offset, length);
             loopState.received(message.type());
             handle(message);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             failed(e);
         }
     }
@@ -307,12 +308,15 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
 
     /** Logs an unexpected exception and closes only this connection. */
     @Override
-    public void onInternalError(RuntimeException cause) {
+    public void onInternalError(Throwable cause) {
         context.counters().internalErrors.increment();
-        LOG.error(
-                "Closing session {} from {} after an internal error",
-                member == null ? "(none)" : member.session().id(),
-                connection.info().remote(),
+        Plugins.logFailure(
+                LOG,
+                "Closing session %s from %s after an internal error"
+                        .formatted(
+                                member == null ? "(none)" : member.session().id(),
+                                connection.info().remote()),
+                null,
                 cause);
         finish(CloseReason.INTERNAL_ERROR);
     }

@@ -137,7 +137,7 @@ final class LocalHandshakeClient implements HandshakeClient {
     }
 
     @Override
-    public void onInternalError(RuntimeException cause) {
+    public void onInternalError(Throwable cause) {
         host.counters().internalErrors.increment();
         LOG.error(
                 "Internal error during the in-process handshake for client {};"

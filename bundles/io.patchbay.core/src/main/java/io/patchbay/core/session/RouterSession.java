@@ -13,6 +13,7 @@ import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.runtime.SessionLimits;
+import io.patchbay.support.plugin.Plugins;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message.ToClient;
@@ -197,7 +198,13 @@ public final class RouterSession implements Session, FlowControlled {
             return Decision.DENY;
         }
         for (Authorizer authorizer : context.authorizers()) {
-            Decision decision = authorizer.authorize(this, action, uri, match);
+            Decision decision;
+            try {
+                decision = authorizer.authorize(this, action, uri, match);
+            } catch (RuntimeException e) {
+                Plugins.logFailure(LOG, "Authorizer failed; denying the request", authorizer, e);
+                decision = Decision.FAILED;
+            }
             if (decision != Decision.ALLOW) {
                 return decision;
             }

@@ -93,8 +93,8 @@ public final class RpcGateway implements ManagementProcedures, ReadyCheck {
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    void addSecrets(SecretProvider provider) {
-        secrets.add(provider);
+    void addSecrets(SecretProvider provider, Map<String, Object> properties) {
+        secrets.add(provider, properties);
     }
 
     void removeSecrets(SecretProvider provider) {

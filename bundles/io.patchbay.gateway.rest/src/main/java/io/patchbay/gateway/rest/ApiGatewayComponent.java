@@ -19,6 +19,7 @@ import io.patchbay.gateway.rest.action.WampCallAction;
 import io.patchbay.gateway.rest.action.WampPublishAction;
 import io.patchbay.gateway.rest.traffic.CircuitBreakerRegistry;
 import io.patchbay.http.client.HttpClient;
+import io.patchbay.support.plugin.Providers;
 import io.patchbay.support.reload.FileReloader;
 
 import org.jspecify.annotations.Nullable;
@@ -39,8 +40,6 @@ import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -60,9 +59,10 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().daemon().name("gateway").factory());
 
-    private final Collection<Serializer> serializers = new CopyOnWriteArrayList<>();
-    private final Map<String, GatewayActionHandler> actionTypes = new ConcurrentHashMap<>();
-    private final Collection<LoginEndpoints> loginProviders = new CopyOnWriteArrayList<>();
+    private final Providers<Serializer> serializers = new Providers<>(Serializer.class);
+    private final Providers<GatewayActionHandler> actionTypes =
+            new Providers<>(GatewayActionHandler.class);
+    private final Providers<LoginEndpoints> loginProviders = new Providers<>(LoginEndpoints.class);
     private final GatewayMetrics metrics = new GatewayMetrics();
     private final BundleContext bundle;
     private final List<String> listener;
@@ -96,9 +96,9 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
                         new WampPublishAction(),
                         new StaticAction(),
                         forward)) {
-            actionTypes.put(type.name(), type);
+            actionTypes.addAll(type, Providers.BUILT_IN, () -> Map.of(type.name(), type));
         }
-        var bodyCodec = new BodyCodec(() -> serializers);
+        var bodyCodec = new BodyCodec(() -> serializers.asMap().values());
         var repository = new ApiSpecRepository(store);
         var breakers = new CircuitBreakerRegistry(System::nanoTime);
         var services =
@@ -107,8 +107,8 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
         registry =
                 new ApiRegistry(
                         repository,
-                        () -> actionTypes,
-                        () -> loginProviders,
+                        actionTypes::asMap,
+                        () -> loginProviders.asMap().values(),
                         services,
                         this::nodeCount,
                         this::setRouteEnabled);
@@ -140,8 +140,8 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    void addSerializer(Serializer serializer) {
-        serializers.add(serializer);
+    void addSerializer(Serializer serializer, Map<String, Object> properties) {
+        serializers.add(serializer, properties, Serializer::name);
     }
 
     void removeSerializer(Serializer serializer) {
@@ -149,19 +149,19 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    void addType(GatewayActionHandler type) {
-        actionTypes.putIfAbsent(type.name(), type);
+    void addType(GatewayActionHandler type, Map<String, Object> properties) {
+        actionTypes.add(type, properties, GatewayActionHandler::name);
         scheduleRecompile();
     }
 
     void removeType(GatewayActionHandler type) {
-        actionTypes.remove(type.name(), type);
+        actionTypes.remove(type);
         scheduleRecompile();
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    void addEndpoints(LoginEndpoints provider) {
-        loginProviders.add(provider);
+    void addEndpoints(LoginEndpoints provider, Map<String, Object> properties) {
+        loginProviders.add(provider, properties, LoginEndpoints::type);
         scheduleRecompile();
     }
 

@@ -18,6 +18,7 @@ import io.patchbay.gateway.rest.spec.SecurityScheme;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.support.http.PathPattern;
+import io.patchbay.support.plugin.Plugins;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 
 import org.jspecify.annotations.Nullable;
@@ -239,11 +240,20 @@ final class ApiRegistry {
                     provider.endpoints(version.realm(), security.settings())
                             .forEach(
                                     (path, handler) ->
-                                            addLogin(api, version, path, handler, table));
+                                            addLogin(
+                                                    api,
+                                                    version,
+                                                    path,
+                                                    Plugins.guard(HttpHandler.class, handler),
+                                                    table));
                 } catch (IllegalArgumentException e) {
                     newErrors.put(
                             api.id(),
                             "valid security settings, but found an error: " + e.getMessage());
+                } catch (RuntimeException e) {
+                    Plugins.logFailure(
+                            LOG, "Login endpoints of API " + api.id() + " failed", provider, e);
+                    newErrors.put(api.id(), "login endpoints, but their provider failed: " + e);
                 }
             }
         }

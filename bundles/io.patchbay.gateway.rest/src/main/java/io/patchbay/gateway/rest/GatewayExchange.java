@@ -15,6 +15,7 @@ import io.patchbay.gateway.rest.spec.RequestPolicy;
 import io.patchbay.gateway.rest.traffic.BodySchema;
 import io.patchbay.gateway.rest.traffic.CircuitBreakerRegistry;
 import io.patchbay.gateway.rest.traffic.RateLimiter;
+import io.patchbay.support.plugin.Plugins;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.format.DecodeBudget;
@@ -470,10 +471,11 @@ final class GatewayExchange {
                                     String.valueOf(wampError.payload().args()))
                             .toResponse();
             case null, default -> {
-                LOG.error(
-                        "Unexpected error in {} request for operation {}; responding with 500",
-                        http.method(),
-                        operation.pointer(),
+                Plugins.logFailure(
+                        LOG,
+                        "Unexpected error in %s request for operation %s; responding with 500"
+                                .formatted(http.method(), operation.pointer()),
+                        null,
                         cause);
                 yield new GatewayException(
                                 500, "bondy.error.internal_error", "internal server error")

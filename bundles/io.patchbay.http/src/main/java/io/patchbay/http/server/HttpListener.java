@@ -218,7 +218,7 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     public void bindRoute(HttpRoute route, Map<String, Object> properties) {
         if (targetsThisListener(properties)) {
-            routeTable.add(route);
+            routeTable.add(route, properties);
             openOrClose();
         }
     }
@@ -231,7 +231,7 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     public void bindUpgrade(HttpUpgrade upgrade, Map<String, Object> properties) {
         if (targetsThisListener(properties)) {
-            routeTable.add(upgrade);
+            routeTable.add(upgrade, properties);
             openOrClose();
         }
     }

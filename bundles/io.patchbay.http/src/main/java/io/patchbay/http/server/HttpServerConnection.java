@@ -28,6 +28,7 @@ import io.patchbay.http.stream.OutgoingBody;
 import io.patchbay.net.ChannelMemoryAccount;
 import io.patchbay.net.NettyChannels;
 import io.patchbay.net.ShutdownEvent;
+import io.patchbay.support.plugin.Plugins;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -340,7 +341,7 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
             } else {
                 invokeHandler(request);
             }
-        } catch (RuntimeException | LinkageError e) {
+        } catch (RuntimeException | Error e) {
             fail(request.head().path(), e);
         }
     }
@@ -371,8 +372,11 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
     }
 
     private void fail(String path, @Nullable Throwable failure) {
-        LOG.error(
-                "HTTP route failed to handle a request for {}; responding with 500", path, failure);
+        Plugins.logFailure(
+                LOG,
+                "HTTP route failed to handle a request for " + path + "; responding with 500",
+                null,
+                failure);
         if (phase == Phase.HANDLING) {
             respond(ResponseWriter.problem(HttpResponseStatus.INTERNAL_SERVER_ERROR), true);
         }

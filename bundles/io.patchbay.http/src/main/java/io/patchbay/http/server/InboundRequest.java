@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
@@ -18,6 +19,7 @@ import io.patchbay.http.stream.RequestBodyAggregator;
 import io.patchbay.http.stream.RequestMemoryAccount;
 import io.patchbay.net.ChannelMemoryAccount;
 import io.patchbay.net.MemoryBudget;
+import io.patchbay.support.plugin.Plugins;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -89,7 +91,8 @@ final class InboundRequest {
     /** Calls the handler. The request stays charged while it runs, even if the client leaves. */
     CompletionStage<HttpResponse> handle() {
         CompletionStage<HttpResponse> response =
-                requireRouted(handling).handler().handle(request());
+                Plugins.guard(HttpHandler.class, requireRouted(handling).handler())
+                        .handle(request());
         var done = new CompletableFuture<Boolean>();
         handlerDone = done;
         response.whenComplete((result, failure) -> done.complete(true));
@@ -140,10 +143,13 @@ final class InboundRequest {
                     head.rejection(listenerContext.limits().headersMax())
                             .or(this::selectHandler)
                             .orElse(null);
-        } catch (RuntimeException | LinkageError e) {
-            LOG.error(
-                    "HTTP route failed to select a handler for {}; responding with 500",
-                    head.path(),
+        } catch (RuntimeException e) {
+            Plugins.logFailure(
+                    LOG,
+                    "HTTP route failed to select a handler for "
+                            + head.path()
+                            + "; responding with 500",
+                    null,
                     e);
             rejection = HttpResponseStatus.INTERNAL_SERVER_ERROR;
         }

@@ -149,7 +149,7 @@ final class ResponseWriter implements OutgoingBody.Callback {
         stream = new OutgoingBody(channel, this, length, sendsBody, compressor);
         try {
             response.stream().orElseThrow().subscribe(stream);
-        } catch (RuntimeException | LinkageError e) {
+        } catch (RuntimeException | Error e) {
             cancel();
             onBodyError(e);
         }

@@ -2,74 +2,60 @@ package io.patchbay.http.server;
 
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.http.spi.HttpUpgrade;
+import io.patchbay.support.plugin.Providers;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Comparator;
+import java.util.Map;
 import java.util.Optional;
 
 /**
- * The routes and upgrades of one listener. If several have the same path, the first one registered
- * is used until it is removed. Thread-safe; lookups read a copy-on-write snapshot without locking.
+ * The routes and upgrades of one listener. {@link Providers} selects among those with the same
+ * path. Thread-safe.
  */
 final class RouteTable {
     private static final String SUBTREE = "/*";
 
-    private volatile List<HttpRoute> routes = List.of();
-    private volatile List<HttpUpgrade> upgrades = List.of();
+    private final Providers<HttpRoute> routes = new Providers<>(HttpRoute.class);
+    private final Providers<HttpUpgrade> upgrades = new Providers<>(HttpUpgrade.class);
 
-    synchronized void add(HttpRoute route) {
-        routes = with(routes, route);
+    void add(HttpRoute route, Map<String, ?> properties) {
+        routes.add(route, properties, HttpRoute::path);
     }
 
-    synchronized void remove(HttpRoute route) {
-        routes = without(routes, route);
+    void remove(HttpRoute route) {
+        routes.remove(route);
     }
 
-    synchronized void add(HttpUpgrade upgrade) {
-        upgrades = with(upgrades, upgrade);
+    void add(HttpUpgrade upgrade, Map<String, ?> properties) {
+        upgrades.add(upgrade, properties, HttpUpgrade::path);
     }
 
-    synchronized void remove(HttpUpgrade upgrade) {
-        upgrades = without(upgrades, upgrade);
+    void remove(HttpUpgrade upgrade) {
+        upgrades.remove(upgrade);
     }
 
     boolean isEmpty() {
-        return routes.isEmpty() && upgrades.isEmpty();
+        return routes.asMap().isEmpty() && upgrades.asMap().isEmpty();
     }
 
     Optional<HttpUpgrade> upgrade(String path) {
-        return upgrades.stream().filter(upgrade -> upgrade.path().equals(path)).findFirst();
+        return Optional.ofNullable(upgrades.get(path));
     }
 
     /** Finds the route with the exact path, or else the one with the longest matching prefix. */
     Optional<HttpRoute> route(String path) {
-        HttpRoute best = null;
-        int length = -1;
-        for (HttpRoute route : routes) {
-            String pattern = route.path();
-            if (pattern.equals(path)) {
-                return Optional.of(route);
-            }
-            if (pattern.length() > length && matchesPrefix(path, pattern)) {
-                best = route;
-                length = pattern.length();
-            }
-        }
-        return Optional.ofNullable(best);
+        Map<String, HttpRoute> byPath = routes.asMap();
+        return Optional.ofNullable(byPath.get(path))
+                .or(
+                        () ->
+                                byPath.keySet().stream()
+                                        .filter(pattern -> matchesPrefix(path, pattern))
+                                        .max(Comparator.comparingInt(String::length))
+                                        .map(byPath::get));
     }
 
     private static boolean matchesPrefix(String path, String pattern) {
         return pattern.endsWith(SUBTREE)
                 && path.startsWith(pattern.substring(0, pattern.length() - 1));
-    }
-
-    private static <T> List<T> with(List<T> list, T added) {
-        var changed = new ArrayList<>(list);
-        changed.add(added);
-        return List.copyOf(changed);
-    }
-
-    private static <T> List<T> without(List<T> list, T removed) {
-        return list.stream().filter(element -> element != removed).toList();
     }
 }

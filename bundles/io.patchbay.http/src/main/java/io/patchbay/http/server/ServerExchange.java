@@ -6,6 +6,7 @@ import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.http.stream.IncomingBody;
 import io.patchbay.http.stream.RequestMemoryAccount;
 import io.patchbay.net.ChannelMemoryAccount;
+import io.patchbay.support.plugin.Plugins;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -168,9 +169,12 @@ final class ServerExchange implements HttpExchange {
     private static void run(Runnable task) {
         try {
             task.run();
-        } catch (RuntimeException | LinkageError e) {
-            LOG.error(
-                    "A route's callback failed after its HTTP request was aborted; ignoring it", e);
+        } catch (RuntimeException | Error e) {
+            Plugins.logFailure(
+                    LOG,
+                    "A route's callback failed after its HTTP request was aborted; ignoring it",
+                    task,
+                    e);
         }
     }
 

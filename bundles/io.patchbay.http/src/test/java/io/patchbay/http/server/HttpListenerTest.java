@@ -74,13 +74,13 @@ class HttpListenerTest {
     }
 
     @Test
-    void fallsBackToSecondRouteWithSamePath() throws IOException {
-        HttpRoute first =
-                fixture.mount("/x", r -> CompletableFuture.completedStage(HttpResponse.of(201)));
+    void fallsBackToShadowedRouteWithSamePath() throws IOException {
         fixture.mount("/x", r -> CompletableFuture.completedStage(HttpResponse.of(202)));
+        HttpRoute newest =
+                fixture.mount("/x", r -> CompletableFuture.completedStage(HttpResponse.of(201)));
 
         assertThat(fixture.exchange("GET /x HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 201 ");
-        fixture.listener().unbindRoute(first);
+        fixture.listener().unbindRoute(newest);
 
         assertThat(fixture.exchange("GET /x HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 202 ");
     }

@@ -4,8 +4,11 @@ import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.health.ReadyCheck;
+import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.http.LoginEndpoints;
+import io.patchbay.support.plugin.Plugins;
+import io.patchbay.support.plugin.Providers;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
@@ -25,11 +28,11 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.ArrayList;
 import java.util.Dictionary;
 import java.util.Hashtable;
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -67,7 +70,8 @@ public final class LoginEndpointsComponent implements ReadyCheck {
     private final BundleContext bundle;
     private volatile @Nullable Mount mount;
     private volatile String configError = "";
-    private final List<LoginEndpoints> providers = new ArrayList<>();
+    private final Providers<LoginEndpoints> providers = new Providers<>(LoginEndpoints.class);
+    private @Nullable LoginEndpoints mounted;
     private @Nullable ServiceRegistration<HttpRoute> registration;
 
     /** A valid configuration. */
@@ -119,14 +123,14 @@ public final class LoginEndpointsComponent implements ReadyCheck {
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    public synchronized void bindEndpoints(LoginEndpoints provider) {
-        providers.add(provider);
+    public synchronized void bindEndpoints(
+            LoginEndpoints provider, Map<String, Object> properties) {
+        providers.add(provider, properties, LoginEndpoints::type);
         update();
     }
 
     public synchronized void unbindEndpoints(LoginEndpoints provider) {
         providers.remove(provider);
-        close();
         update();
     }
 
@@ -150,26 +154,32 @@ public final class LoginEndpointsComponent implements ReadyCheck {
 
     private void update() {
         Mount current = mount;
-        if (current == null || registration != null) {
+        LoginEndpoints provider = current == null ? null : providers.get(current.type);
+        if (registration != null && Objects.equals(provider, mounted)) {
             return;
         }
-        providers.stream()
-                .filter(provider -> provider.type().equals(current.type))
-                .findFirst()
-                .ifPresent(provider -> register(current, provider));
+        close();
+        mounted = provider;
+        if (current != null && provider != null) {
+            register(current, provider);
+        }
     }
 
     private void register(Mount config, LoginEndpoints provider) {
         Dictionary<String, Object> properties = new Hashtable<>();
         properties.put(HttpRoute.LISTENER, config.listener);
         try {
-            var route = new LoginRoute(config.basePath, provider.endpoints(config.realm, Map.of()));
+            var endpoints = new LinkedHashMap<>(provider.endpoints(config.realm, Map.of()));
+            endpoints.replaceAll((path, handler) -> Plugins.guard(HttpHandler.class, handler));
+            var route = new LoginRoute(config.basePath, endpoints);
             registration = bundle.registerService(HttpRoute.class, route, properties);
         } catch (IllegalArgumentException e) {
             LOG.error(
                     "Cannot mount login endpoints configured in {}: {}",
                     config.settings.source(),
                     e.getMessage());
+        } catch (RuntimeException e) {
+            Plugins.logFailure(LOG, "Cannot mount login endpoints", provider, e);
         }
     }
 }

@@ -31,8 +31,8 @@ public final class OidcLoginEndpoints implements LoginEndpoints {
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    void addSecrets(SecretProvider provider) {
-        secrets.add(provider);
+    void addSecrets(SecretProvider provider, Map<String, Object> properties) {
+        secrets.add(provider, properties);
     }
 
     void removeSecrets(SecretProvider provider) {

@@ -4,6 +4,7 @@ import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
+import io.patchbay.support.plugin.Plugins;
 
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -14,6 +15,8 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,6 +33,7 @@ import java.util.function.BooleanSupplier;
  */
 @Component(property = HttpRoute.LISTENER + "=admin")
 public final class ReadyRoute implements HttpRoute {
+    private static final Logger LOG = LoggerFactory.getLogger(ReadyRoute.class);
     private final Set<ReadyCheck> checks = ConcurrentHashMap.newKeySet();
     private final BooleanSupplier registeredChecksPass;
 
@@ -62,7 +66,8 @@ public final class ReadyRoute implements HttpRoute {
     private static boolean passes(BundleContext bundle, ServiceReference<ReadyCheck> reference) {
         ReadyCheck check = bundle.getService(reference);
         try {
-            return check != null && unmetCondition(check).isEmpty();
+            return check != null
+                    && unmetCondition(Plugins.guard(ReadyCheck.class, check)).isEmpty();
         } finally {
             bundle.ungetService(reference);
         }
@@ -70,11 +75,11 @@ public final class ReadyRoute implements HttpRoute {
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void bind(ReadyCheck check) {
-        checks.add(check);
+        checks.add(Plugins.guard(ReadyCheck.class, check));
     }
 
     void unbind(ReadyCheck check) {
-        checks.remove(check);
+        checks.remove(Plugins.guard(ReadyCheck.class, check));
     }
 
     @Override
@@ -113,8 +118,9 @@ public final class ReadyRoute implements HttpRoute {
     private static Optional<String> unmetCondition(ReadyCheck check) {
         try {
             return check.unmetCondition();
-        } catch (RuntimeException | LinkageError e) {
-            return Optional.of(check.getClass().getName() + " (readiness check failed: " + e + ")");
+        } catch (RuntimeException e) {
+            Plugins.logFailure(LOG, "Readiness check failed; the router is not ready", check, e);
+            return Optional.of(Plugins.describe(check) + " (readiness check failed: " + e + ")");
         }
     }
 }

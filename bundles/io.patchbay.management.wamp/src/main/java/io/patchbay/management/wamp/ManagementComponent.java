@@ -6,6 +6,7 @@ import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
+import io.patchbay.support.concurrent.LoopWatchdog;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -40,6 +41,7 @@ public final class ManagementComponent implements ManagementEvents {
     private final LocalSessions sessions;
     private final ProcedureRegistry registry = new ProcedureRegistry();
     private final ManagementExecutor worker = new ManagementExecutor();
+    private final ListenerRegistration workerWatch = LoopWatchdog.watch(worker);
     private final ManagementDispatcher dispatcher;
     private final Map<Uri, LocalSession> realmSessions = new ConcurrentHashMap<>();
     private final ListenerRegistration registration;
@@ -93,8 +95,8 @@ public final class ManagementComponent implements ManagementEvents {
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    void addProcedures(ManagementProcedures procedures) {
-        registry.add(procedures);
+    void addProcedures(ManagementProcedures procedures, Map<String, Object> properties) {
+        registry.add(procedures, properties);
     }
 
     void removeProcedures(ManagementProcedures procedures) {
@@ -122,6 +124,7 @@ public final class ManagementComponent implements ManagementEvents {
     void deactivate() {
         registration.close();
         List.copyOf(realmSessions.keySet()).forEach(this::leaveRealm);
+        workerWatch.close();
         worker.close();
     }
 }

@@ -7,6 +7,7 @@ import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.session.WampException;
+import io.patchbay.support.plugin.Plugins;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
@@ -151,7 +152,7 @@ final class ManagementDispatcher {
     }
 
     private static WampException internalError(String procedure, @Nullable Throwable cause) {
-        LOG.error("The management procedure {} failed", procedure, cause);
+        Plugins.logFailure(LOG, "The management procedure " + procedure + " failed", null, cause);
         return ManagementError.exception(ManagementError.INTERNAL_ERROR, "the procedure failed");
     }
 }

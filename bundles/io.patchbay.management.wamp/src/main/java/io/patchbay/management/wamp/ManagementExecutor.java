@@ -1,5 +1,7 @@
 package io.patchbay.management.wamp;
 
+import io.patchbay.support.concurrent.DedicatedEventLoop;
+
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -20,11 +22,7 @@ final class ManagementExecutor implements Executor, AutoCloseable {
                     0,
                     TimeUnit.SECONDS,
                     new ArrayBlockingQueue<>(QUEUE_CAPACITY),
-                    task -> {
-                        var thread = new Thread(task, "patchbay-management");
-                        thread.setDaemon(true);
-                        return thread;
-                    });
+                    DedicatedEventLoop.daemonThreads("patchbay-management"));
 
     /**
      * @throws RejectedExecutionException if the queue is full

@@ -2,14 +2,15 @@ package io.patchbay.management.wamp;
 
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
+import io.patchbay.support.plugin.Plugins;
+import io.patchbay.support.plugin.Providers;
 import io.patchbay.wamp.Payload;
 
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /** The currently registered management procedures. Thread-safe. */
 final class ProcedureRegistry {
@@ -17,28 +18,36 @@ final class ProcedureRegistry {
             ManagementProcedure.ofSession(
                     "ping", call -> CompletableFuture.completedStage(Payload.of("pong")));
 
-    private final List<ManagementProcedures> providers = new ArrayList<>();
-    private volatile Map<String, ManagementProcedure> byName = Map.of(PING.name(), PING);
+    private final Providers<ManagementProcedure> byName =
+            new Providers<>(ManagementProcedure.class);
 
-    synchronized void add(ManagementProcedures provider) {
-        providers.add(provider);
-        rebuildIndex();
+    ProcedureRegistry() {
+        add(() -> List.of(PING), Providers.BUILT_IN);
     }
 
-    synchronized void remove(ManagementProcedures provider) {
-        providers.remove(provider);
-        rebuildIndex();
+    void add(ManagementProcedures provider, Map<String, ?> properties) {
+        byName.addAll(
+                provider,
+                properties,
+                () ->
+                        Plugins.guard(ManagementProcedures.class, provider).procedures().stream()
+                                .collect(
+                                        Collectors.toMap(
+                                                ManagementProcedure::name,
+                                                ProcedureRegistry::guard)));
     }
 
-    private void rebuildIndex() {
-        var index = new HashMap<String, ManagementProcedure>();
-        index.put(PING.name(), PING);
-        for (ManagementProcedures provider : providers) {
-            for (ManagementProcedure procedure : provider.procedures()) {
-                index.putIfAbsent(procedure.name(), procedure);
-            }
-        }
-        byName = Map.copyOf(index);
+    private static ManagementProcedure guard(ManagementProcedure procedure) {
+        return new ManagementProcedure(
+                procedure.name(),
+                procedure.scope(),
+                procedure.required(),
+                procedure.optional(),
+                Plugins.guard(ManagementProcedure.Handler.class, procedure.handler()));
+    }
+
+    void remove(ManagementProcedures provider) {
+        byName.remove(provider);
     }
 
     Optional<ManagementProcedure> find(String name) {

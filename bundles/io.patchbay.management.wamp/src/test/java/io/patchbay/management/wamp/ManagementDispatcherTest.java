@@ -86,7 +86,8 @@ class ManagementDispatcherTest {
                                 ManagementProcedure.onMaster(
                                         "all.get", ManagementDispatcherTest::echo, "a"),
                                 ManagementProcedure.inRealm(
-                                        "some.fail", call -> throwInternalError())));
+                                        "some.fail", call -> throwInternalError())),
+                Map.of());
     }
 
     private static CompletionStage<Payload> echo(ManagementCall call) {

@@ -8,6 +8,7 @@ import io.patchbay.api.management.ManagementProcedures;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 class ProcedureRegistryTest {
@@ -21,7 +22,7 @@ class ProcedureRegistryTest {
     void addsAndRemovesProceduresWithProvider() {
         ManagementProcedures provider = () -> List.of(procedure("weather.get", "place"));
 
-        registry.add(provider);
+        registry.add(provider, Map.of());
         assertThat(registry.find("weather.get")).isPresent();
 
         registry.remove(provider);
@@ -30,17 +31,17 @@ class ProcedureRegistryTest {
     }
 
     @Test
-    void prefersFirstProviderUntilItIsRemoved() {
-        ManagementProcedures first = () -> List.of(procedure("weather.get", "first"));
-        ManagementProcedures second =
-                () -> List.of(procedure("weather.get", "second"), procedure("ping", "second"));
+    void prefersNewestProviderUntilItIsRemoved() {
+        ManagementProcedures newest = () -> List.of(procedure("weather.get", "newest"));
+        ManagementProcedures older =
+                () -> List.of(procedure("weather.get", "older"), procedure("ping", "older"));
 
-        registry.add(first);
-        registry.add(second);
-        assertThat(registry.find("weather.get").orElseThrow().required()).containsExactly("first");
+        registry.add(older, Map.of());
+        registry.add(newest, Map.of());
+        assertThat(registry.find("weather.get").orElseThrow().required()).containsExactly("newest");
         assertThat(registry.find("ping").orElseThrow().required()).isEmpty();
 
-        registry.remove(first);
-        assertThat(registry.find("weather.get").orElseThrow().required()).containsExactly("second");
+        registry.remove(newest);
+        assertThat(registry.find("weather.get").orElseThrow().required()).containsExactly("older");
     }
 }

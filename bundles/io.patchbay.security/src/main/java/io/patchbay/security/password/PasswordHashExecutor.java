@@ -2,6 +2,7 @@ package io.patchbay.security.password;
 
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.session.WampException;
+import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.WampError;
 
@@ -61,7 +62,7 @@ public final class PasswordHashExecutor implements AutoCloseable {
                         KEEP_ALIVE_S,
                         TimeUnit.SECONDS,
                         new ArrayBlockingQueue<>(limits.queueCapacity()),
-                        Thread.ofPlatform().name("patchbay-passwords").daemon().factory());
+                        DedicatedEventLoop.daemonThreads("patchbay-passwords"));
         workers.allowCoreThreadTimeOut(true);
     }
 

@@ -1,6 +1,7 @@
 package io.patchbay.support.concurrent;
 
 import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.support.plugin.Plugins;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -8,6 +9,7 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -27,9 +29,20 @@ public final class DedicatedEventLoop implements EventLoopExecutor {
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
+    /**
+     * Returns a factory for threads that start on demand. They do not inherit the context class
+     * loader, which may belong to a plug-in that they would then retain.
+     */
+    public static ThreadFactory daemonThreads(String name) {
+        return task -> {
+            Thread created = Thread.ofPlatform().name(name).daemon().unstarted(task);
+            created.setContextClassLoader(ClassLoader.getSystemClassLoader());
+            return created;
+        };
+    }
+
     private Thread newThread(String name, Runnable task) {
-        var created = new Thread(task, name);
-        created.setDaemon(true);
+        Thread created = daemonThreads(name).newThread(task);
         thread = created;
         return created;
     }
@@ -60,11 +73,10 @@ public final class DedicatedEventLoop implements EventLoopExecutor {
         return () -> {
             try {
                 task.run();
-            } catch (RuntimeException e) {
-                LOG.error(
-                        "Uncaught exception in a task on event loop {}",
-                        Thread.currentThread().getName(),
-                        e);
+            } catch (RuntimeException | Error e) {
+                String loop = Thread.currentThread().getName();
+                Plugins.logFailure(
+                        LOG, "Uncaught exception in a task on event loop " + loop, null, e);
             }
         };
     }

@@ -5,8 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.patchbay.api.config.SecretProvider;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.json.Json;
+import io.patchbay.support.plugin.Plugins;
+import io.patchbay.support.plugin.Providers;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -26,6 +29,7 @@ import java.util.regex.Pattern;
  * SecretProvider}. Thread-safe.
  */
 public final class SecretReferences {
+    private static final Logger LOG = LoggerFactory.getLogger(SecretReferences.class);
     private static final Pattern REFERENCE = Pattern.compile("\\$\\[([A-Za-z0-9-]+):([^\\]]+)]");
 
     private static final String REDACTED = "***";
@@ -34,15 +38,15 @@ public final class SecretReferences {
                     "(?i)passw|secret|token(?!_path)|credential|jaas|private|authorization|^vars$"
                             + "|^privkey$");
 
-    private final Map<String, SecretProvider> providers = new ConcurrentHashMap<>();
+    private final Providers<SecretProvider> providers = new Providers<>(SecretProvider.class);
 
-    /** Adds a provider, unless one with the same name is already present. */
-    public void add(SecretProvider provider) {
-        providers.putIfAbsent(provider.name(), provider);
+    /** Adds a provider with its service properties; see {@link Providers}. */
+    public void add(SecretProvider provider, Map<String, ?> properties) {
+        providers.add(provider, properties, SecretProvider::name);
     }
 
     public void remove(SecretProvider provider) {
-        providers.remove(provider.name(), provider);
+        providers.remove(provider);
     }
 
     /**
@@ -163,8 +167,18 @@ public final class SecretReferences {
             case "file" -> readFile(Path.of(key));
             default ->
                     Optional.ofNullable(providers.get(providerName))
-                            .flatMap(provider -> provider.secret(key));
+                            .flatMap(provider -> secretOf(provider, key));
         };
+    }
+
+    private static Optional<String> secretOf(SecretProvider provider, String key) {
+        try {
+            return provider.secret(key);
+        } catch (RuntimeException e) {
+            Plugins.logFailure(
+                    LOG, "Secret provider failed; the secret is unavailable", provider, e);
+            return Optional.empty();
+        }
     }
 
     private static Optional<String> readFile(Path path) {

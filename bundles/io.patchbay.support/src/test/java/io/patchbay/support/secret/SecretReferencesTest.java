@@ -59,7 +59,7 @@ class SecretReferencesTest {
         var vault = new Vault("vault", Map.of("shop/password", "secret"));
         assertThat(secrets.resolve("$[vault:shop/password]")).isEmpty();
 
-        secrets.add(vault);
+        secrets.add(vault, Map.of());
         assertThat(secrets.resolve("$[vault:shop/password]")).contains("secret");
         assertThat(secrets.resolve("$[vault:shop/other]")).isEmpty();
         assertThat(secrets.resolve("$[safe:shop/password]")).isEmpty();
