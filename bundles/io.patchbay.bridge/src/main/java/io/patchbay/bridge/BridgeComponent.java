@@ -168,7 +168,11 @@ public final class BridgeComponent
                         shardAssignment,
                         replicator);
         secrets.add(new FileSecretProvider(base.resolve("etc/secrets")), Providers.BUILT_IN);
-        this.bridges = new LinkAndMappingManager(context, new LinkSecretResolver(secrets));
+        this.bridges =
+                new LinkAndMappingManager(
+                        context,
+                        new LinkSecretResolver(secrets),
+                        () -> settings.connectorTimeout());
         this.validator = new SpecValidator(bridges, new LinkSecretResolver(secrets), this::dryRun);
         this.procedures = new BridgeProcedures(this, task -> Thread.ofVirtual().start(task));
         reloader.poll();
@@ -374,16 +378,17 @@ public final class BridgeComponent
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void addConnector(BridgeConnector connector, Map<String, Object> properties) {
-        bridges.addConnector(connectorName(properties), connector);
+        bridges.addConnector(connectorName(properties), connector, properties);
         updateConnectorError();
     }
 
     /**
-     * Blocks until the connector's links are closed, so that they close before its bundle stops.
+     * Waits briefly until the connector's links are closed, so that they close before its bundle
+     * stops.
      */
-    void removeConnector(BridgeConnector connector, Map<String, Object> properties) {
+    void removeConnector(BridgeConnector connector) {
         try {
-            bridges.removeConnector(connectorName(properties), connector);
+            bridges.removeConnector(connector);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

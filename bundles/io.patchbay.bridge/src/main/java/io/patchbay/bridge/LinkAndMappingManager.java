@@ -5,13 +5,17 @@ import io.patchbay.bridge.convert.TemplateContext;
 import io.patchbay.bridge.inbound.InboundMapping;
 import io.patchbay.bridge.mapping.BridgeContext;
 import io.patchbay.bridge.mapping.ConnectionSupervisor;
+import io.patchbay.bridge.mapping.ConnectorExecutor;
 import io.patchbay.bridge.mapping.RealmSessionTracker;
 import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.bridge.outbound.MappingSubscription;
 import io.patchbay.bridge.outbound.OutboundMapping;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.support.plugin.Plugins;
+import io.patchbay.support.plugin.Providers;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,6 +24,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -30,6 +35,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -43,9 +51,16 @@ import java.util.stream.Stream;
 final class LinkAndMappingManager implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LinkAndMappingManager.class);
 
+    private static final long UNBIND_TIMEOUT_NANOS = 5_000_000_000L;
+
     private final BridgeContext context;
     private final UnaryOperator<Map<String, Object>> secretResolver;
-    private final Map<String, BridgeConnector> connectors = new ConcurrentHashMap<>();
+    private final Supplier<Duration> connectorTimeout;
+
+    /** Also the lock for link updates, so that binding never waits for a reconfiguration. */
+    private final Providers<BridgeConnector> connectors = new Providers<>(BridgeConnector.class);
+
+    private final Map<BridgeConnector, ConnectorExecutor> validators = new ConcurrentHashMap<>();
     private final Map<String, ConnectionSupervisor> links = new ConcurrentSkipListMap<>();
     private final Map<String, RunningMapping> mappings = new ConcurrentSkipListMap<>();
 
@@ -57,24 +72,35 @@ final class LinkAndMappingManager implements AutoCloseable {
     private volatile boolean isStopping;
 
     LinkAndMappingManager(
-            BridgeContext context, UnaryOperator<Map<String, Object>> secretResolver) {
+            BridgeContext context,
+            UnaryOperator<Map<String, Object>> secretResolver,
+            Supplier<Duration> connectorTimeout) {
         this.context = context;
+        this.connectorTimeout = connectorTimeout;
         this.secretResolver = secretResolver;
     }
 
-    synchronized void addConnector(String name, BridgeConnector connector) {
-        connectors.put(name, connector);
-        links.values().forEach(this::updateConnector);
+    void addConnector(String name, BridgeConnector connector, Map<String, ?> properties) {
+        validators.put(
+                Plugins.guard(BridgeConnector.class, connector),
+                new ConnectorExecutor(name, connector, connectorTimeout.get()));
+        synchronized (connectors) {
+            connectors.add(connector, properties, added -> name);
+            links.values().forEach(this::updateConnector);
+        }
     }
 
-    /** Removes a connector and blocks until it is no longer in use or the wait times out. */
-    synchronized void removeConnector(String name, BridgeConnector connector)
-            throws InterruptedException {
-        if (connectors.remove(name, connector)) {
+    /** Removes a connector and waits up to five seconds until its connections have closed. */
+    void removeConnector(BridgeConnector connector) throws InterruptedException {
+        synchronized (connectors) {
+            connectors.remove(connector);
             links.values().forEach(this::updateConnector);
-            for (ConnectionSupervisor link : links.values()) {
-                link.awaitStaleConnectionClosed();
-            }
+        }
+        Optional.ofNullable(validators.remove(Plugins.guard(BridgeConnector.class, connector)))
+                .ifPresent(ConnectorExecutor::interrupt);
+        long deadline = System.nanoTime() + UNBIND_TIMEOUT_NANOS;
+        for (ConnectionSupervisor link : links.values()) {
+            link.awaitStaleConnectionClosed(deadline);
         }
     }
 
@@ -104,11 +130,13 @@ final class LinkAndMappingManager implements AutoCloseable {
         closeObsolete(obsolete, byName);
 
         specs.keySet().forEach(this::getOrCreateLink);
-        links.forEach(
-                (name, link) -> {
-                    LinkSpec spec = specs.get(name);
-                    link.update(spec, spec == null ? null : connectors.get(spec.connector()));
-                });
+        synchronized (connectors) {
+            links.forEach(
+                    (name, link) -> {
+                        LinkSpec spec = specs.get(name);
+                        link.update(spec, spec == null ? null : connectors.get(spec.connector()));
+                    });
+        }
         mappingSpecs.forEach(spec -> applyMapping(spec, starting.get(spec.name())));
         links.entrySet().stream()
                 .filter(link -> !specs.containsKey(link.getKey()) && !isUsed(link.getKey()))
@@ -206,7 +234,8 @@ final class LinkAndMappingManager implements AutoCloseable {
     }
 
     private ConnectionSupervisor getOrCreateLink(String name) {
-        return links.computeIfAbsent(name, key -> new ConnectionSupervisor(name, secretResolver));
+        return links.computeIfAbsent(
+                name, key -> new ConnectionSupervisor(name, secretResolver, connectorTimeout));
     }
 
     private void applyMapping(MappingSpec spec, @Nullable PendingMapping pending) {
@@ -322,8 +351,18 @@ final class LinkAndMappingManager implements AutoCloseable {
                 supervisor == null ? null : supervisor.connection(), context.broker());
     }
 
-    Optional<BridgeConnector> connector(String name) {
-        return Optional.ofNullable(connectors.get(name));
+    /** Runs a validation, unless the connector is absent, hangs or fails unexpectedly. */
+    void validate(String name, Consumer<BridgeConnector> validation) {
+        BridgeConnector connector = connectors.get(name);
+        ConnectorExecutor executor = connector == null ? null : validators.get(connector);
+        if (connector != null && executor != null) {
+            try {
+                executor.query(
+                        "validation", Executors.callable(() -> validation.accept(connector)));
+            } catch (ConnectorException e) {
+                LOG.warn("Skipping a validation by connector {}: {}", name, e.getMessage());
+            }
+        }
     }
 
     /** Returns whether the link is open with exactly this specification. */

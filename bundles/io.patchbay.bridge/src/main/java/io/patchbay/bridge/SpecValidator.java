@@ -77,11 +77,11 @@ record SpecValidator(
 
     private void check(
             LinkSpec link, ConfigReader reader, BiConsumer<BridgeConnector, ConfigReader> read) {
-        bridges.connector(link.connector())
-                .ifPresent(
-                        connector -> {
-                            read.accept(connector, reader);
-                            reader.rejectUnknownKeys();
-                        });
+        bridges.validate(
+                link.connector(),
+                connector -> {
+                    read.accept(connector, reader);
+                    reader.rejectUnknownKeys();
+                });
     }
 }

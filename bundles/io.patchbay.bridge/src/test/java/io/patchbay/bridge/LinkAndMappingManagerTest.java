@@ -20,6 +20,7 @@ import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,13 +38,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.ServiceConfigurationError;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /** Tests adding, updating and removing mappings, with real queues and an in-memory broker. */
@@ -57,8 +63,11 @@ class LinkAndMappingManagerTest {
     private final List<String> paths = new CopyOnWriteArrayList<>();
     private volatile String origin = "own";
 
-    /** Whether the next send interrupts its thread, as a forced link close does. */
-    private final AtomicBoolean interruptNextSend = new AtomicBoolean();
+    private volatile Duration timeout = Duration.ofMinutes(10);
+    private volatile CompletableFuture<SendResult> sendResult =
+            CompletableFuture.completedFuture(SendResult.ACCEPTED);
+    private final Semaphore faultEntered = new Semaphore(0);
+    private final CompletableFuture<Void> endOfTest = new CompletableFuture<>();
 
     private volatile Runnable onSinkClose = () -> {};
 
@@ -78,13 +87,14 @@ class LinkAndMappingManagerTest {
                         Map.of(),
                         new ShardAssignment(),
                         new QueueReplicator(replicas, NO_FORMATS, Duration.ofSeconds(5), diskLoop));
-        bridges = new LinkAndMappingManager(context, settings -> settings);
-        bridges.addConnector("list", new ListConnector());
+        bridges = new LinkAndMappingManager(context, settings -> settings, () -> timeout);
+        bridges.addConnector("list", new ListConnector(), Map.of());
     }
 
     @AfterEach
     void close() {
         bridges.close();
+        endOfTest.complete(null);
         diskLoop.stopAndAwait();
     }
 
@@ -108,10 +118,7 @@ class LinkAndMappingManagerTest {
         public CompletionStage<SendResult> send(BridgeRecord record) {
             paths.add(record.headers().get(LoopDetector.HEADER));
             received.add(new String(record.payload(), UTF_8));
-            if (interruptNextSend.getAndSet(false)) {
-                Thread.currentThread().interrupt();
-            }
-            return CompletableFuture.completedStage(SendResult.ACCEPTED);
+            return sendResult;
         }
 
         @Override
@@ -251,11 +258,20 @@ class LinkAndMappingManagerTest {
     @Test
     void reopensQueueClosedByInterrupt() throws Exception {
         apply(ordersMapping("exact", TOPIC, ""));
-        interruptNextSend.set(true);
-
+        sendResult = new CompletableFuture<>();
         realm.publish(TOPIC, 1).join();
+        assertThat(awaitRecords(1)).containsOnly("1");
+        Thread mapping =
+                Thread.getAllStackTraces().keySet().stream()
+                        .filter(thread -> thread.getName().equals("bridge-orders"))
+                        .findFirst()
+                        .orElseThrow();
+        await(() -> String.valueOf(LockSupport.getBlocker(mapping)).contains("OutboxDispatcher"));
 
-        assertThat(awaitRecords(2))
+        mapping.interrupt(); // as a forced link close does
+        sendResult.complete(SendResult.ACCEPTED);
+
+        assertThat(awaitRecords(1))
                 .as("redelivered because the checkpoint could not be written")
                 .containsOnly("1");
         realm.publish(TOPIC, 2).join();
@@ -278,5 +294,134 @@ class LinkAndMappingManagerTest {
                 .containsExactly(
                         new LoopDetector(() -> "own", "list").inboundPath(Map.of(), TOPIC),
                         new LoopDetector(() -> "common", "list").inboundPath(Map.of(), TOPIC));
+    }
+
+    private static void await(BooleanSupplier condition) {
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(condition::getAsBoolean);
+    }
+
+    /** Returns a connector, connection, sink or source with a fault in one method. */
+    private <T> T faulty(Class<T> type, String faultyMethod, String fault) {
+        InvocationHandler handler =
+                (proxy, method, args) -> {
+                    if (method.getName().equals(faultyMethod)) {
+                        faultEntered.release();
+                        switch (fault) {
+                            case "error" -> throw new ServiceConfigurationError("no provider");
+                            case "exception" -> throw new IllegalStateException("broken");
+                            case "hang" -> endOfTest.get();
+                            case "uninterruptible" -> endOfTest.join();
+                            default -> {}
+                        }
+                    }
+                    return switch (method.getName()) {
+                        case "open", "sink", "source" ->
+                                faulty(method.getReturnType(), faultyMethod, fault);
+                        case "send" -> new CompletableFuture<>();
+                        case "currentError" -> Optional.empty();
+                        default ->
+                                method.isDefault()
+                                        ? InvocationHandler.invokeDefault(proxy, method, args)
+                                        : null;
+                    };
+                };
+        return type.cast(
+                Proxy.newProxyInstance(
+                        getClass().getClassLoader(), new Class<?>[] {type}, handler));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "open, error",
+        "open, hang",
+        "open, uninterruptible",
+        "context, uninterruptible",
+        "sink, exception",
+        "sink, uninterruptible",
+        "supportsPipelining, hang",
+        "send, error",
+        "send, hang",
+        "send, uninterruptible",
+        "send, no result",
+        "flush, error",
+        "flush, uninterruptible",
+        "currentError, uninterruptible",
+        "close, error",
+        "close, uninterruptible"
+    })
+    void reportsFaultyConnectorAndDeliversAfterItIsRemoved(String method, String fault)
+            throws Exception {
+        timeout = Duration.ofMillis(300);
+        BridgeConnector broken = faulty(BridgeConnector.class, method, fault);
+        bridges.addConnector("list", broken, Map.of("service.ranking", 1));
+        apply(ordersMapping("exact", TOPIC, ""));
+        realm.publish(TOPIC, 1).join();
+        realm.publish(TOPIC, 2).join();
+
+        var mapping = bridges.mapping("orders").orElseThrow();
+        await(
+                () ->
+                        mapping.currentOrRecentError().contains(broken.getClass().getName())
+                                && faultEntered.availablePermits() > 0);
+        timeout = Duration.ofMinutes(10);
+        bridges.removeConnector(broken);
+
+        assertThat(awaitRecords(2)).containsExactly("1", "2");
+        await(() -> mapping.state().equals("running"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"source, error", "source, uninterruptible", "pause, uninterruptible"})
+    void stopsInboundMappingWithFaultyConnector(String method, String fault) throws Exception {
+        timeout = Duration.ofMillis(300);
+        BridgeConnector broken = faulty(BridgeConnector.class, method, fault);
+        bridges.addConnector("list", broken, Map.of("service.ranking", 1));
+        apply(
+                MappingSpec.read(
+                        Map.of(
+                                "name",
+                                "in",
+                                "bridge",
+                                "list",
+                                "from",
+                                Map.of("encoding", "string"),
+                                "action",
+                                Map.of(
+                                        "type",
+                                        "wamp_publish",
+                                        "realm",
+                                        FakeRealm.NAME,
+                                        "topic",
+                                        TOPIC))));
+        var mapping = bridges.mapping("in").orElseThrow();
+        await(
+                () ->
+                        method.equals("pause")
+                                ? mapping.state().equals("running")
+                                        && bridges.links().get("list").isOpen()
+                                : mapping.currentError().contains(broken.getClass().getName()));
+
+        bridges.close();
+
+        assertThat(Thread.getAllStackTraces().keySet())
+                .extracting(Thread::getName)
+                .doesNotContain("bridge-in", "bridge-link-list");
+    }
+
+    @Test
+    void skipsValidationThatHangs() throws Exception {
+        timeout = Duration.ofMillis(300);
+        bridges.addConnector(
+                "other",
+                faulty(BridgeConnector.class, "validateSettings", "uninterruptible"),
+                Map.of());
+
+        for (int i = 0; i < 3; i++) {
+            bridges.validate(
+                    "other", connector -> connector.validateSettings(ConfigReader.of(Map.of())));
+        }
+
+        faultEntered.acquire();
+        assertThat(faultEntered.availablePermits()).as("further stuck threads").isZero();
     }
 }

@@ -12,6 +12,10 @@ import org.osgi.annotation.versioning.ConsumerType;
  * <p>A connector only converts between {@link BridgeRecord}s and the broker's protocol. Queuing,
  * retries and delivery policy are implemented by the bridge bundle.
  *
+ * <p>The bridge calls a connector on dedicated threads, with its bundle's class loader as the
+ * context class loader. It interrupts and abandons a call that exceeds {@code
+ * connector.timeout.ms}, or five seconds while the link is closing.
+ *
  * <h2>Lifecycle</h2>
  *
  * <ol>

@@ -17,8 +17,7 @@ import java.util.Optional;
 @ConsumerType
 public interface BrokerConnection extends AutoCloseable {
     /**
-     * Creates the sink of an outbound mapping. Called on the mapping's thread; may block for a few
-     * seconds.
+     * Creates the sink of an outbound mapping. May block for a few seconds.
      *
      * @param mapping the mapping name combined with the node name; unique among sinks, stable
      *     across restarts, and suitable for client IDs and logs
@@ -35,9 +34,8 @@ public interface BrokerConnection extends AutoCloseable {
     }
 
     /**
-     * Starts consuming for an inbound mapping and passes the records to the handler. Called on the
-     * mapping's thread; may block for a few seconds. Unknown options and exceptions are treated as
-     * for {@link #sink}.
+     * Starts consuming for an inbound mapping and passes the records to the handler. May block for
+     * a few seconds. Unknown options and exceptions are treated as for {@link #sink}.
      *
      * @param mapping the mapping name, identical on all nodes and suitable as a consumer group name
      * @param shard the zero-based index of this source among the sources, on any node, that share

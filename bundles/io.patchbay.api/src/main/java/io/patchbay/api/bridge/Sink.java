@@ -7,9 +7,9 @@ import java.util.concurrent.CompletionStage;
 /**
  * Sends the records of one outbound mapping to a broker.
  *
- * <p>All methods are called sequentially on the mapping's thread. They may block, which delays only
- * that mapping. The bridge calls {@link #send} for a batch of records, then {@link #flush}, and
- * then waits for the results.
+ * <p>All methods are called sequentially, not always on the same thread. They may block, which
+ * delays only that mapping. The bridge calls {@link #send} for a batch of records, then {@link
+ * #flush}, and then waits for the results.
  */
 @ConsumerType
 @FunctionalInterface

@@ -25,10 +25,15 @@ import java.util.Map;
  * @param directory the queue directory
  * @param failoverTimeout how long a node must be unreachable before another node sends its queued
  *     events; zero disables failover
+ * @param connectorTimeout the time limit for a connector call or send result
  * @param links the links defined by {@code broker_bridge.*} keys
  */
 public record BridgeSettings(
-        Path file, Path directory, Duration failoverTimeout, List<LinkSpec> links) {
+        Path file,
+        Path directory,
+        Duration failoverTimeout,
+        Duration connectorTimeout,
+        List<LinkSpec> links) {
     public static final String PID = "io.patchbay.bridge";
 
     /** The settings in {@code etc/io.patchbay.bridge.cfg}. */
@@ -49,6 +54,12 @@ public record BridgeSettings(
                                 + " node sends its queued events; 0 disables failover and queue"
                                 + " replication")
         int failover_timeout_ms() default 5_000;
+
+        @AttributeDefinition(
+                description =
+                        "Milliseconds after which a connector call or a send without a result"
+                                + " is abandoned and retried")
+        int connector_timeout_ms() default 180_000;
     }
 
     private static final String PREFIX = "broker_bridge.";
@@ -59,6 +70,7 @@ public record BridgeSettings(
                 base.resolve(settings.getPath("file").orElse(Path.of("etc/bridges.json"))),
                 base.resolve(settings.getPath("data.dir").orElse(Path.of("data/bridge"))),
                 Duration.ofMillis(settings.getInt("failover.timeout.ms", 0, Integer.MAX_VALUE)),
+                Duration.ofMillis(settings.getInt("connector.timeout.ms", 100, Integer.MAX_VALUE)),
                 parseLinks(properties));
     }
 

@@ -6,6 +6,7 @@ import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.queue.Outbox;
 import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.expression.EvaluationException;
@@ -142,6 +143,8 @@ public final class OutboundConverter {
                     toDict(dynamicOptions.evaluate(context)));
         } catch (EvaluationException e) {
             throw new ConversionException(e.pointer() + ": " + e.getMessage());
+        } catch (ConnectorException e) {
+            throw e; // the event is not at fault and stays queued
         } catch (RuntimeException e) {
             throw new ConversionException(
                     "failed to encode the event: " + ErrorMessages.describe(e));

@@ -1,7 +1,6 @@
 package io.patchbay.bridge.inbound;
 
 import io.patchbay.api.bridge.BridgeRecord;
-import io.patchbay.api.bridge.BrokerConnection;
 import io.patchbay.api.bridge.Source;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.convert.BridgeRecordCodec;
@@ -13,6 +12,7 @@ import io.patchbay.bridge.mapping.BridgeContext;
 import io.patchbay.bridge.mapping.ConnectionSupervisor;
 import io.patchbay.bridge.mapping.RealmSessionTracker;
 import io.patchbay.bridge.mapping.RunningMapping;
+import io.patchbay.bridge.mapping.SupervisedConnection;
 import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ErrorMessages;
@@ -107,7 +107,7 @@ public final class InboundMapping extends RunningMapping {
     }
 
     @Override
-    protected void processConnection(BrokerConnection connection) throws Exception {
+    protected void processConnection(SupervisedConnection connection) throws Exception {
         var sourceOptions = new LinkedHashMap<>(Objects.requireNonNull(spec().from()));
         String encoding = ConfigReader.of(sourceOptions).getChoice(ENCODING, PayloadEncoding.NAMES);
         sourceOptions.remove(ENCODING);
@@ -126,7 +126,7 @@ public final class InboundMapping extends RunningMapping {
 
     /** Consumes the given shards until the assignment changes or the link closes. */
     private void consume(
-            BrokerConnection connection,
+            SupervisedConnection connection,
             Map<String, Object> sourceOptions,
             InboundConverter converter,
             RealmSessionTracker sessionTracker,
@@ -152,7 +152,7 @@ public final class InboundMapping extends RunningMapping {
                     return; // a concurrent closePublishers() may have missed this publisher
                 }
                 ConfigReader options = spec().reader("/from", sourceOptions);
-                Source source = connection.source(spec().name(), shard, options, publisher);
+                Source source = connection.openSource(this, shard, options, publisher);
                 sources.add(source);
                 publisher.setSource(source);
                 LOG.debug("Mapping {}: consuming shard {}", spec().name(), shard);

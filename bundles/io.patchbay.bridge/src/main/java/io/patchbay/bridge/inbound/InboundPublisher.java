@@ -385,11 +385,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
             closedAtNanos = System.nanoTime();
             canceled = List.copyOf(delayed);
             delayed.clear();
-            try {
-                updateBackPressure();
-            } catch (RuntimeException | LinkageError e) {
-                stats.recordError("cannot pause the source: " + ErrorMessages.describe(e));
-            }
+            updateBackPressure();
         }
         canceled.forEach(done -> done.completeExceptionally(stopped()));
     }

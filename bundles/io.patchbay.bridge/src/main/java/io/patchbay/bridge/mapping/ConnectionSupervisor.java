@@ -6,28 +6,34 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.support.ErrorMessages;
+import io.patchbay.support.plugin.Plugins;
 import io.patchbay.support.retry.Backoff;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
  * Keeps the broker connection of a link open while its specification and connector are available,
- * and leases it to mappings. Runs on a dedicated thread, so the connector may block.
+ * and leases it to mappings. Runs on a dedicated thread, which waits for the connector for a
+ * bounded time.
  */
 public final class ConnectionSupervisor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionSupervisor.class);
     private static final long CLOSE_TIMEOUT_MILLIS = 5000;
+    private static final String OPENING = "the connection is being opened";
 
     private final String name;
     private final UnaryOperator<Map<String, Object>> secretResolver;
+    private final Supplier<Duration> timeout;
     private final Thread thread;
 
     /** The threads that use the connection, each with a callback that requests its release. */
@@ -42,17 +48,25 @@ public final class ConnectionSupervisor implements AutoCloseable {
     private volatile int version;
 
     private volatile int openedVersion;
-    private volatile @Nullable BrokerConnection connection;
+    private volatile @Nullable SupervisedConnection connection;
     private volatile String currentError = "not configured";
     private volatile boolean isClosed;
+
+    /** Opens and closes the connections of the current version. */
+    private volatile @Nullable ConnectorExecutor executor;
 
     /**
      * Starts the supervisor thread.
      *
      * @param secretResolver resolves secret references in the link settings
+     * @param timeout supplies the time limit for connector calls
      */
-    public ConnectionSupervisor(String name, UnaryOperator<Map<String, Object>> secretResolver) {
+    public ConnectionSupervisor(
+            String name,
+            UnaryOperator<Map<String, Object>> secretResolver,
+            Supplier<Duration> timeout) {
         this.name = name;
+        this.timeout = timeout;
         this.secretResolver = secretResolver;
         this.thread = new Thread(this::run, "bridge-link-" + name);
         thread.setDaemon(true);
@@ -72,15 +86,21 @@ public final class ConnectionSupervisor implements AutoCloseable {
         if (newConnector != connector || (newSpec == null ? spec != null : !newSpec.equals(spec))) {
             spec = newSpec;
             connector = newConnector;
+            executor =
+                    newConnector == null
+                            ? null
+                            : new ConnectorExecutor(name, newConnector, timeout.get());
             version = version + 1;
             notifyAll();
         }
     }
 
-    /** Waits up to 15 seconds until a connection opened before the last update has closed. */
-    public synchronized void awaitStaleConnectionClosed() throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(3 * CLOSE_TIMEOUT_MILLIS);
-        while (connection != null && openedVersion != version && System.nanoTime() < deadline) {
+    /** Waits until a connection opened before the last update has closed, or until the deadline. */
+    public synchronized void awaitStaleConnectionClosed(long deadlineNanos)
+            throws InterruptedException {
+        while (connection != null
+                && openedVersion != version
+                && System.nanoTime() < deadlineNanos) {
             wait(100);
         }
     }
@@ -101,11 +121,12 @@ public final class ConnectionSupervisor implements AutoCloseable {
 
     /**
      * Opens the connection and closes it on the next update or shutdown. Returns {@code false} if
-     * opening failed.
+     * opening failed and must be retried after a delay.
      */
     private boolean runConnection() throws InterruptedException {
         LinkSpec currentSpec;
         BridgeConnector currentConnector;
+        ConnectorExecutor currentExecutor;
         int expectedVersion;
         synchronized (this) {
             while (!isClosed && (spec == null || connector == null)) {
@@ -116,17 +137,23 @@ public final class ConnectionSupervisor implements AutoCloseable {
                                         + spec.connector()
                                         + " is not installed; copy its jar to deploy/";
                 wait();
+                currentError = OPENING;
             }
             currentSpec = spec;
             currentConnector = connector;
+            currentExecutor = executor;
             expectedVersion = version;
         }
-        if (isClosed || currentSpec == null || currentConnector == null) {
+        if (isClosed
+                || currentSpec == null
+                || currentConnector == null
+                || currentExecutor == null) {
             return true;
         }
-        BrokerConnection current = open(currentSpec, currentConnector, expectedVersion);
+        SupervisedConnection current =
+                open(currentSpec, currentConnector, currentExecutor, expectedVersion);
         if (current == null) {
-            return false;
+            return isClosed || version != expectedVersion;
         }
         synchronized (this) {
             openedVersion = expectedVersion;
@@ -139,20 +166,30 @@ public final class ConnectionSupervisor implements AutoCloseable {
         return true;
     }
 
-    private @Nullable BrokerConnection open(
-            LinkSpec currentSpec, BridgeConnector currentConnector, int expectedVersion)
+    private @Nullable SupervisedConnection open(
+            LinkSpec currentSpec,
+            BridgeConnector currentConnector,
+            ConnectorExecutor currentExecutor,
+            int expectedVersion)
             throws InterruptedException {
         try {
             ConfigReader settings =
                     ConfigReader.of("link " + name, secretResolver.apply(currentSpec.settings()));
-            BrokerConnection current = currentConnector.open(name, settings);
-            try {
-                currentSpec.unknownKeys().check(settings);
-            } catch (ConfigException e) {
-                current.close();
-                throw e;
-            }
-            LOG.info("Link {} is open", name);
+            SupervisedConnection current =
+                    currentExecutor.call(
+                            "open",
+                            () -> isClosed || version != expectedVersion,
+                            () -> {
+                                BrokerConnection opened = currentConnector.open(name, settings);
+                                try {
+                                    currentSpec.unknownKeys().check(settings);
+                                    return new SupervisedConnection(name, opened, currentExecutor);
+                                } catch (RuntimeException e) {
+                                    opened.close();
+                                    throw e;
+                                }
+                            });
+            LOG.info("Link {} is open ({})", name, Plugins.describe(currentConnector));
             return current;
         } catch (ConfigException e) {
             recordOpenFailure(String.valueOf(e.getMessage()), e);
@@ -161,7 +198,7 @@ public final class ConnectionSupervisor implements AutoCloseable {
             }
         } catch (InterruptedException e) {
             throw e;
-        } catch (Exception | LinkageError e) {
+        } catch (Exception | Error e) {
             recordOpenFailure(ErrorMessages.describe(e), e);
         }
         return null;
@@ -189,13 +226,10 @@ public final class ConnectionSupervisor implements AutoCloseable {
             leases.keySet().forEach(Thread::interrupt);
             awaitLeasesReleased();
         }
-        try {
-            current.close();
-        } catch (RuntimeException | LinkageError e) {
-            LOG.warn("Failed to close link {}", name, e);
-        }
+        current.close();
         LOG.info("Link {} is closed", name);
         synchronized (this) {
+            currentError = OPENING;
             connection = null;
             notifyAll();
         }
@@ -222,10 +256,10 @@ public final class ConnectionSupervisor implements AutoCloseable {
      * @param onRevoke called on any thread when the lease must be released
      * @return the connection, or {@code null} if the wait was cancelled
      */
-    synchronized @Nullable BrokerConnection acquire(Runnable onRevoke, BooleanSupplier isCancelled)
-            throws InterruptedException {
+    synchronized @Nullable SupervisedConnection acquire(
+            Runnable onRevoke, BooleanSupplier isCancelled) throws InterruptedException {
         while (!isCancelled.getAsBoolean()) {
-            BrokerConnection current = connection;
+            SupervisedConnection current = connection;
             if (current != null && isOpen()) {
                 leases.put(Thread.currentThread(), onRevoke);
                 return current;
@@ -257,21 +291,19 @@ public final class ConnectionSupervisor implements AutoCloseable {
     }
 
     /** Returns the connection without leasing it, or {@code null} if it is not open. */
-    public @Nullable BrokerConnection connection() {
+    public @Nullable SupervisedConnection connection() {
         return connection;
     }
 
     /** Returns the current error, or an empty string if the link is healthy. */
     public String currentError() {
-        BrokerConnection current = connection;
-        if (current == null) {
-            return currentError;
-        }
-        try {
+        SupervisedConnection current = connection;
+        if (current != null) {
             return current.currentError().orElse("");
-        } catch (RuntimeException e) {
-            return ErrorMessages.describe(e);
         }
+        ConnectorExecutor opening = executor;
+        String overdue = opening == null ? "" : opening.currentError();
+        return overdue.isEmpty() ? currentError : overdue;
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.patchbay.bridge.mapping;
 
-import io.patchbay.api.bridge.BrokerConnection;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.bridge.queue.DeadLetter;
@@ -21,9 +20,10 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
- * A running mapping. It has a dedicated thread, so the connector may block, and restarts its
+ * A running mapping. It has a dedicated thread, which may wait for the connector, and restarts its
  * processing after a failure.
  */
 public abstract class RunningMapping implements AutoCloseable {
@@ -93,7 +93,7 @@ public abstract class RunningMapping implements AutoCloseable {
                 attempts = 0;
             } catch (InterruptedException e) {
                 LOG.debug("Mapping {}: thread interrupted", spec.name(), e);
-            } catch (IOException | RuntimeException | LinkageError e) {
+            } catch (IOException | RuntimeException | Error e) {
                 recordFailure(ErrorMessages.describe(e), e);
                 attempts++;
                 backOff(Backoff.RECONNECT.jitteredDelayNanos(attempts));
@@ -105,7 +105,7 @@ public abstract class RunningMapping implements AutoCloseable {
     protected abstract void process() throws IOException, InterruptedException;
 
     /** Transfers records over the connection while {@link #canUseLink} is true. */
-    protected abstract void processConnection(BrokerConnection connection) throws Exception;
+    protected abstract void processConnection(SupervisedConnection connection) throws Exception;
 
     /**
      * Leases and uses the connection whenever it is open and the mapping is not paused, until the
@@ -118,7 +118,7 @@ public abstract class RunningMapping implements AutoCloseable {
                 link.awaitSignal(1_000_000_000);
                 continue;
             }
-            BrokerConnection connection =
+            SupervisedConnection connection =
                     link.acquire(this::wake, () -> shouldStop() || spec.isPaused());
             if (connection == null) {
                 continue;
@@ -133,10 +133,12 @@ public abstract class RunningMapping implements AutoCloseable {
                 awaitLinkChange();
             } catch (InterruptedException e) {
                 throw e;
-            } catch (Exception | LinkageError e) {
+            } catch (Exception | Error e) {
                 recordFailure(ErrorMessages.describe(e), e);
                 attempts++;
-                backOff(Backoff.RECONNECT.jitteredDelayNanos(attempts));
+                if (canUseLink()) {
+                    backOff(Backoff.RECONNECT.jitteredDelayNanos(attempts));
+                }
             } finally {
                 link.release();
             }
@@ -209,7 +211,9 @@ public abstract class RunningMapping implements AutoCloseable {
         MappingStats.ErrorInfo ongoing = stats.ongoingError();
         return ongoing != null && ageMillis(ongoing.time()) > FAILING_THRESHOLD_MILLIS
                 ? ongoing.cause()
-                : inputError();
+                : Optional.ofNullable(link.connection())
+                        .flatMap(connection -> connection.overdueCall(spec.name()))
+                        .orElseGet(this::inputError);
     }
 
     /**

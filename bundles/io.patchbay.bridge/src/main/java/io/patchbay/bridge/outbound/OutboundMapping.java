@@ -1,8 +1,6 @@
 package io.patchbay.bridge.outbound;
 
 import io.patchbay.api.bridge.BrokerConnection;
-import io.patchbay.api.bridge.Sink;
-import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.convert.LoopDetector;
 import io.patchbay.bridge.convert.OutboundConverter;
@@ -11,6 +9,8 @@ import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.bridge.mapping.BridgeContext;
 import io.patchbay.bridge.mapping.ConnectionSupervisor;
 import io.patchbay.bridge.mapping.RunningMapping;
+import io.patchbay.bridge.mapping.SupervisedConnection;
+import io.patchbay.bridge.mapping.SupervisedSink;
 import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.queue.DurableOutbox;
 import io.patchbay.bridge.queue.MemoryOutbox;
@@ -53,6 +53,7 @@ public final class OutboundMapping extends RunningMapping {
     /** Whether reading or checkpointing the queue has failed, so that it must be reopened. */
     private volatile boolean hasFailed;
 
+    private volatile String overdueResult = "";
     private volatile @Nullable Outbox outbox;
     private volatile OutboxWriter.@Nullable Worker activeWorker;
     private volatile @Nullable OutboxDispatcher activeDispatcher;
@@ -195,7 +196,8 @@ public final class OutboundMapping extends RunningMapping {
 
     @Override
     protected String inputError() {
-        return subscription.currentError();
+        String overdue = overdueResult;
+        return overdue.isEmpty() ? subscription.currentError() : overdue;
     }
 
     /** Also returns {@code true} after a disk failure, so that the queue is reopened. */
@@ -206,27 +208,26 @@ public final class OutboundMapping extends RunningMapping {
     }
 
     @Override
-    protected void processConnection(BrokerConnection connection) throws Exception {
+    protected void processConnection(SupervisedConnection connection) throws Exception {
         awaitFollowerProgress();
         Outbox currentOutbox = Objects.requireNonNull(outbox);
         var converter = createConverter(connection);
         ConfigReader options =
                 spec().reader("/action/options", converter.constantOptions().asMap());
-        Sink sink = connection.sink(sinkName(), options);
-        try {
+        try (SupervisedSink sink = connection.openSink(this, sinkName(), options)) {
             spec().unknownKeys().check(options);
-        } catch (ConfigException e) {
-            sink.close();
-            throw e;
-        }
-        clearError();
-        var deadLetterBatch =
-                new DeadLetterBatch(
-                        currentOutbox, deadLetters, new QueuedEventCodec(context.formats()));
-        var dispatcher =
-                new OutboxDispatcher(
-                        currentOutbox, converter, sink, deliveryPolicy(), stats, deadLetterBatch);
-        try {
+            var deadLetterBatch =
+                    new DeadLetterBatch(
+                            currentOutbox, deadLetters, new QueuedEventCodec(context.formats()));
+            var dispatcher =
+                    new OutboxDispatcher(
+                            currentOutbox,
+                            converter,
+                            sink,
+                            deliveryPolicy(),
+                            stats,
+                            deadLetterBatch);
+            clearError();
             dispatch(dispatcher, sink, currentOutbox);
         } catch (IOException e) {
             // reopening an in-memory outbox would lose its events
@@ -235,13 +236,18 @@ public final class OutboundMapping extends RunningMapping {
         }
     }
 
-    private void dispatch(OutboxDispatcher dispatcher, Sink sink, Outbox currentOutbox)
+    private void dispatch(OutboxDispatcher dispatcher, SupervisedSink sink, Outbox currentOutbox)
             throws IOException {
         activeDispatcher = dispatcher;
         try {
-            dispatcher.run(() -> !canUseLink());
+            dispatcher.run(
+                    () -> {
+                        overdueResult = sink.checkResults();
+                        return !canUseLink();
+                    });
         } finally {
             activeDispatcher = null;
+            overdueResult = "";
             boolean wasInterrupted = Thread.interrupted(); // clear the flag for cleanup
             LOG.debug(
                     "Mapping {}: stopping the sink (interrupted: {})",
@@ -250,7 +256,6 @@ public final class OutboundMapping extends RunningMapping {
             try {
                 dispatcher.drain();
             } finally {
-                sink.close();
                 stats.droppedAtMostOnce.add(currentOutbox.rewind());
             }
         }

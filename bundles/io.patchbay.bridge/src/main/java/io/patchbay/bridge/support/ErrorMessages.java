@@ -25,6 +25,8 @@ public final class ErrorMessages {
         if (message == null) {
             return name;
         }
-        return cause.getClass() == IOException.class ? message : name + ": " + message;
+        return cause.getClass() == IOException.class || cause instanceof ConnectorException
+                ? message
+                : name + ": " + message;
     }
 }

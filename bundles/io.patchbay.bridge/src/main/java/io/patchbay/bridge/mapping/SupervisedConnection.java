@@ -1,0 +1,191 @@
+package io.patchbay.bridge.mapping;
+
+import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.bridge.RecordHandler;
+import io.patchbay.api.bridge.Sink;
+import io.patchbay.api.bridge.Source;
+import io.patchbay.api.config.ConfigReader;
+import io.patchbay.bridge.support.ConnectorException;
+import io.patchbay.bridge.support.ErrorMessages;
+import io.patchbay.support.plugin.PluginException;
+import io.patchbay.support.plugin.Plugins;
+import io.patchbay.wamp.Uri;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Calls a connector's connection, sinks and sources through {@link ConnectorExecutor}s, so that a
+ * connector that hangs holds no thread of the bridge. Thread-safe.
+ */
+public final class SupervisedConnection implements BrokerConnection {
+    private static final Logger LOG = LoggerFactory.getLogger(SupervisedConnection.class);
+    private static final int MAX_CACHED_TOPICS = 10_000;
+
+    private final BrokerConnection connection;
+    private final ConnectorExecutor linkExecutor;
+    private final ConnectorExecutor statusExecutor;
+    private final Map<String, Object> context;
+
+    /** Retries reuse an executor, so that they do not each leave a stuck thread behind. */
+    private final Map<String, ConnectorExecutor> executors = new ConcurrentHashMap<>();
+
+    private final Map<Uri, String> topics = new ConcurrentHashMap<>();
+
+    /** Must be called on the link's executor, because it calls the connection. */
+    SupervisedConnection(String link, BrokerConnection connection, ConnectorExecutor linkExecutor) {
+        this.connection = connection;
+        this.linkExecutor = linkExecutor;
+        this.statusExecutor = executor(link + "-status");
+        this.context = connection.context();
+    }
+
+    private ConnectorExecutor executor(String name) {
+        return executors.computeIfAbsent(
+                name,
+                key -> new ConnectorExecutor(name, linkExecutor.connector, linkExecutor.timeout));
+    }
+
+    /** Describes a call to a sink or source of the mapping that hangs, if there is one. */
+    Optional<String> overdueCall(String mapping) {
+        return executors.entrySet().stream()
+                .filter(entry -> entry.getKey().startsWith(mapping + "/"))
+                .map(entry -> entry.getValue().currentError())
+                .filter(error -> !error.isEmpty())
+                .findFirst();
+    }
+
+    /** Creates a sink; see {@link BrokerConnection#sink}. */
+    public SupervisedSink openSink(RunningMapping mapping, String name, ConfigReader options)
+            throws Exception {
+        ConnectorExecutor executor = executor(mapping.spec().name() + "/sink");
+        BooleanSupplier isStopping = () -> !mapping.canUseLink();
+        Sink sink = executor.call("sink", isStopping, () -> connection.sink(name, options));
+        return new SupervisedSink(sink, executor, isStopping);
+    }
+
+    /** Creates a source; see {@link BrokerConnection#source}. */
+    public Source openSource(
+            RunningMapping mapping, int shard, ConfigReader options, RecordHandler handler)
+            throws Exception {
+        String name = mapping.spec().name();
+        ConnectorExecutor executor = executor(name + "/" + shard);
+        Callable<Source> open = () -> connection.source(name, shard, options, handler);
+        return new SupervisedSource(
+                executor.call("source", () -> !mapping.canUseLink(), open), executor);
+    }
+
+    @Override
+    public Optional<String> currentError() {
+        return errorOf(connection::currentError);
+    }
+
+    private Optional<String> errorOf(Callable<Optional<String>> currentError) {
+        try {
+            return statusExecutor.query("currentError", currentError);
+        } catch (RuntimeException e) {
+            return Optional.of(ErrorMessages.describe(e));
+        }
+    }
+
+    @Override
+    public Map<String, Object> context() {
+        return context;
+    }
+
+    @Override
+    public String topicOf(Uri uri) {
+        if (!Plugins.isThirdParty(linkExecutor.connector)) {
+            return connection.topicOf(uri); // saves a thread switch for each new topic
+        }
+        if (topics.size() >= MAX_CACHED_TOPICS) {
+            topics.clear();
+        }
+        String topic = topics.get(uri);
+        if (topic == null) {
+            topic = queryTopic(uri);
+            topics.put(uri, topic);
+        }
+        return topic;
+    }
+
+    private String queryTopic(Uri uri) {
+        try {
+            return statusExecutor.query("topicOf", () -> connection.topicOf(uri));
+        } catch (ConnectorException e) {
+            // An ordinary exception rejects this topic only, so that the event is dead-lettered.
+            throw e.getCause() instanceof RuntimeException cause
+                            && !(cause instanceof PluginException)
+                    ? cause
+                    : e;
+        }
+    }
+
+    @Override
+    public Uri uriOf(String topic) {
+        return connection.uriOf(topic);
+    }
+
+    @Override
+    public void close() {
+        linkExecutor.close(connection);
+        executors.values().forEach(ConnectorExecutor::interrupt);
+    }
+
+    /** Pauses and resumes asynchronously, because the callers hold locks or run on event loops. */
+    private final class SupervisedSource implements Source {
+        private final Source source;
+        private final ConnectorExecutor executor;
+        private volatile Optional<String> failure = Optional.empty();
+
+        SupervisedSource(Source source, ConnectorExecutor executor) {
+            this.source = source;
+            this.executor = executor;
+        }
+
+        @Override
+        public void pause() {
+            submit("pause", source::pause);
+        }
+
+        @Override
+        public void resume() {
+            submit("resume", source::resume);
+        }
+
+        private void submit(String method, Runnable call) {
+            executor.submit(method, Executors.callable(call))
+                    .whenComplete(
+                            (done, e) ->
+                                    failure = Optional.ofNullable(e).map(ErrorMessages::describe));
+        }
+
+        @Override
+        public long lag() {
+            try {
+                return statusExecutor.query("lag", source::lag);
+            } catch (RuntimeException e) {
+                Plugins.logFailure(
+                        LOG, "Connector failed to report its lag", executor.connector, e);
+                return 0;
+            }
+        }
+
+        @Override
+        public Optional<String> currentError() {
+            return failure.or(() -> errorOf(source::currentError));
+        }
+
+        @Override
+        public void close() {
+            executor.close(source);
+        }
+    }
+}

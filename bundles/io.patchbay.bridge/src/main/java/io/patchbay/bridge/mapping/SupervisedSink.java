@@ -1,0 +1,159 @@
+package io.patchbay.bridge.mapping;
+
+import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.bridge.SendResult;
+import io.patchbay.api.bridge.Sink;
+import io.patchbay.bridge.support.ConnectorException;
+import io.patchbay.bridge.support.ErrorMessages;
+import io.patchbay.support.plugin.Plugins;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Calls a connector's sink through a {@link ConnectorExecutor} and times out missing results.
+ * Records are handed over in batches to amortize the thread switch; batches stay small while the
+ * sink blocks. Confined to the mapping's thread.
+ */
+public final class SupervisedSink implements Sink {
+    private static final int MAX_BATCH_SIZE = 512;
+    private static final long SLOW_BATCH_NANOS = 20_000_000;
+
+    private final Sink sink;
+    private final ConnectorExecutor executor;
+    private final BooleanSupplier isStopping;
+
+    /** The results in send order, starting with the oldest outstanding one. */
+    private final Queue<CompletableFuture<SendResult>> outstanding = new ArrayDeque<>();
+
+    private long oldestSinceNanos;
+    private List<Send> batch = new ArrayList<>();
+    private int batchSize = 1;
+    private @Nullable ConnectorException failure;
+
+    private record Send(BridgeRecord record, CompletableFuture<SendResult> result) {}
+
+    SupervisedSink(Sink sink, ConnectorExecutor executor, BooleanSupplier isStopping) {
+        this.sink = sink;
+        this.executor = executor;
+        this.isStopping = isStopping;
+    }
+
+    @Override
+    public CompletionStage<SendResult> send(BridgeRecord record) {
+        var result = new CompletableFuture<SendResult>();
+        if (outstanding.isEmpty()) {
+            oldestSinceNanos = System.nanoTime();
+        }
+        outstanding.add(result);
+        batch.add(new Send(record, result));
+        if (batch.size() >= batchSize && failure == null) {
+            sendBatch(false);
+        }
+        return result;
+    }
+
+    @Override
+    public void flush() {
+        if (failure == null) {
+            sendBatch(true);
+        }
+        throwIfFailed();
+    }
+
+    private void sendBatch(boolean flush) {
+        List<Send> sends = batch;
+        batch = new ArrayList<>();
+        long start = System.nanoTime();
+        try {
+            executor.call(
+                    flush ? "send or flush" : "send",
+                    isStopping,
+                    () -> {
+                        sends.forEach(this::sendOnExecutor);
+                        if (flush && !executor.isStuck()) {
+                            sink.flush();
+                        }
+                        return true;
+                    });
+            if (!flush) {
+                boolean isSlow = System.nanoTime() - start > SLOW_BATCH_NANOS;
+                batchSize = isSlow ? 1 : Math.min(2 * batchSize, MAX_BATCH_SIZE);
+            }
+        } catch (Exception e) {
+            failure = new ConnectorException(ErrorMessages.describe(e), e);
+        }
+    }
+
+    private void sendOnExecutor(Send send) {
+        if (executor.isStuck()) {
+            return; // the batch was abandoned
+        }
+        try {
+            sink.send(send.record).whenComplete((result, e) -> complete(send.result, result, e));
+        } catch (RuntimeException e) {
+            complete(send.result, null, e);
+        }
+    }
+
+    private void complete(
+            CompletableFuture<SendResult> target,
+            @Nullable SendResult result,
+            @Nullable Throwable e) {
+        if (e == null) {
+            target.complete(result);
+        } else {
+            target.completeExceptionally(executor.attribute("send", e));
+        }
+    }
+
+    /**
+     * Checks for a result that is overdue. Its time starts when all earlier results have arrived,
+     * so that a backlog in the connector does not count. Must be called periodically.
+     *
+     * @return a description of the delay, or an empty string if there is none
+     * @throws ConnectorException after the timeout; the sink must then be replaced
+     */
+    public String checkResults() {
+        long now = System.nanoTime();
+        while (!outstanding.isEmpty() && outstanding.element().isDone()) {
+            outstanding.remove();
+            oldestSinceNanos = now;
+        }
+        long waited = outstanding.isEmpty() ? 0 : now - oldestSinceNanos;
+        if (waited <= Math.min(executor.timeout.toNanos(), 2 * executor.grace.toNanos())) {
+            return "";
+        }
+        String error = Plugins.describe(executor.connector) + " has not reported a send result";
+        if (waited > executor.timeout.toNanos()) {
+            failure = new ConnectorException(error, null);
+        }
+        throwIfFailed();
+        return error;
+    }
+
+    private void throwIfFailed() {
+        ConnectorException cause = failure;
+        if (cause != null) {
+            outstanding.forEach(result -> result.completeExceptionally(cause));
+            throw cause;
+        }
+    }
+
+    @Override
+    public boolean supportsPipelining() {
+        return executor.query("supportsPipelining", sink::supportsPipelining);
+    }
+
+    @Override
+    public void close() {
+        executor.close(sink);
+    }
+}
