@@ -1,5 +1,5 @@
 /**
- * ClusterLinkManager to other nodes. A link consists of a control connection and the channels of
+ * Links to other nodes. A link consists of a control connection and the channels of
  * the cluster protocols.
  */
 @NullMarked
