@@ -2,6 +2,7 @@ package io.patchbay.relay;
 
 import io.patchbay.api.cluster.Cluster;
 import io.patchbay.api.config.ComponentConfig;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementProcedure;
@@ -63,7 +64,7 @@ public final class RelayComponent implements ManagementProcedures, MetricSource,
     private final Providers<Serializer> serializers = new Providers<>(Serializer.class);
     private final SpecRepository<RelaySpec> specs;
     private final Store store;
-    private final RelayRegistry relays;
+    private final RelayManager relays;
     private final RelayProcedures procedures;
     private final ListenerRegistration storeRegistration;
     private @Nullable ListenerRegistration clusterRegistration;
@@ -78,14 +79,15 @@ public final class RelayComponent implements ManagementProcedures, MetricSource,
         Path base = Path.of(Optional.ofNullable(bundle.getProperty("patchbay.base")).orElse("."));
         this.specs = new SpecRepository<>("relay", "relays", new RelaySpecReader(base)::read);
         this.store = store;
-        this.relays =
-                new RelayRegistry(
-                        new RealmLink.Context(
-                                sessions,
-                                transport,
-                                this::preferredSerializer,
-                                "Patchbay-relay-" + bundle.getBundle().getVersion(),
-                                Thread::startVirtualThread));
+        String agent = "Patchbay-relay-" + bundle.getBundle().getVersion();
+        var context =
+                new RealmLink.Context(
+                        sessions,
+                        transport,
+                        this::preferredSerializer,
+                        agent,
+                        Thread::startVirtualThread);
+        this.relays = new RelayManager(context);
         this.procedures = new RelayProcedures(specs, store, relays, this::reconcile);
         this.storeRegistration = specs.listen(store, this::reconcile);
         specs.refresh(store);
@@ -94,13 +96,13 @@ public final class RelayComponent implements ManagementProcedures, MetricSource,
 
     @Modified
     void modified(Map<String, Object> properties) {
-        specs.configure(
-                FILE,
-                () ->
-                        RelayConfigParser.parse(
-                                ComponentConfig.read(PID, Map.of(), properties, "bridge.")
-                                        .asMap()));
+        specs.configure(FILE, () -> parse(properties));
         reconcile();
+    }
+
+    private static Map<String, Object> parse(Map<String, Object> properties) {
+        ConfigReader config = ComponentConfig.read(PID, Map.of(), properties, "bridge.");
+        return RelayConfigParser.parse(config.asMap());
     }
 
     private CompletionStage<Void> reconcile() {
@@ -116,7 +118,9 @@ public final class RelayComponent implements ManagementProcedures, MetricSource,
             specs.refresh(store);
             relays.apply(specs.all());
         } catch (RuntimeException e) {
-            LOG.error("Failed to apply the relay specifications", e);
+            LOG.error(
+                    "Failed to apply the relay specifications; relays may be outdated or stopped",
+                    e);
         }
     }
 
@@ -174,10 +178,11 @@ public final class RelayComponent implements ManagementProcedures, MetricSource,
 
     @Override
     public void collect(Sink sink) {
-        relays.links().forEach((relay, links) -> links.forEach(link -> collect(sink, relay, link)));
+        relays.links().forEach(link -> collect(sink, link));
     }
 
-    private static void collect(Sink sink, String relay, RealmLink link) {
+    private static void collect(Sink sink, RealmLink link) {
+        String relay = link.relay().name();
         RelayCounters counters = link.counters();
         String realm = link.realm().uri().toString();
         String[] labels = {"relay", relay, "realm", realm};
@@ -191,16 +196,13 @@ public final class RelayComponent implements ManagementProcedures, MetricSource,
                 "Sessions established with the remote router",
                 counters.connects.sum(),
                 labels);
-        String calls = "patchbay_relay_calls_total";
-        String events = "patchbay_relay_events_total";
-        String callsHelp = "Calls forwarded";
-        String eventsHelp = "Events forwarded";
-        String[] out = {"relay", relay, "realm", realm, "direction", "out"};
-        String[] in = {"relay", relay, "realm", realm, "direction", "in"};
-        sink.counter(calls, callsHelp, counters.callsOut.sum(), out);
-        sink.counter(calls, callsHelp, counters.callsIn.sum(), in);
-        sink.counter(events, eventsHelp, counters.eventsOut.sum(), out);
-        sink.counter(events, eventsHelp, counters.eventsIn.sum(), in);
+        for (RelayCounters.Traffic traffic : List.of(counters.out, counters.in)) {
+            String[] tags = {"relay", relay, "realm", realm, "direction", traffic.direction};
+            sink.counter(
+                    "patchbay_relay_calls_total", "Calls forwarded", traffic.calls.sum(), tags);
+            sink.counter(
+                    "patchbay_relay_events_total", "Events forwarded", traffic.events.sum(), tags);
+        }
         sink.counter(
                 "patchbay_relay_dropped_total",
                 "Events dropped and buffered calls discarded",
@@ -208,8 +210,7 @@ public final class RelayComponent implements ManagementProcedures, MetricSource,
                 labels);
         sink.counter(
                 "patchbay_relay_rejected_total",
-                "Events rejected by the destination router, among those sent with an"
-                        + " acknowledgement request",
+                "Sampled events that the destination router rejected",
                 counters.rejected.sum(),
                 labels);
         sink.counter(

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Converts the {@code bridge.*} keys, which follow {@code bondy.conf}, to relay specifications. */
 final class RelayConfigParser {
@@ -22,10 +23,8 @@ final class RelayConfigParser {
     }
 
     private static Map<String, Object> toRelay(String name, Object tree) {
-        var source =
-                ConfigReader.of(
-                        RelayComponent.FILE + ", relay " + name,
-                        tree instanceof Map ? tree : Map.of(DottedKeys.ENABLED, tree));
+        Object section = tree instanceof Map ? tree : Map.of(DottedKeys.ENABLED, tree);
+        var source = ConfigReader.of(RelayComponent.FILE + ", relay " + name, section);
         Map<String, Object> relay = source.asMap();
         relay.put("name", name);
         relay.putIfAbsent(DottedKeys.ENABLED, "off");
@@ -44,16 +43,14 @@ final class RelayConfigParser {
             return Map.of(DottedKeys.ENABLED, value);
         }
         var flat = new LinkedHashMap<String, Object>();
-        section.asMap()
-                .forEach(
-                        (key, value) -> {
-                            if (value instanceof Map<?, ?> nested) {
-                                nested.forEach(
-                                        (leaf, item) -> put(flat, key + "_" + leaf, item, section));
-                            } else {
-                                put(flat, key, value, section);
-                            }
-                        });
+        for (Map.Entry<String, Object> entry : section.asMap().entrySet()) {
+            String key = entry.getKey();
+            if (entry.getValue() instanceof Map<?, ?> nested) {
+                nested.forEach((leaf, item) -> put(flat, key + "_" + leaf, item, section));
+            } else {
+                put(flat, key, entry.getValue(), section);
+            }
+        }
         return flat;
     }
 
@@ -65,18 +62,15 @@ final class RelayConfigParser {
             Function<ConfigReader, Object> converter) {
         if (target.remove(key) != null) {
             ConfigReader entries = source.getSection(key);
-            put(
-                    target,
-                    key + "s",
-                    entries.asMap().keySet().stream().map(entries::get).map(converter).toList(),
-                    source);
+            Stream<ConfigReader> items = entries.asMap().keySet().stream().map(entries::get);
+            put(target, key + "s", items.map(converter).toList(), source);
         }
     }
 
     private static void put(
             Map<String, Object> target, String key, Object value, ConfigReader source) {
         if (target.put(key, value) != null) {
-            throw source.get(key).error("is set under two names");
+            throw source.get(key).error("is set twice, in dotted and in underscore or plural form");
         }
     }
 

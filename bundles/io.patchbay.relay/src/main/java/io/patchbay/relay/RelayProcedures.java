@@ -16,41 +16,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
-/** The {@code bondy.router.bridge.*} management procedures. */
-final class RelayProcedures {
+/**
+ * The {@code bondy.router.bridge.*} management procedures.
+ *
+ * @param reconcile applies the stored specifications; its stage completes when they are in effect
+ */
+record RelayProcedures(
+        SpecRepository<RelaySpec> specs,
+        Store store,
+        RelayManager relays,
+        Supplier<CompletionStage<Void>> reconcile) {
     private static final String NAME = "name";
     private static final String SPEC = "spec";
     private static final String ENABLED = "enabled";
-
-    private final SpecRepository<RelaySpec> specs;
-    private final Store store;
-    private final RelayRegistry relays;
-    private final Control control;
-
-    /** Applies specification changes to the running relays. */
-    @FunctionalInterface
-    interface Control {
-        /** Applies the stored specifications. The stage completes when they are in effect. */
-        CompletionStage<Void> reconcile();
-    }
-
-    RelayProcedures(
-            SpecRepository<RelaySpec> specs, Store store, RelayRegistry relays, Control control) {
-        this.specs = specs;
-        this.store = store;
-        this.relays = relays;
-        this.control = control;
-    }
 
     Collection<ManagementProcedure> procedures() {
         String prefix = "router.bridge.";
         return List.of(
                 onMaster(prefix + "add", this::add, SPEC),
-                onMaster(
-                        prefix + "check_spec",
-                        call -> result(redact(read(call.dictArg(SPEC)))),
-                        SPEC),
+                onMaster(prefix + "check_spec", this::checkSpec, SPEC),
                 onMaster(prefix + "update", this::update, NAME, SPEC),
                 onMaster(prefix + "get", call -> result(redact(requireSpec(call))), NAME),
                 onMaster(prefix + "list", this::list),
@@ -70,6 +56,10 @@ final class RelayProcedures {
 
     private RelaySpec requireSpec(ManagementCall call) {
         return specs.require(call.stringArg(NAME));
+    }
+
+    private CompletionStage<Payload> checkSpec(ManagementCall call) {
+        return result(redact(read(call.dictArg(SPEC))));
     }
 
     private CompletionStage<Payload> add(ManagementCall call) {
@@ -102,7 +92,7 @@ final class RelayProcedures {
     }
 
     private CompletionStage<Payload> apply(CompletionStage<Void> commit, Payload result) {
-        return commit.thenCompose(ignored -> control.reconcile()).thenApply(ignored -> result);
+        return commit.thenCompose(ignored -> reconcile.get()).thenApply(ignored -> result);
     }
 
     private CompletionStage<Payload> list(ManagementCall call) {

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 
 /** Tests parsing of the {@code bondy.conf} relay keys. */
 class RelayConfigParserTest {
@@ -63,19 +64,17 @@ class RelayConfigParserTest {
         assertThat(spec.isEnabled()).isTrue();
         assertThat(spec.connectOptions()).hasToString("core.example.com:18092");
         assertThat(spec.connectOptions().pingInterval()).isZero();
-        assertThat(spec.backoffMin()).isEqualTo(Duration.ofSeconds(2));
-        assertThat(spec.realms().getFirst().key())
+        assertThat(spec.reconnect().backoffMin()).isEqualTo(Duration.ofSeconds(2));
+        assertThat(spec.realms().getFirst().cryptosign())
                 .contains(
                         new CryptosignKeySpec(
-                                KEY, CryptosignKeySpec.Source.PRIVKEY_ENV_VAR, "EDGE_KEY"));
+                                KEY, Optional.of("EDGE_KEY"), Optional.empty(), Optional.empty()));
         assertThat(spec.realms().getFirst().procedures())
                 .containsExactly(
-                        new RelayRoute(
+                        new RelayRoute.Procedure(
                                 Uri.of("com.example."),
                                 MatchPolicy.PREFIX,
-                                true,
-                                true,
-                                false,
-                                false));
+                                RelayRoute.Direction.BOTH,
+                                RelayRoute.Mode.DYNAMIC));
     }
 }

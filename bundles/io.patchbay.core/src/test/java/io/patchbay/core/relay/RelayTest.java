@@ -201,7 +201,7 @@ class RelayTest {
         edge.publish(TOPIC, "for nobody again");
         routers.settle();
 
-        assertThat(link.counters().eventsOut.sum()).isEqualTo(1);
+        assertThat(link.counters().out.events.sum()).isEqualTo(1);
     }
 
     @Test
@@ -393,6 +393,6 @@ class RelayTest {
         routers.client(0).publish(TOPIC, "round");
         routers.settle();
 
-        assertThat(closing.counters().eventsIn.sum()).isLessThan(3);
+        assertThat(closing.counters().in.events.sum()).isLessThan(3);
     }
 }

@@ -5,7 +5,6 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.InvalidOptionException;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -20,42 +19,21 @@ import java.util.HexFormat;
  */
 final class CryptosignSigner {
     /** The PKCS#8 encoding that precedes the 32-byte private key (RFC 8410). */
-    private static final byte[] PKCS8_PREFIX =
-            HexFormat.of().parseHex("302e020100300506032b657004220420");
+    private static final String PKCS8_PREFIX = "302e020100300506032b657004220420";
 
     private static final HexFormat HEX = HexFormat.of();
 
     private final PrivateKey key;
-
-    private CryptosignSigner(PrivateKey key) {
-        this.key = key;
-    }
 
     /**
      * Loads the private key from its configured source.
      *
      * @throws IOException if the key is missing or invalid
      */
-    static CryptosignSigner of(CryptosignKeySpec spec) throws IOException {
-        String hexKey =
-                switch (spec.source()) {
-                    case PRIVKEY -> spec.value();
-                    case PRIVKEY_ENV_VAR -> String.valueOf(System.getenv(spec.value())).strip();
-                    case PRIVKEY_FILE -> Files.readString(Path.of(spec.value())).strip();
-                };
-        if (!CryptosignKeySpec.isKey(hexKey)) {
-            throw new IOException(
-                    "the private key in "
-                            + spec.value()
-                            + " is missing or is not 32 bytes in hexadecimal");
-        }
-        byte[] encoded = new byte[PKCS8_PREFIX.length + 32];
-        System.arraycopy(PKCS8_PREFIX, 0, encoded, 0, PKCS8_PREFIX.length);
-        System.arraycopy(HEX.parseHex(hexKey), 0, encoded, PKCS8_PREFIX.length, 32);
+    CryptosignSigner(CryptosignKeySpec spec, Path base) throws IOException {
+        var encoded = new PKCS8EncodedKeySpec(HEX.parseHex(PKCS8_PREFIX + spec.loadKey(base)));
         try {
-            return new CryptosignSigner(
-                    KeyFactory.getInstance("Ed25519")
-                            .generatePrivate(new PKCS8EncodedKeySpec(encoded)));
+            key = KeyFactory.getInstance("Ed25519").generatePrivate(encoded);
         } catch (GeneralSecurityException e) {
             throw new IOException("failed to load the Ed25519 private key", e);
         }
@@ -70,7 +48,7 @@ final class CryptosignSigner {
     String signChallenge(Dict extra) {
         String challenge = extra.string("challenge", "");
         if (!CryptosignKeySpec.isKey(challenge)) {
-            throw new InvalidOptionException("challenge", challenge, "32 bytes in hexadecimal");
+            throw new InvalidOptionException("challenge", challenge, CryptosignKeySpec.KEY_FORMAT);
         }
         try {
             Signature signature = Signature.getInstance("Ed25519");

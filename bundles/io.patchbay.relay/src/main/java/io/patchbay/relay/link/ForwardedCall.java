@@ -14,6 +14,7 @@ import java.util.concurrent.Executor;
  */
 final class ForwardedCall {
     private static final String KILL = "kill";
+    private static final Dict KILL_NO_WAIT = Dict.of("mode", "killnowait");
 
     private final RelayClient source;
     private final long invocationId;
@@ -64,13 +65,7 @@ final class ForwardedCall {
     void forwardError(Message.Error error) {
         complete();
         Dict details = ForwardingOptions.forResponse(error.details());
-        if (!source.send(
-                new Message.Error(
-                        Message.INVOCATION,
-                        invocationId,
-                        details,
-                        error.error(),
-                        error.payload()))) {
+        if (!sendError(details, error.error(), error.payload())) {
             sendError(
                     error.error(),
                     "the error payload exceeds the maximum message size of the caller's router");
@@ -88,10 +83,8 @@ final class ForwardedCall {
      */
     void interrupt(Dict options) {
         if (callId != 0 && target.supportsCancel()) {
-            String mode = options.string("mode", "killnowait");
-            target.send(
-                    new Message.Cancel(
-                            callId, Dict.of("mode", mode.equals(KILL) ? KILL : "killnowait")));
+            boolean isKill = KILL.equals(options.string("mode"));
+            target.send(new Message.Cancel(callId, isKill ? Dict.of("mode", KILL) : KILL_NO_WAIT));
         } else {
             target.removeCall(callId);
             reject(WampError.CANCELED, "the call was canceled");
@@ -108,7 +101,7 @@ final class ForwardedCall {
     void cancel() {
         isDone = true;
         target.removeCall(callId);
-        target.send(new Message.Cancel(callId, Dict.of("mode", "killnowait")));
+        target.send(new Message.Cancel(callId, KILL_NO_WAIT));
     }
 
     /**
@@ -121,8 +114,11 @@ final class ForwardedCall {
     }
 
     private void sendError(Uri error, String message) {
-        source.send(
-                new Message.Error(
-                        Message.INVOCATION, invocationId, Dict.EMPTY, error, Payload.of(message)));
+        sendError(Dict.EMPTY, error, Payload.of(message));
+    }
+
+    private boolean sendError(Dict details, Uri error, Payload payload) {
+        return source.send(
+                new Message.Error(Message.INVOCATION, invocationId, details, error, payload));
     }
 }

@@ -10,7 +10,6 @@ import io.patchbay.wamp.WampError;
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Forwards calls and events in one direction, preserving their order. Confined to the link's event
@@ -22,19 +21,22 @@ final class MessageForwarder {
 
     private final RelayClient source;
     private final RelayClient target;
-    private final ForwardingOptions forwardingOptions;
     private final OfflineBuffer offlineBuffer;
-    private final Executor loop;
-    private final RelayCounters counters;
-    private final LongAdder calls;
-    private final LongAdder events;
-    private final RejectionLog rejectionLog;
+    private final RelayCounters.Traffic traffic;
+    private final Shared shared;
     private final long[] recentPublications = new long[DEDUPLICATION_SLOTS];
 
     /**
      * Caches the last URI parsed from message details, because consecutive messages often share it.
      */
     private Uri lastUri = Uri.of("");
+
+    /** The objects that both directions of a realm link share. */
+    record Shared(
+            Executor loop,
+            ForwardingOptions options,
+            RelayCounters counters,
+            RejectionLog rejections) {}
 
     /**
      * Creates a forwarder.
@@ -44,30 +46,22 @@ final class MessageForwarder {
     MessageForwarder(
             RelayClient source,
             RelayClient target,
-            ForwardingOptions forwardingOptions,
             OfflineBuffer offlineBuffer,
-            Executor loop,
-            RelayCounters counters,
-            LongAdder calls,
-            LongAdder events,
-            RejectionLog rejectionLog) {
+            RelayCounters.Traffic traffic,
+            Shared shared) {
         this.source = source;
         this.target = target;
-        this.forwardingOptions = forwardingOptions;
         this.offlineBuffer = offlineBuffer;
-        this.loop = loop;
-        this.counters = counters;
-        this.calls = calls;
-        this.events = events;
-        this.rejectionLog = rejectionLog;
+        this.traffic = traffic;
+        this.shared = shared;
     }
 
     RelayClient source() {
         return source;
     }
 
-    RelayClient target() {
-        return target;
+    RejectionLog rejections() {
+        return shared.rejections;
     }
 
     /**
@@ -93,19 +87,19 @@ final class MessageForwarder {
                 || isDuplicate(event.publication())) {
             return;
         }
-        Dict options = forwardingOptions.forRequest(event.details(), "publisher");
+        Dict options = shared.options.forRequest(event.details(), "publisher");
         if (options == null) {
-            counters.looped.increment();
+            shared.counters.looped.increment();
             return;
         }
-        Dict effectiveOptions = isRetained ? options.with("retain", true) : options;
+        Dict forwarded = isRetained ? options.with("retain", true) : options;
         if (!offlineBuffer.isBuffering()) {
-            publish(effectiveOptions, topic, event.payload());
+            publish(forwarded, topic, event.payload());
         } else {
             Payload detached = event.payload().detach();
             if (!offlineBuffer.offer(
-                    detached.length(), () -> publish(effectiveOptions, topic, detached))) {
-                counters.dropped.increment();
+                    detached.length(), () -> publish(forwarded, topic, detached))) {
+                shared.counters.dropped.increment();
             }
         }
     }
@@ -121,19 +115,15 @@ final class MessageForwarder {
     }
 
     private void publish(Dict options, Uri topic, Payload payload) {
-        events.increment();
-        boolean isSent =
-                target.publish(
-                        options,
-                        topic,
-                        payload,
-                        error -> {
-                            counters.rejected.increment();
-                            rejectionLog.add("publishing to " + topic, error);
-                        });
-        if (!isSent) {
-            counters.dropped.increment();
+        traffic.events.increment();
+        if (!target.publish(options, topic, payload, error -> onRejected(topic, error))) {
+            shared.counters.dropped.increment();
         }
+    }
+
+    private void onRejected(Uri topic, Message.Error error) {
+        shared.counters.rejected.increment();
+        shared.rejections.add("publishing to " + topic, error);
     }
 
     /** Forwards an invocation as a new call or as the next chunk of a progressive call. */
@@ -145,67 +135,58 @@ final class MessageForwarder {
             continueProgressiveCall(existing, procedure, invocation);
             return;
         }
-        var forwardedCall = new ForwardedCall(source, invocation.request(), target, loop);
-        source.addInvocation(invocation.request(), forwardedCall);
-        Dict options = forwardingOptions.forRequest(details, "caller");
+        var call = new ForwardedCall(source, invocation.request(), target, shared.loop);
+        source.addInvocation(invocation.request(), call);
+        Dict options = shared.options.forRequest(details, "caller");
         if (procedure == null || options == null) {
             if (options == null) {
-                counters.looped.increment();
+                shared.counters.looped.increment();
             }
-            forwardedCall.reject(
+            call.reject(
                     WampError.NO_SUCH_PROCEDURE,
                     "the procedure is not registered on either side of the relay");
             return;
         }
-        Dict effectiveOptions = details.isEmpty() ? options : withProgressOptions(options, details);
+        Dict forwarded =
+                copyFlag("progress", details, copyFlag("receive_progress", details, options));
         if (!offlineBuffer.isBuffering()) {
-            sendCall(forwardedCall, effectiveOptions, procedure, invocation.payload());
+            sendCall(call, forwarded, procedure, invocation.payload());
         } else {
             Payload detached = invocation.payload().detach();
             if (!offlineBuffer.offer(
-                    detached.length(),
-                    () -> sendCall(forwardedCall, effectiveOptions, procedure, detached))) {
-                forwardedCall.reject(
+                    detached.length(), () -> sendCall(call, forwarded, procedure, detached))) {
+                call.reject(
                         WampError.UNAVAILABLE,
                         "the remote router is not connected and the relay buffer is full");
             }
         }
     }
 
-    private static Dict withProgressOptions(Dict options, Dict details) {
-        Dict effectiveOptions = options;
-        if (details.bool("receive_progress", false)) {
-            effectiveOptions = effectiveOptions.with("receive_progress", true);
-        }
-        return details.bool("progress", false)
-                ? effectiveOptions.with("progress", true)
-                : effectiveOptions;
+    /** Copies a flag from the details to the options if it is set. */
+    private static Dict copyFlag(String flag, Dict details, Dict options) {
+        return details.bool(flag, false) ? options.with(flag, true) : options;
     }
 
-    private void sendCall(
-            ForwardedCall forwardedCall, Dict options, Uri procedure, Payload payload) {
-        if (forwardedCall.isDone()) {
+    private void sendCall(ForwardedCall call, Dict options, Uri procedure, Payload payload) {
+        if (call.isDone()) {
             return; // canceled while buffered
         }
-        calls.increment();
-        if (!target.call(forwardedCall, options, procedure, payload)) {
-            forwardedCall.reject(
+        traffic.calls.increment();
+        if (!target.call(call, options, procedure, payload)) {
+            call.reject(
                     WampError.PAYLOAD_SIZE_EXCEEDED,
                     "the call exceeds the remote router's maximum message size");
         }
     }
 
     private void continueProgressiveCall(
-            ForwardedCall forwardedCall, @Nullable Uri procedure, Message.Invocation invocation) {
-        boolean isProgress = invocation.details().bool("progress", false);
-        // the call is buffered, and further chunks cannot be
-        if (procedure == null || forwardedCall.callId() == 0) {
-            forwardedCall.reject(WampError.UNAVAILABLE, "the remote router is not connected");
+            ForwardedCall call, @Nullable Uri procedure, Message.Invocation invocation) {
+        // Only the first chunk of a call can be buffered.
+        if (procedure == null || call.callId() == 0) {
+            call.reject(WampError.UNAVAILABLE, "the remote router is not connected");
         } else {
-            Dict options = isProgress ? Dict.of("progress", true) : Dict.EMPTY;
-            target.send(
-                    new Message.Call(
-                            forwardedCall.callId(), options, procedure, invocation.payload()));
+            Dict options = copyFlag("progress", invocation.details(), Dict.EMPTY);
+            target.send(new Message.Call(call.callId(), options, procedure, invocation.payload()));
         }
     }
 }

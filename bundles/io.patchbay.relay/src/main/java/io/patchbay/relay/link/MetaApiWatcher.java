@@ -1,16 +1,15 @@
 package io.patchbay.relay.link;
 
-import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -19,18 +18,11 @@ import java.util.function.Consumer;
  * the link's event loop.
  */
 final class MetaApiWatcher {
-    /** Receives added and removed entries. */
-    interface Listener {
-        /** Handles a new entry and returns whether its removal should be reported. */
-        boolean onEntryAdded(MirroredEntry entry);
-
-        void onEntryRemoved(MirroredEntry entry);
-    }
 
     private final RelayClient client;
-    private final EntryKind kind;
+    private final MirroredEntryKind kind;
     private final RejectionLog rejectionLog;
-    private final List<Listener> listeners = new ArrayList<>();
+    private final List<RouteMirror> mirrors;
     private final Map<Long, MirroredEntry> entries = new HashMap<>();
 
     /** Entries from the previous session that have not yet been found in the current one. */
@@ -39,7 +31,12 @@ final class MetaApiWatcher {
     private int pendingQueries;
     private boolean isRejected;
 
-    MetaApiWatcher(RelayClient client, EntryKind kind, RejectionLog rejectionLog) {
+    MetaApiWatcher(
+            RelayClient client,
+            MirroredEntryKind kind,
+            List<RouteMirror> mirrors,
+            RejectionLog rejectionLog) {
+        this.mirrors = mirrors;
         this.client = client;
         this.kind = kind;
         this.rejectionLog = rejectionLog;
@@ -49,15 +46,8 @@ final class MetaApiWatcher {
         return client;
     }
 
-    void addListener(Listener listener) {
-        listeners.add(listener);
-    }
-
     /** Subscribes to the meta events and lists the existing entries in a new session. */
     void open() {
-        if (listeners.isEmpty()) {
-            return;
-        }
         isRejected = false;
         unconfirmedIds.clear();
         unconfirmedIds.addAll(entries.keySet());
@@ -77,47 +67,28 @@ final class MetaApiWatcher {
         }
     }
 
-    private void subscribe(String event, Consumer<List<Object>> handler) {
-        Uri topic = Uri.of(kind.metaPrefix + event);
-        client.request(
-                id -> new Message.Subscribe(id, Dict.EMPTY, topic),
-                response -> {
-                    if (response instanceof Message.Subscribed subscribed) {
-                        client.addSubscription(
-                                subscribed.subscription(), new MetaEventHandler(handler));
-                    } else {
-                        onRejected(response);
+    /** Subscribes to a meta event, whose arguments are a session ID and the entry or its ID. */
+    private void subscribe(String name, BiConsumer<Boolean, Object> handler) {
+        RelayClient.EntryHandler onEvent =
+                event -> {
+                    List<Object> args = event.payload().args();
+                    if (args.size() > 1) {
+                        handler.accept(!args.get(0).equals(client.sessionId()), args.get(1));
                     }
-                });
+                };
+        client.subscribe(Uri.of(kind.metaPrefix + name), onEvent, this::checkResponse);
     }
 
-    private record MetaEventHandler(Consumer<List<Object>> handler)
-            implements RelayClient.EntryHandler {
-        @Override
-        public void onEvent(Message.Event event) {
-            handler.accept(event.payload().args());
-        }
-
-        @Override
-        public void onInvocation(Message.Invocation invocation) {}
-
-        @Override
-        public void onRevoked() {}
-    }
-
-    private void onRejected(Message response) {
-        isRejected = true;
+    private void checkResponse(Message response) {
         if (response instanceof Message.Error error) {
+            isRejected = true;
             rejectionLog.add(kind.metaPrefix, error);
         }
     }
 
-    private void onCreate(List<Object> args) {
-        if (isFromOtherSession(args)
-                && args.size() > 1
-                && args.get(1) instanceof Map<?, ?> map
-                && map.get("id") instanceof Long id) {
-            addEntry(id, MirroredEntry.of(toDict(map)));
+    private void onCreate(boolean isOtherSession, Object entry) {
+        if (isOtherSession && entry instanceof Map<?, ?> map && map.get("id") instanceof Long id) {
+            addEntry(id, MirroredEntry.of(map));
         }
     }
 
@@ -125,45 +96,43 @@ final class MetaApiWatcher {
      * Fetches an untracked entry, because another session may have joined one that only the relay
      * held.
      */
-    private void onMemberAdded(List<Object> args) {
-        if (isFromOtherSession(args)
-                && args.size() > 1
-                && args.get(1) instanceof Long id
-                && !entries.containsKey(id)) {
+    private void onMemberAdded(boolean isOtherSession, Object entry) {
+        if (isOtherSession && entry instanceof Long id && !entries.containsKey(id)) {
             fetchEntry(id);
         }
     }
 
     /** Treats an entry as removed if the relay is its only remaining member. */
-    private void onMemberRemoved(List<Object> args) {
-        if (isFromOtherSession(args)
-                && args.size() > 1
-                && args.get(1) instanceof Long id
-                && entries.containsKey(id)) {
-            client.callProcedure(
-                    kind.metaPrefix + kind.listMembersProcedure,
-                    Payload.of(id),
-                    response -> {
-                        if (response instanceof Message.Result result
-                                && result.payload().args().equals(List.of(ownSessionOnly()))) {
-                            removeEntry(id);
-                        }
-                    });
+    private void onMemberRemoved(boolean isOtherSession, Object entry) {
+        if (isOtherSession && entry instanceof Long id && entries.containsKey(id)) {
+            query(kind.listMembersProcedure, id, members -> onMembersListed(id, members));
         }
     }
 
-    private List<Object> ownSessionOnly() {
-        return List.of(client.sessionId());
-    }
-
-    private void onDelete(List<Object> args) {
-        if (args.size() > 1 && args.get(1) instanceof Long id) {
+    private void onMembersListed(long id, List<Object> result) {
+        if (result.equals(List.of(List.of(client.sessionId())))) {
             removeEntry(id);
         }
     }
 
-    private boolean isFromOtherSession(List<Object> args) {
-        return !args.isEmpty() && !args.get(0).equals(client.sessionId());
+    /**
+     * Calls a meta procedure for an entry. The callback receives no arguments if the call fails.
+     */
+    private void query(String procedure, long id, Consumer<List<Object>> onResult) {
+        client.callProcedure(
+                kind.metaPrefix + procedure,
+                Payload.of(id),
+                response -> onResult.accept(resultArgs(response)));
+    }
+
+    private static List<Object> resultArgs(Message response) {
+        return response instanceof Message.Result result ? result.payload().args() : List.of();
+    }
+
+    private void onDelete(boolean isOtherSession, Object entry) {
+        if (entry instanceof Long id) {
+            removeEntry(id);
+        }
     }
 
     private void onListResponse(Message response) {
@@ -176,7 +145,7 @@ final class MetaApiWatcher {
             }
             onQueryCompleted();
         } else {
-            onRejected(response);
+            checkResponse(response);
         }
     }
 
@@ -188,17 +157,14 @@ final class MetaApiWatcher {
 
     private void fetchEntry(long id) {
         pendingQueries++;
-        client.callProcedure(
-                kind.metaPrefix + "get",
-                Payload.of(id),
-                response -> {
-                    if (response instanceof Message.Result result
-                            && !result.payload().args().isEmpty()
-                            && result.payload().args().get(0) instanceof Map<?, ?> map) {
-                        addEntry(id, MirroredEntry.of(toDict(map)));
-                    }
-                    onQueryCompleted();
-                });
+        query("get", id, result -> onEntryFetched(id, result));
+    }
+
+    private void onEntryFetched(long id, List<Object> result) {
+        if (!result.isEmpty() && result.getFirst() instanceof Map<?, ?> map) {
+            addEntry(id, MirroredEntry.of(map));
+        }
+        onQueryCompleted();
     }
 
     /**
@@ -217,8 +183,8 @@ final class MetaApiWatcher {
         unconfirmedIds.remove(id);
         boolean isTracked = false;
         if (!entry.uri().isReserved() && !entry.uri().equals(RelayElection.TOPIC)) {
-            for (Listener listener : listeners) {
-                isTracked |= listener.onEntryAdded(entry);
+            for (RouteMirror mirror : mirrors) {
+                isTracked |= mirror.onEntryAdded(entry);
             }
         }
         if (isTracked) {
@@ -229,11 +195,7 @@ final class MetaApiWatcher {
     private void removeEntry(long id) {
         MirroredEntry entry = entries.remove(id);
         if (entry != null) {
-            listeners.forEach(listener -> listener.onEntryRemoved(entry));
+            mirrors.forEach(mirror -> mirror.onEntryRemoved(entry));
         }
-    }
-
-    private static Dict toDict(Map<?, ?> map) {
-        return Dict.of("entry", map).dict("entry");
     }
 }

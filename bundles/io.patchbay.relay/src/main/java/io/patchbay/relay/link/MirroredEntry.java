@@ -4,6 +4,8 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
+import java.util.Map;
+
 /**
  * A registration or subscription held by other clients on one of the two routers.
  *
@@ -11,7 +13,8 @@ import io.patchbay.wamp.Uri;
  */
 record MirroredEntry(Uri uri, MatchPolicy match, String invoke) {
     /** Creates an entry from the details returned by the meta API. */
-    static MirroredEntry of(Dict details) {
+    static MirroredEntry of(Map<?, ?> map) {
+        Dict details = Dict.of("entry", map).dict("entry");
         return new MirroredEntry(
                 Uri.of(details.string("uri", "")),
                 MatchPolicy.of(details),

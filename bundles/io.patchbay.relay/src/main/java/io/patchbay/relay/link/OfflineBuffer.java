@@ -45,8 +45,7 @@ final class OfflineBuffer {
         while (!tasks.isEmpty()) {
             tasks.remove().run();
         }
-        bytes = 0;
-        isBuffering = false;
+        clear();
     }
 
     /** Discards the buffered tasks, stops buffering and returns the number discarded. */

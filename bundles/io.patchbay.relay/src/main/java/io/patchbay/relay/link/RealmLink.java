@@ -13,7 +13,6 @@ import io.patchbay.api.transport.EventLoopExecutor.Timer;
 import io.patchbay.relay.spec.CryptosignKeySpec;
 import io.patchbay.relay.spec.RealmSpec;
 import io.patchbay.relay.spec.RelaySpec;
-import io.patchbay.support.retry.Backoff;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.Message;
@@ -23,12 +22,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Links a local realm to the realm of the same name on a remote router. Maintains a session in each
@@ -51,8 +51,7 @@ public final class RealmLink {
     private final RelayClient remoteClient = new RelayClient();
     private final OfflineBuffer offlineBuffer;
     private final RelayElection election;
-    private final MirrorSet mirrors;
-    private final RemoteListener remoteListener = new RemoteListener();
+    private final RouteMirrors mirrors;
     private @Nullable RawSession localSession;
     private @Nullable RemoteSession remoteSession;
     private @Nullable Timer retryTimer;
@@ -77,25 +76,16 @@ public final class RealmLink {
     /**
      * The dependencies shared by all links.
      *
+     * @param serializer supplies the preferred serializer, or {@code null} if none is installed
      * @param agent the agent string sent in HELLO
      * @param worker the executor for blocking work such as reading files
      */
     public record Context(
             LocalSessions sessions,
             ClientTransport transport,
-            SerializerSelector formats,
+            Supplier<@Nullable Serializer> serializer,
             String agent,
             Executor worker) {}
-
-    /** Selects one of the installed serializers. */
-    @FunctionalInterface
-    public interface SerializerSelector {
-        /**
-         * Returns the preferred serializer for a remote router, or {@code null} if none is
-         * installed.
-         */
-        @Nullable Serializer preferred();
-    }
 
     public RealmLink(RelaySpec relay, RealmSpec realm, Context context) {
         this.relay = relay;
@@ -104,34 +94,26 @@ public final class RealmLink {
         this.loop = context.transport().loop();
         this.name = relay.name() + " (" + realm.uri() + ")";
         this.rejectionLog = new RejectionLog(name);
-        this.offlineBuffer = new OfflineBuffer(relay.outageBufferBytes());
+        this.offlineBuffer = new OfflineBuffer(relay.outage().maxBytes());
         long id = Ids.random();
         this.election =
-                new RelayElection(id, localClient, remoteClient, loop, new ElectionListener());
-        var forwardingOptions = new ForwardingOptions(id);
+                new RelayElection(
+                        id,
+                        localClient,
+                        remoteClient,
+                        loop,
+                        this::startForwarding,
+                        this::onStandby);
+        var shared =
+                new MessageForwarder.Shared(
+                        loop, new ForwardingOptions(id), counters, rejectionLog);
         var out =
                 new MessageForwarder(
-                        localClient,
-                        remoteClient,
-                        forwardingOptions,
-                        offlineBuffer,
-                        loop,
-                        counters,
-                        counters.callsOut,
-                        counters.eventsOut,
-                        rejectionLog);
+                        localClient, remoteClient, offlineBuffer, counters.out, shared);
         var in =
                 new MessageForwarder(
-                        remoteClient,
-                        localClient,
-                        forwardingOptions,
-                        new OfflineBuffer(0),
-                        loop,
-                        counters,
-                        counters.callsIn,
-                        counters.eventsIn,
-                        rejectionLog);
-        this.mirrors = new MirrorSet(realm, out, in, rejectionLog);
+                        remoteClient, localClient, new OfflineBuffer(0), counters.in, shared);
+        this.mirrors = new RouteMirrors(realm, out, in);
     }
 
     /** Starts connecting. Thread-safe. */
@@ -161,9 +143,9 @@ public final class RealmLink {
             return;
         }
         state = State.CONNECTING;
-        Serializer serializer = context.formats().preferred();
+        Serializer serializer = context.serializer().get();
         if (serializer == null) {
-            onConnectFailed(new IOException("no serializer is deployed"));
+            onDisconnected("no serializer is deployed");
             return;
         }
         context.worker().execute(() -> connect(serializer));
@@ -171,28 +153,25 @@ public final class RealmLink {
 
     private void connect(Serializer serializer) {
         try {
-            CryptosignKeySpec key = realm.key().orElse(null);
-            CryptosignSigner signer = key == null ? null : CryptosignSigner.of(key);
-            context.transport()
-                    .connect(
-                            relay.connectOptions(),
-                            serializer,
-                            loop,
-                            connection -> onConnected(connection, serializer, signer),
-                            this::onConnectFailed);
+            CryptosignKeySpec key = realm.cryptosign().orElse(null);
+            CryptosignSigner signer = key == null ? null : new CryptosignSigner(key, relay.base());
+            Function<Connection, ConnectionHandler> onOpen =
+                    connection ->
+                            onConnected(new RemoteSession(connection, serializer, signer, this));
+            ClientTransport transport = context.transport();
+            transport.connect(
+                    relay.connectOptions(), serializer, loop, onOpen, this::onConnectFailed);
         } catch (IOException | RuntimeException e) {
             loop.execute(() -> onConnectFailed(e));
         }
     }
 
-    private ConnectionHandler onConnected(
-            Connection connection, Serializer serializer, @Nullable CryptosignSigner signer) {
-        var newSession = new RemoteSession(connection, serializer, realm, signer, remoteListener);
+    private ConnectionHandler onConnected(RemoteSession newSession) {
         remoteSession = newSession;
         if (isStopped) {
             newSession.close();
         } else {
-            newSession.sendHello(context.agent());
+            newSession.sendHello(realm, context.agent());
         }
         return newSession;
     }
@@ -201,39 +180,44 @@ public final class RealmLink {
         onDisconnected(cause.getMessage() == null ? cause.toString() : cause.getMessage());
     }
 
-    /** Handles callbacks from the remote session. */
-    private final class RemoteListener implements RemoteSession.Listener {
-        @Override
-        public void onJoined(RemoteSession source, long id, Dict welcome) {
-            boolean supportsCancel =
-                    welcome.dict("roles")
-                            .dict("dealer")
-                            .dict("features")
-                            .bool("call_canceling", false);
-            remoteClient.open(id, supportsCancel, source);
-            counters.connects.increment();
-            onRemoteJoined();
+    /**
+     * Joins the local realm and starts the election once the remote session is established.
+     *
+     * @param welcome {@code WELCOME.Details}
+     */
+    void onRemoteJoined(RemoteSession source, long id, Dict welcome) {
+        Dict features = welcome.dict("roles").dict("dealer").dict("features");
+        remoteClient.open(id, features.bool("call_canceling", false), source);
+        counters.connects.increment();
+        cancel(outageTimer);
+        outageTimer = null;
+        boolean isNew = localSession == null;
+        if (isNew && !joinLocalRealm()) {
+            restart("realm " + realm.uri() + " does not exist on the local router");
+            return;
         }
-
-        @Override
-        public void onMessage(Message message) {
-            remoteClient.receive(message);
+        attempts = 0;
+        if (isReadingPaused && remoteSession != null) {
+            remoteSession.setReading(false);
         }
+        election.start(isNew);
+    }
 
-        @Override
-        public void onDrained() {
-            if (localSession != null) {
-                localSession.drained();
-            }
+    void onRemoteMessage(Message message) {
+        remoteClient.receive(message);
+    }
+
+    void onRemoteDrained() {
+        if (localSession != null) {
+            localSession.drained();
         }
+    }
 
-        @Override
-        public void onClosed(RemoteSession source, String reason) {
-            if (remoteSession == source) {
-                remoteSession = null;
-                onRemoteLost();
-                onDisconnected(reason);
-            }
+    void onRemoteClosed(RemoteSession source, String reason) {
+        if (remoteSession == source) {
+            remoteSession = null;
+            onRemoteLost();
+            onDisconnected(reason);
         }
     }
 
@@ -270,34 +254,13 @@ public final class RealmLink {
         }
     }
 
-    private void onRemoteJoined() {
-        cancel(outageTimer);
-        outageTimer = null;
-        boolean isNew = localSession == null;
-        if (isNew && !joinLocalRealm()) {
-            restart("realm " + realm.uri() + " does not exist on the local router");
-            return;
-        }
-        attempts = 0;
-        if (isReadingPaused && remoteSession != null) {
-            remoteSession.setReading(false);
-        }
-        election.start(isNew);
-    }
-
     private boolean joinLocalRealm() {
-        var identity =
-                new Identity(
-                        "relay." + relay.name(), Identity.TRUSTED, "local", "patchbay", Dict.EMPTY);
+        String authid = "relay." + relay.name();
+        var identity = new Identity(authid, Identity.TRUSTED, "local", "patchbay", Dict.EMPTY);
+        Dict roles = Dict.of(RemoteSession.ROLES);
+        LocalSessions sessions = context.sessions();
         RawSession opened =
-                context.sessions()
-                        .open(
-                                realm.uri(),
-                                identity,
-                                Dict.of(RemoteSession.ROLES),
-                                loop,
-                                new LocalHandler())
-                        .orElse(null);
+                sessions.open(realm.uri(), identity, roles, loop, new LocalHandler()).orElse(null);
         localSession = opened;
         if (opened != null) {
             localClient.open(
@@ -311,22 +274,13 @@ public final class RealmLink {
         return opened != null;
     }
 
-    /** Starts or stops forwarding according to the election result. */
-    private final class ElectionListener implements RelayElection.Listener {
-        @Override
-        public void onElected() {
-            RealmLink.this.startForwarding();
-        }
-
-        @Override
-        public void onStandby(String reason) {
-            if (isForwarding) {
-                restart(reason);
-            } else if (state != State.STANDBY) {
-                state = State.STANDBY;
-                currentError = reason;
-                LOG.info("Relay {} is on standby: {}", name, reason);
-            }
+    private void onStandby(String reason) {
+        if (isForwarding) {
+            restart(reason);
+        } else if (state != State.STANDBY) {
+            state = State.STANDBY;
+            currentError = reason;
+            LOG.info("Relay {} is on standby: {}", name, reason);
         }
     }
 
@@ -347,13 +301,12 @@ public final class RealmLink {
     /** Periodically retries rejected registrations and subscriptions. */
     private void scheduleMirrorRetry() {
         cancel(retryTimer);
-        retryTimer =
-                loop.schedule(
-                        () -> {
-                            mirrors.retry();
-                            scheduleMirrorRetry();
-                        },
-                        relay.backoffMin());
+        retryTimer = loop.schedule(this::retryMirrors, relay.reconnect().backoffMin());
+    }
+
+    private void retryMirrors() {
+        mirrors.retry();
+        scheduleMirrorRetry();
     }
 
     /** Fails or cancels in-flight calls and starts buffering after the remote session is lost. */
@@ -365,7 +318,7 @@ public final class RealmLink {
         outboundCalls.forEach(ForwardedCall::failOnDisconnect);
         inboundCalls.forEach(ForwardedCall::cancel);
         if (localSession != null && outageTimer == null) {
-            outageTimer = loop.schedule(this::onOutageTimeout, relay.maxOutage());
+            outageTimer = loop.schedule(this::onOutageTimeout, relay.outage().maxTime());
         }
         if (localSession != null) {
             offlineBuffer.startBuffering();
@@ -395,9 +348,9 @@ public final class RealmLink {
         }
         currentError = reason;
         state = State.DISCONNECTED;
-        if (relay.isReconnectEnabled()) {
+        if (relay.reconnect().enabled()) {
             attempts++;
-            if (attempts == relay.attemptsBeforeError()) {
+            if (attempts == relay.reconnect().maxRetries()) {
                 LOG.error(
                         "Relay {}: {} consecutive connection attempts failed: {}; still retrying",
                         name,
@@ -405,17 +358,8 @@ public final class RealmLink {
                         reason);
             }
             cancel(retryTimer);
-            retryTimer = loop.schedule(this::connect, reconnectDelay());
+            retryTimer = loop.schedule(this::connect, relay.reconnect().delay(attempts));
         }
-    }
-
-    /** Returns the exponential backoff delay, with jitter if configured. */
-    private Duration reconnectDelay() {
-        var backoff = new Backoff(relay.backoffMin(), relay.backoffMax());
-        return Duration.ofNanos(
-                relay.isJittered()
-                        ? backoff.jitteredDelayNanos(attempts)
-                        : backoff.delayNanos(attempts));
     }
 
     /** Closes both sessions and schedules a reconnect if enabled. */
@@ -467,6 +411,10 @@ public final class RealmLink {
         return counters;
     }
 
+    public RelaySpec relay() {
+        return relay;
+    }
+
     public RealmSpec realm() {
         return realm;
     }
@@ -482,10 +430,10 @@ public final class RealmLink {
         status.put("uri", realm.uri().toString());
         status.put("state", state.name().toLowerCase(Locale.ROOT));
         status.put("error", currentError());
-        status.put("calls_out", counters.callsOut.sum());
-        status.put("calls_in", counters.callsIn.sum());
-        status.put("events_out", counters.eventsOut.sum());
-        status.put("events_in", counters.eventsIn.sum());
+        status.put("calls_out", counters.out.calls.sum());
+        status.put("calls_in", counters.in.calls.sum());
+        status.put("events_out", counters.out.events.sum());
+        status.put("events_in", counters.in.events.sum());
         status.put("dropped", counters.dropped.sum());
         return status;
     }

@@ -27,7 +27,11 @@ final class RejectionLog {
         String reason = error.error().toString();
         if (!reason.equals(rejections.get(subject)) && rejections.size() < MAX_ENTRIES) {
             rejections.put(subject, reason);
-            LOG.warn("Relay {}: request for {} was rejected: {}", linkName, subject, reason);
+            LOG.warn(
+                    "Relay {}: a router rejected the request for {}: {}",
+                    linkName,
+                    subject,
+                    reason);
             updateSummary();
         }
     }
@@ -37,11 +41,6 @@ final class RejectionLog {
         if (rejections.remove(subject) != null) {
             updateSummary();
         }
-    }
-
-    void clear() {
-        rejections.clear();
-        updateSummary();
     }
 
     private void updateSummary() {

@@ -30,10 +30,10 @@ final class RelayClient {
     interface EntryHandler {
         void onEvent(Message.Event event);
 
-        void onInvocation(Message.Invocation invocation);
+        default void onInvocation(Message.Invocation invocation) {}
 
         /** Signals that the router has revoked the subscription or registration. */
-        void onRevoked();
+        default void onRevoked() {}
     }
 
     private final Map<Long, Consumer<Message>> pendingRequests = new HashMap<>();
@@ -114,17 +114,30 @@ final class RelayClient {
         request(id -> new Message.Call(id, Dict.EMPTY, uri, payload), onResponse);
     }
 
+    /** Subscribes to a topic on the relay's own behalf. */
+    void subscribe(Uri topic, EntryHandler handler, Consumer<Message> onResponse) {
+        request(id -> new Message.Subscribe(id, Dict.EMPTY, topic), handler, onResponse);
+    }
+
+    /** Sends a SUBSCRIBE or REGISTER and installs the handler if the router accepts it. */
+    void request(
+            LongFunction<Message.ToRouter> factory,
+            EntryHandler handler,
+            Consumer<Message> onResponse) {
+        Consumer<Message> install =
+                response -> {
+                    if (response instanceof Message.Subscribed subscribed) {
+                        subscriptions.put(subscribed.subscription(), handler);
+                    } else if (response instanceof Message.Registered registered) {
+                        registrations.put(registered.registration(), handler);
+                    }
+                };
+        request(factory, install.andThen(onResponse));
+    }
+
     private long nextRequestId() {
         lastRequestId = Ids.next(lastRequestId);
         return lastRequestId;
-    }
-
-    void addSubscription(long subscription, EntryHandler handler) {
-        subscriptions.put(subscription, handler);
-    }
-
-    void addRegistration(long registration, EntryHandler handler) {
-        registrations.put(registration, handler);
     }
 
     /** Returns whether one publication could arrive through several subscriptions. */
@@ -177,8 +190,8 @@ final class RelayClient {
         return invocations.get(id);
     }
 
-    void addInvocation(long id, ForwardedCall forwardedCall) {
-        invocations.put(id, forwardedCall);
+    void addInvocation(long id, ForwardedCall call) {
+        invocations.put(id, call);
     }
 
     void removeInvocation(long invocation) {
@@ -186,10 +199,10 @@ final class RelayClient {
     }
 
     /** Sends a forwarded call, or returns {@code false} if it exceeds the router's size limit. */
-    boolean call(ForwardedCall forwardedCall, Dict options, Uri procedure, Payload payload) {
+    boolean call(ForwardedCall call, Dict options, Uri procedure, Payload payload) {
         long id = nextRequestId();
-        forwardedCall.setCallId(id);
-        calls.put(id, forwardedCall);
+        call.setCallId(id);
+        calls.put(id, call);
         boolean isSent = send(new Message.Call(id, options, procedure, payload));
         if (!isSent) {
             calls.remove(id);
@@ -220,20 +233,18 @@ final class RelayClient {
             }
             case Message.Error m -> handleError(m);
             case Message.Interrupt m -> {
-                ForwardedCall forwardedCall = invocations.get(m.request());
-                if (forwardedCall != null) {
-                    forwardedCall.interrupt(m.options());
+                ForwardedCall call = invocations.get(m.request());
+                if (call != null) {
+                    call.interrupt(m.options());
                 }
             }
             case Message.Published m -> completeRequest(m.request(), m);
             case Message.Subscribed m -> completeRequest(m.request(), m);
             case Message.Registered m -> completeRequest(m.request(), m);
-            case Message.Unsubscribed m ->
-                    handleRemoval(
-                            m.request(), m, subscriptions, m.details().integer("subscription", 0));
-            case Message.Unregistered m ->
-                    handleRemoval(
-                            m.request(), m, registrations, m.details().integer("registration", 0));
+            case Message.Unsubscribed m when m.request() != 0 -> completeRequest(m.request(), m);
+            case Message.Unregistered m when m.request() != 0 -> completeRequest(m.request(), m);
+            case Message.Unsubscribed m -> revoke(subscriptions, m.details(), "subscription");
+            case Message.Unregistered m -> revoke(registrations, m.details(), "registration");
             default -> {} // other messages are not relevant to a relay
         }
     }
@@ -241,20 +252,20 @@ final class RelayClient {
     private void handleResult(Message.Result result) {
         boolean isProgress =
                 !result.details().isEmpty() && result.details().bool("progress", false);
-        ForwardedCall forwardedCall =
+        ForwardedCall call =
                 isProgress ? calls.get(result.request()) : calls.remove(result.request());
-        if (forwardedCall != null) {
-            forwardedCall.forwardResult(result, isProgress);
+        if (call != null) {
+            call.forwardResult(result, isProgress);
         } else {
             completeRequest(result.request(), result);
         }
     }
 
     private void handleError(Message.Error error) {
-        ForwardedCall forwardedCall =
+        ForwardedCall call =
                 error.requestType() == Message.CALL ? calls.remove(error.request()) : null;
-        if (forwardedCall != null) {
-            forwardedCall.forwardError(error);
+        if (call != null) {
+            call.forwardError(error);
         } else {
             completeRequest(error.request(), error);
         }
@@ -267,12 +278,10 @@ final class RelayClient {
         }
     }
 
-    private void handleRemoval(
-            long request, Message message, Map<Long, EntryHandler> handlers, long revokedId) {
-        EntryHandler handler = request == 0 ? handlers.remove(revokedId) : null;
+    private static void revoke(Map<Long, EntryHandler> handlers, Dict details, String idKey) {
+        EntryHandler handler = handlers.remove(details.integer(idKey, 0));
         if (handler != null) {
             handler.onRevoked();
         }
-        completeRequest(request, message);
     }
 }

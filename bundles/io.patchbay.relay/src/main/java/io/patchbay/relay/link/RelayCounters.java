@@ -4,10 +4,19 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** The counters of a realm link. Updated on its event loop and readable from any thread. */
 public final class RelayCounters {
-    public final LongAdder callsOut = new LongAdder();
-    public final LongAdder callsIn = new LongAdder();
-    public final LongAdder eventsOut = new LongAdder();
-    public final LongAdder eventsIn = new LongAdder();
+    /** The calls and events forwarded in one direction. */
+    public static final class Traffic {
+        public final String direction;
+        public final LongAdder calls = new LongAdder();
+        public final LongAdder events = new LongAdder();
+
+        Traffic(String direction) {
+            this.direction = direction;
+        }
+    }
+
+    public final Traffic out = new Traffic("out");
+    public final Traffic in = new Traffic("in");
 
     /** Messages dropped because of an outage or the message size limit. */
     public final LongAdder dropped = new LongAdder();

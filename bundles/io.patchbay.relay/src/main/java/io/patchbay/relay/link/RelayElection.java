@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * Elects one active relay among those that link the same two realms, in either direction. Two
@@ -34,7 +35,8 @@ final class RelayElection {
     private final RelayClient localClient;
     private final RelayClient remoteClient;
     private final EventLoopExecutor loop;
-    private final Listener listener;
+    private final Runnable onElected;
+    private final Consumer<String> onStandby;
     private final Map<Long, Candidate> candidates = new HashMap<>();
     private State state = State.READY;
     private boolean isTopicUnavailable;
@@ -51,24 +53,20 @@ final class RelayElection {
         LEAVING
     }
 
-    /** Receives the election result. */
-    interface Listener {
-        /** Signals that this relay should forward messages. */
-        void onElected();
-
-        /**
-         * Signals that this relay must not forward messages.
-         *
-         * @param reason a human-readable reason
-         */
-        void onStandby(String reason);
-    }
-
     /** Another relay from which a heartbeat was received. */
     private static final class Candidate {
+        private final long id;
         private long lastLocalHeartbeat;
         private long lastRemoteHeartbeat;
         private State state = State.READY;
+
+        Candidate(long id) {
+            this.id = id;
+        }
+
+        boolean outranks(long otherId, long now) {
+            return isAliveInBothRealms(now) && (state == State.CARRYING || id < otherId);
+        }
 
         boolean isAliveInBothRealms(long now) {
             return lastLocalHeartbeat != 0
@@ -83,17 +81,23 @@ final class RelayElection {
         }
     }
 
+    /**
+     * @param onElected runs when this relay must forward messages
+     * @param onStandby receives the reason when this relay must not forward messages
+     */
     RelayElection(
             long id,
             RelayClient localClient,
             RelayClient remoteClient,
             EventLoopExecutor loop,
-            Listener listener) {
+            Runnable onElected,
+            Consumer<String> onStandby) {
         this.id = id;
         this.localClient = localClient;
         this.remoteClient = remoteClient;
         this.loop = loop;
-        this.listener = listener;
+        this.onElected = onElected;
+        this.onStandby = onStandby;
     }
 
     /** Starts the election once both sessions are established. */
@@ -107,7 +111,10 @@ final class RelayElection {
 
     /** Suspends heartbeats while the remote session is down. */
     void pause() {
-        cancelTimer();
+        if (timer != null) {
+            timer.cancel();
+            timer = null;
+        }
     }
 
     /** Gives up the active role after the link has left the local realm. */
@@ -120,30 +127,22 @@ final class RelayElection {
      * timeout.
      */
     void leave() {
-        cancelTimer();
+        pause();
         state = State.LEAVING;
         publishState();
     }
 
-    private void cancelTimer() {
-        if (timer != null) {
-            timer.cancel();
-            timer = null;
-        }
-    }
-
     private void schedule(Duration delay, Runnable task) {
-        cancelTimer();
+        pause();
         timer = loop.schedule(task, delay);
     }
 
     private void subscribe(RelayClient client, Runnable onSubscribed) {
-        client.request(
-                request -> new Message.Subscribe(request, Dict.EMPTY, TOPIC),
+        client.subscribe(
+                TOPIC,
+                new HeartbeatHandler(client),
                 response -> {
-                    if (response instanceof Message.Subscribed subscribed) {
-                        client.addSubscription(
-                                subscribed.subscription(), new HeartbeatHandler(client));
+                    if (response instanceof Message.Subscribed) {
                         onSubscribed.run();
                     } else {
                         isTopicUnavailable = true;
@@ -187,9 +186,6 @@ final class RelayElection {
         }
 
         @Override
-        public void onInvocation(Message.Invocation invocation) {}
-
-        @Override
         public void onRevoked() {
             isTopicUnavailable = true;
         }
@@ -198,12 +194,12 @@ final class RelayElection {
     private void onHeartbeat(RelayClient client, long relayId, String stateName) {
         long now = loop.nanoTime() | 1;
         if (relayId == id) {
-            cancelTimer();
-            listener.onStandby("the relay connects the realm to itself");
+            pause();
+            onStandby.accept("the relay connects the realm to itself");
             return;
         }
         boolean isNew = !candidates.containsKey(relayId);
-        Candidate candidate = candidates.computeIfAbsent(relayId, key -> new Candidate());
+        Candidate candidate = candidates.computeIfAbsent(relayId, Candidate::new);
         if (client == localClient) {
             candidate.lastLocalHeartbeat = now;
         } else {
@@ -235,16 +231,9 @@ final class RelayElection {
     private void elect() {
         long now = loop.nanoTime() | 1;
         candidates.values().removeIf(candidate -> candidate.isExpired(now));
-        boolean mustStandBy =
-                candidates.entrySet().stream()
-                        .filter(entry -> entry.getValue().isAliveInBothRealms(now))
-                        .anyMatch(
-                                entry ->
-                                        entry.getValue().state == State.CARRYING
-                                                || entry.getKey() < id);
-        if (mustStandBy) {
+        if (candidates.values().stream().anyMatch(other -> other.outranks(id, now))) {
             schedule(HEARTBEAT_INTERVAL, this::heartbeat);
-            listener.onStandby("another relay is active between the same realms");
+            onStandby.accept("another relay is active between the same realms");
         } else {
             becomeActive();
         }
@@ -265,7 +254,7 @@ final class RelayElection {
         if (isNew) {
             publishState();
         }
-        listener.onElected();
+        onElected.run();
         if (!isTopicUnavailable) {
             schedule(HEARTBEAT_INTERVAL, this::heartbeat);
         }

@@ -20,67 +20,45 @@ import org.slf4j.LoggerFactory;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** A WAMP client session on the remote router. Confined to the link's event loop. */
 final class RemoteSession implements ConnectionHandler, RelayClient.MessageSender {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteSession.class);
 
+    private static final List<String> PUBSUB =
+            List.of("publisher_identification", "payload_passthru_mode");
+    private static final List<String> RPC =
+            List.of(
+                    "progressive_call_results",
+                    "progressive_call_invocations",
+                    "call_canceling",
+                    "caller_identification",
+                    "payload_passthru_mode");
+
     /** The roles and features that a relay announces in both realms. */
     static final Map<String, Object> ROLES =
             Map.of(
-                    "publisher",
-                            features(
-                                    "publisher_identification",
-                                    "publisher_exclusion",
-                                    "payload_passthru_mode"),
+                    "publisher", features(PUBSUB, "publisher_exclusion"),
                     "subscriber",
                             features(
-                                    "publisher_identification",
+                                    PUBSUB,
                                     "pattern_based_subscription",
-                                    "subscription_revocation",
-                                    "payload_passthru_mode"),
-                    "caller",
-                            features(
-                                    "progressive_call_results",
-                                    "progressive_call_invocations",
-                                    "call_canceling",
-                                    "caller_identification",
-                                    "payload_passthru_mode"),
+                                    "subscription_revocation"),
+                    "caller", features(RPC),
                     "callee",
                             features(
-                                    "progressive_call_results",
-                                    "progressive_call_invocations",
-                                    "call_canceling",
-                                    "caller_identification",
+                                    RPC,
                                     "pattern_based_registration",
                                     "shared_registration",
-                                    "registration_revocation",
-                                    "payload_passthru_mode"));
+                                    "registration_revocation"));
 
     private final Connection connection;
     private final MessageCodec codec;
-    private final RealmSpec realm;
     private final @Nullable CryptosignSigner signer;
-    private final Listener listener;
+    private final RealmLink link;
     private boolean isEstablished;
     private String closeReason = "the connection was lost";
-
-    /** Receives the session's messages and lifecycle events. */
-    interface Listener {
-        /**
-         * Signals that the session is established.
-         *
-         * @param welcome {@code WELCOME.Details}
-         */
-        void onJoined(RemoteSession remote, long session, Dict welcome);
-
-        void onMessage(Message message);
-
-        void onDrained();
-
-        /** Signals that the session and its connection are closed. */
-        void onClosed(RemoteSession remote, String reason);
-    }
 
     /**
      * Creates a session on an open connection.
@@ -90,35 +68,30 @@ final class RemoteSession implements ConnectionHandler, RelayClient.MessageSende
     RemoteSession(
             Connection connection,
             Serializer serializer,
-            RealmSpec realm,
             @Nullable CryptosignSigner signer,
-            Listener listener) {
+            RealmLink link) {
         this.connection = connection;
         this.codec = serializer.codec(new CodecCache());
-        this.realm = realm;
         this.signer = signer;
-        this.listener = listener;
+        this.link = link;
     }
 
-    private static Map<String, Object> features(String... names) {
+    private static Map<String, Object> features(List<String> common, String... specific) {
         var features = new LinkedHashMap<String, Object>();
-        for (String name : names) {
-            features.put(name, true);
-        }
+        Stream.concat(common.stream(), Stream.of(specific))
+                .forEach(name -> features.put(name, true));
         return Map.of("features", features);
     }
 
-    void sendHello(String agent) {
+    void sendHello(RealmSpec realm, String agent) {
         var details = new LinkedHashMap<String, Object>();
         details.put("roles", ROLES);
         details.put("agent", agent);
         realm.authid().ifPresent(authid -> details.put("authid", authid));
-        realm.key()
-                .ifPresent(
-                        key -> {
-                            details.put("authmethods", List.of("cryptosign"));
-                            details.put("authextra", Map.of("pubkey", key.publicKey()));
-                        });
+        if (realm.cryptosign().isPresent()) {
+            details.put("authmethods", List.of("cryptosign"));
+            details.put("authextra", Map.of("pubkey", realm.cryptosign().get().pubkey()));
+        }
         send(new Message.Hello(realm.uri(), Dict.of(details)));
     }
 
@@ -154,7 +127,7 @@ final class RemoteSession implements ConnectionHandler, RelayClient.MessageSende
                 send(new Message.Goodbye(Dict.EMPTY, WampError.GOODBYE_AND_OUT));
                 connection.close(CloseReason.NORMAL);
             } else if (isEstablished) {
-                listener.onMessage(message);
+                link.onRemoteMessage(message);
             } else {
                 handleHandshake(message);
             }
@@ -170,19 +143,16 @@ final class RemoteSession implements ConnectionHandler, RelayClient.MessageSende
                     send(new Message.Authenticate(signer.signChallenge(m.extra()), Dict.EMPTY));
             case Message.Welcome m -> {
                 isEstablished = true;
-                listener.onJoined(this, m.session(), m.details());
+                link.onRemoteJoined(this, m.session(), m.details());
             }
             case Message.Abort m -> {
-                closeReason =
-                        "the remote router rejected the session: "
-                                + m.reason()
-                                + " "
-                                + m.details().string("message", "");
+                String detail = m.reason() + " " + m.details().string("message", "");
+                closeReason = "the remote router rejected the session: " + detail;
                 connection.close(CloseReason.NORMAL);
             }
             default ->
                     abort(
-                            "the remote router sent unexpected message type "
+                            "the remote router sent message type "
                                     + message.type()
                                     + " before WELCOME");
         }
@@ -190,11 +160,8 @@ final class RemoteSession implements ConnectionHandler, RelayClient.MessageSende
 
     private void abort(String reason) {
         closeReason = reason;
-        send(
-                new Message.Abort(
-                        Dict.of("message", "the relay received an invalid message"),
-                        WampError.PROTOCOL_VIOLATION,
-                        Payload.EMPTY));
+        Dict details = Dict.of("message", "the relay received an invalid message");
+        send(new Message.Abort(details, WampError.PROTOCOL_VIOLATION, Payload.EMPTY));
         connection.close(CloseReason.PROTOCOL_VIOLATION);
     }
 
@@ -213,7 +180,7 @@ final class RemoteSession implements ConnectionHandler, RelayClient.MessageSende
 
     @Override
     public void drained() {
-        listener.onDrained();
+        link.onRemoteDrained();
     }
 
     @Override
@@ -223,6 +190,6 @@ final class RemoteSession implements ConnectionHandler, RelayClient.MessageSende
 
     @Override
     public void closed() {
-        listener.onClosed(this, closeReason);
+        link.onRemoteClosed(this, closeReason);
     }
 }

@@ -1,22 +1,34 @@
 package io.patchbay.relay.spec;
 
+import static io.patchbay.support.spec.RecordBinder.require;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * The cryptosign key pair with which a relay authenticates.
- *
- * @param publicKey 32 bytes in hexadecimal
- * @param source the source of the private key
- * @param value the environment variable name, the file path or the private key itself
+ * The cryptosign key pair with which a relay authenticates. Keys are 32 bytes in hexadecimal.
+ * Exactly one source of the private key is set.
  */
-public record CryptosignKeySpec(String publicKey, Source source, String value) {
+public record CryptosignKeySpec(
+        String pubkey,
+        Optional<String> privkeyEnvVar,
+        Optional<String> privkeyFile,
+        Optional<String> privkey) {
+    /** Describes the format of a key or challenge in error messages. */
+    public static final String KEY_FORMAT = "32 bytes in hexadecimal";
+
     private static final Pattern KEY = Pattern.compile("[0-9a-fA-F]{64}");
 
-    /** The sources of a private key. The lower-case names are fields of the relay specification. */
-    public enum Source {
-        PRIVKEY_ENV_VAR,
-        PRIVKEY_FILE,
-        PRIVKEY
+    public CryptosignKeySpec {
+        require(isKey(pubkey), "pubkey", KEY_FORMAT);
+        require(privkey.isEmpty() || isKey(privkey.get()), "privkey", KEY_FORMAT);
+        long count =
+                Stream.of(privkeyEnvVar, privkeyFile, privkey).flatMap(Optional::stream).count();
+        require(count == 1, "privkey", "exactly one of privkey_env_var, privkey_file and privkey");
     }
 
     /** Returns whether the string is 32 bytes in hexadecimal. */
@@ -24,9 +36,31 @@ public record CryptosignKeySpec(String publicKey, Source source, String value) {
         return KEY.matcher(text).matches();
     }
 
+    /**
+     * Reads the private key from its source. May block.
+     *
+     * @param base the directory against which a relative file name is resolved
+     * @throws IOException if the key is missing or invalid
+     */
+    public String loadKey(Path base) throws IOException {
+        if (privkey.isPresent()) {
+            return privkey.get();
+        }
+        String source = privkeyFile.or(() -> privkeyEnvVar).orElseThrow();
+        String key =
+                privkeyFile.isPresent()
+                        ? Files.readString(base.resolve(source))
+                        : System.getenv(source);
+        if (key == null || !isKey(key.strip())) {
+            throw new IOException(
+                    "the private key in " + source + " is missing or is not " + KEY_FORMAT);
+        }
+        return key.strip();
+    }
+
     /** Returns only the public key. */
     @Override
     public String toString() {
-        return publicKey;
+        return pubkey;
     }
 }

@@ -1,6 +1,9 @@
 package io.patchbay.relay.spec;
 
+import static io.patchbay.support.spec.RecordBinder.require;
+
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.UriRule;
 
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +16,14 @@ import java.util.Optional;
 public record RealmSpec(
         Uri uri,
         Optional<String> authid,
-        Optional<CryptosignKeySpec> key,
-        List<RelayRoute> procedures,
-        List<RelayRoute> topics) {}
+        Optional<CryptosignKeySpec> cryptosign,
+        List<RelayRoute.Procedure> procedures,
+        List<RelayRoute.Topic> topics) {
+    public RealmSpec {
+        require(uri.isValid(UriRule.LOOSE), "uri", "a valid realm URI");
+        require(
+                authid.isPresent() == cryptosign.isPresent(),
+                authid.isPresent() ? "cryptosign" : "authid",
+                "both authid and cryptosign, or neither for anonymous authentication");
+    }
+}

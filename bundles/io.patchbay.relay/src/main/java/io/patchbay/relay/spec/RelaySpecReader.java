@@ -5,14 +5,10 @@ import static io.patchbay.support.spec.RecordBinder.require;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.transport.ConnectOptions;
-import io.patchbay.relay.spec.CryptosignKeySpec.Source;
 import io.patchbay.support.spec.IgnoredKeys;
 import io.patchbay.support.spec.RecordBinder;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 import io.patchbay.support.spec.WhenAbsent;
-import io.patchbay.wamp.MatchPolicy;
-import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.UriRule;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,9 +17,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
-/** Parses and validates relay specifications. The nested records describe Bondy's format. */
+/** Parses and validates relay specifications. The records describe Bondy's format. */
 public final class RelaySpecReader {
     private static final int MAX_MESSAGE_BYTES = 1 << 24;
 
@@ -34,25 +29,9 @@ public final class RelaySpecReader {
         TLS
     }
 
-    enum BackoffType {
-        JITTER,
-        NORMAL
-    }
-
     enum Verify {
         VERIFY_PEER,
         VERIFY_NONE
-    }
-
-    enum Direction {
-        OUT,
-        IN,
-        BOTH
-    }
-
-    enum Mode {
-        STATIC,
-        DYNAMIC
     }
 
     @IgnoredKeys({
@@ -76,22 +55,18 @@ public final class RelaySpecReader {
             @WhenAbsent("5s") Duration timeout,
             @WhenAbsent("infinity") String maxFrameSize,
             Ping ping,
-            Reconnect reconnect,
-            Outage outage,
-            List<Realm> realms) {
+            RelaySpec.Reconnect reconnect,
+            RelaySpec.Outage outage,
+            List<RealmSpec> realms) {
         static final RecordBinder<Document> BINDER = new RecordBinder<>(Document.class);
 
         Document {
             require(name.matches("[A-Za-z0-9_-]{1,64}"), "name", "1 to 64 letters, digits, _ or -");
+            int port = endpoint.matches(".+:[0-9]{1,5}") ? port(endpoint) : 0;
+            require(port > 0 && port <= 65_535, "endpoint", "host:port");
+            long uris = realms.stream().map(RealmSpec::uri).distinct().count();
             require(
-                    endpoint.matches(".+:[0-9]{1,5}")
-                            && port(endpoint) > 0
-                            && port(endpoint) <= 65_535,
-                    "endpoint",
-                    "host:port");
-            require(
-                    !realms.isEmpty()
-                            && realms.stream().map(Realm::uri).distinct().count() == realms.size(),
+                    uris > 0 && uris == realms.size(),
                     "realms",
                     "a non-empty list of distinct realms");
         }
@@ -119,104 +94,6 @@ public final class RelaySpecReader {
             @WhenAbsent(value = "2", min = 1, max = 100) Optional<Integer> maxAttempts,
             @WhenAbsent(value = "2", min = 1, max = 100) int maxRetries) {}
 
-    record Reconnect(
-            @WhenAbsent("true") boolean enabled,
-            @WhenAbsent("100") int maxRetries,
-            @WhenAbsent("5s") Duration backoffMin,
-            @WhenAbsent("60s") Duration backoffMax,
-            @WhenAbsent("jitter") BackoffType backoffType) {
-        Reconnect {
-            require(backoffMin.isPositive(), "backoff_min", "a positive duration");
-            require(backoffMax.compareTo(backoffMin) >= 0, "backoff_max", "at least backoff_min");
-        }
-    }
-
-    record Outage(
-            @WhenAbsent("30s") Duration maxTime,
-            @WhenAbsent(value = "8MiB", max = 1 << 30) int maxBytes) {}
-
-    record Realm(
-            Uri uri,
-            Optional<String> authid,
-            Optional<Cryptosign> cryptosign,
-            List<Procedure> procedures,
-            List<Topic> topics) {
-        Realm {
-            require(uri.isValid(UriRule.LOOSE), "uri", "a valid realm URI");
-            require(
-                    authid.isPresent() == cryptosign.isPresent(),
-                    authid.isPresent() ? "cryptosign" : "authid",
-                    "both authid and cryptosign, or neither for anonymous authentication");
-        }
-    }
-
-    record Cryptosign(
-            String pubkey,
-            Optional<String> privkeyEnvVar,
-            Optional<String> privkeyFile,
-            Optional<String> privkey) {
-        Cryptosign {
-            require(CryptosignKeySpec.isKey(pubkey), "pubkey", "32 bytes in hexadecimal");
-            require(
-                    privkey.map(CryptosignKeySpec::isKey).orElse(true),
-                    "privkey",
-                    "32 bytes in hexadecimal");
-            require(
-                    Stream.of(privkeyEnvVar, privkeyFile, privkey)
-                                    .filter(Optional::isPresent)
-                                    .count()
-                            == 1,
-                    "privkey",
-                    "exactly one of privkey_env_var, privkey_file and privkey");
-        }
-
-        CryptosignKeySpec toSpec(Path base) {
-            if (privkeyFile.isPresent()) {
-                return new CryptosignKeySpec(
-                        pubkey, Source.PRIVKEY_FILE, base.resolve(privkeyFile.get()).toString());
-            }
-            return privkey.isPresent()
-                    ? new CryptosignKeySpec(pubkey, Source.PRIVKEY, privkey.get())
-                    : new CryptosignKeySpec(
-                            pubkey, Source.PRIVKEY_ENV_VAR, privkeyEnvVar.orElseThrow());
-        }
-    }
-
-    record Procedure(
-            Uri uri,
-            @WhenAbsent("exact") MatchPolicy match,
-            @WhenAbsent("out") Direction direction,
-            @WhenAbsent("dynamic") Mode registration) {
-        Procedure {
-            requirePattern(uri);
-        }
-
-        RelayRoute toRoute() {
-            return new Topic(uri, match, direction, registration, false).toRoute();
-        }
-    }
-
-    record Topic(
-            Uri uri,
-            @WhenAbsent("exact") MatchPolicy match,
-            @WhenAbsent("out") Direction direction,
-            @WhenAbsent("static") Mode subscription,
-            @WhenAbsent("false") boolean retain) {
-        Topic {
-            requirePattern(uri);
-        }
-
-        RelayRoute toRoute() {
-            return new RelayRoute(
-                    uri,
-                    match,
-                    direction != Direction.IN,
-                    direction != Direction.OUT,
-                    subscription == Mode.STATIC,
-                    retain);
-        }
-    }
-
     /** Creates a reader that resolves relative file paths against the given directory. */
     public RelaySpecReader(Path base) {
         this.base = base;
@@ -240,19 +117,14 @@ public final class RelaySpecReader {
             source.getSection("ping").get("idle_timeout", "interval");
             source.getSection("ping").get("max_attempts", "max_retries");
         }
-        Reconnect reconnect = relay.reconnect;
         return new RelaySpec(
                 relay.name,
                 relay.enabled,
                 connectOptions(relay, source),
-                reconnect.enabled,
-                reconnect.maxRetries,
-                reconnect.backoffMin,
-                reconnect.backoffMax,
-                reconnect.backoffType == BackoffType.JITTER,
-                relay.outage.maxTime,
-                relay.outage.maxBytes,
-                relay.realms.stream().map(this::toSpec).toList(),
+                relay.reconnect,
+                relay.outage,
+                relay.realms,
+                base,
                 source.asMap());
     }
 
@@ -297,21 +169,5 @@ public final class RelaySpecReader {
             }
         }
         return versions.isEmpty() ? List.of("TLSv1.3") : List.copyOf(versions);
-    }
-
-    private RealmSpec toSpec(Realm realm) {
-        return new RealmSpec(
-                realm.uri,
-                realm.authid,
-                realm.cryptosign.map(key -> key.toSpec(base)),
-                realm.procedures.stream().map(Procedure::toRoute).toList(),
-                realm.topics.stream().map(Topic::toRoute).toList());
-    }
-
-    private static void requirePattern(Uri uri) {
-        require(
-                uri.isValidPattern(UriRule.LOOSE) && !uri.isReserved(),
-                "uri",
-                "a valid, non-reserved URI or pattern");
     }
 }

@@ -49,8 +49,7 @@ class RelaySpecReaderTest {
         assertThat(spec.connectOptions().tls().orElseThrow().versions())
                 .containsExactly("TLSv1.2", "TLSv1.3");
         RelayRoute route = spec.realms().getFirst().topics().getFirst();
-        assertThat(route.isOutbound()).isTrue();
-        assertThat(route.isInbound()).isFalse();
+        assertThat(route.direction()).isEqualTo(RelayRoute.Direction.OUT);
         assertThat(route.isStatic()).isTrue();
     }
 
@@ -100,7 +99,9 @@ class RelaySpecReaderTest {
     })
     void routeCoversOnlySubsetPatterns(
             String route, MatchPolicy match, String pattern, MatchPolicy policy, boolean covers) {
-        var tested = new RelayRoute(Uri.of(route), match, true, true, false, false);
+        var tested =
+                new RelayRoute.Procedure(
+                        Uri.of(route), match, RelayRoute.Direction.BOTH, RelayRoute.Mode.DYNAMIC);
 
         assertThat(tested.covers(Uri.of(pattern), policy)).isEqualTo(covers);
     }

@@ -15,30 +15,29 @@ import java.util.Map;
  * other, and forwards the invocations and events that they receive. Confined to the link's event
  * loop.
  */
-final class Mirror implements MetaApiWatcher.Listener {
-    private final EntryKind kind;
+final class RouteMirror {
+    private final MirroredEntryKind kind;
     private final RelayRoute route;
     private final MessageForwarder forwarder;
-    private final RejectionLog rejectionLog;
+    private final boolean isRetained;
     private final Map<MirroredEntry.Key, ProxyEntry> proxies = new LinkedHashMap<>();
 
     /** The mirror for the opposite direction of the same route, or {@code null}. */
-    private @Nullable Mirror reverse;
+    private @Nullable RouteMirror reverse;
 
     /**
      * Creates a mirror.
      *
      * @param forwarder the forwarder whose source client holds the proxies
      */
-    Mirror(
-            EntryKind kind,
-            RelayRoute route,
-            MessageForwarder forwarder,
-            RejectionLog rejectionLog) {
-        this.kind = kind;
+    RouteMirror(RelayRoute route, MessageForwarder forwarder) {
+        this.kind =
+                route instanceof RelayRoute.Topic
+                        ? MirroredEntryKind.SUBSCRIPTION
+                        : MirroredEntryKind.REGISTRATION;
         this.route = route;
         this.forwarder = forwarder;
-        this.rejectionLog = rejectionLog;
+        this.isRetained = route instanceof RelayRoute.Topic topic && topic.retain();
         if (route.isStatic()) {
             var staticEntry = new MirroredEntry(route.uri(), route.match(), "");
             proxies.put(staticEntry.key(), new ProxyEntry(staticEntry));
@@ -46,17 +45,14 @@ final class Mirror implements MetaApiWatcher.Listener {
     }
 
     /** Pairs the two mirrors of a bidirectional route. */
-    void pair(Mirror other) {
+    void pair(RouteMirror other) {
         reverse = other;
         other.reverse = this;
     }
 
-    EntryKind kind() {
-        return kind;
-    }
-
-    RelayRoute route() {
-        return route;
+    /** Returns whether this mirror depends on the entries of the given kind on a router. */
+    boolean follows(MirroredEntryKind entryKind, RelayClient watched) {
+        return kind == entryKind && client() != watched && !route.isStatic();
     }
 
     /** Returns the client that holds the proxies. */
@@ -80,8 +76,8 @@ final class Mirror implements MetaApiWatcher.Listener {
                 .forEach(ProxyEntry::create);
     }
 
-    @Override
-    public boolean onEntryAdded(MirroredEntry entry) {
+    /** Handles a new entry and returns whether its removal must be reported. */
+    boolean onEntryAdded(MirroredEntry entry) {
         if (!route.covers(entry.uri(), entry.match()) || isMirroredInReverse(entry)) {
             return false;
         }
@@ -100,22 +96,16 @@ final class Mirror implements MetaApiWatcher.Listener {
      * both ways would create a call loop.
      */
     private boolean isMirroredInReverse(MirroredEntry entry) {
-        return kind == EntryKind.REGISTRATION
+        return kind == MirroredEntryKind.REGISTRATION
                 && reverse != null
                 && reverse.proxies.containsKey(entry.key());
     }
 
-    @Override
-    public void onEntryRemoved(MirroredEntry entry) {
+    void onEntryRemoved(MirroredEntry entry) {
         ProxyEntry proxy = proxies.remove(entry.key());
         if (proxy != null) {
             proxy.remove();
         }
-    }
-
-    /** Returns the number of active proxies. */
-    int size() {
-        return (int) proxies.values().stream().filter(proxy -> proxy.id != 0).count();
     }
 
     private final class ProxyEntry implements RelayClient.EntryHandler {
@@ -131,12 +121,10 @@ final class Mirror implements MetaApiWatcher.Listener {
         void create() {
             id = 0;
             isRejected = false;
-            client().request(
-                            request -> kind.createRequest(request, options(), entry.uri()),
-                            this::onResponse);
+            client().request(this::createRequest, this, this::onResponse);
         }
 
-        private Dict options() {
+        private Message.ToRouter createRequest(long request) {
             var options = new LinkedHashMap<String, Object>();
             if (entry.match() != MatchPolicy.EXACT) {
                 options.put("match", entry.match().wireName());
@@ -144,27 +132,23 @@ final class Mirror implements MetaApiWatcher.Listener {
             if (!entry.invoke().isEmpty() && !entry.invoke().equals("single")) {
                 options.put("invoke", entry.invoke());
             }
-            return Dict.of(options);
+            return kind == MirroredEntryKind.REGISTRATION
+                    ? new Message.Register(request, Dict.of(options), entry.uri())
+                    : new Message.Subscribe(request, Dict.of(options), entry.uri());
         }
 
         private void onResponse(Message response) {
             switch (response) {
-                case Message.Subscribed m -> {
-                    id = m.subscription();
-                    client().addSubscription(id, this);
-                }
-                case Message.Registered m -> {
-                    id = m.registration();
-                    client().addRegistration(id, this);
-                }
+                case Message.Subscribed m -> id = m.subscription();
+                case Message.Registered m -> id = m.registration();
                 case Message.Error m -> {
                     isRejected = true;
-                    rejectionLog.add(entry.toString(), m);
+                    forwarder.rejections().add(entry.toString(), m);
                     return;
                 }
                 default -> {}
             }
-            rejectionLog.remove(entry.toString());
+            forwarder.rejections().remove(entry.toString());
             if (isRemoved) {
                 remove();
             }
@@ -173,7 +157,7 @@ final class Mirror implements MetaApiWatcher.Listener {
         void remove() {
             isRemoved = true;
             if (id != 0 && client().isOpen()) {
-                if (kind == EntryKind.REGISTRATION) {
+                if (kind == MirroredEntryKind.REGISTRATION) {
                     client().unregister(id);
                 } else {
                     client().unsubscribe(id);
@@ -183,7 +167,7 @@ final class Mirror implements MetaApiWatcher.Listener {
 
         @Override
         public void onEvent(Message.Event event) {
-            forwarder.forwardEvent(entry.uri(), entry.match(), route.isRetained(), event);
+            forwarder.forwardEvent(entry.uri(), entry.match(), isRetained, event);
         }
 
         @Override

@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Tests the assignment of a relay to one node of a cluster. */
-class RelayRegistryTest {
+class RelayManagerTest {
     private static final Map<String, RelaySpec> SPECS =
             Map.of(
                     "core",
@@ -50,13 +50,13 @@ class RelayRegistryTest {
     private final class Member implements Cluster, ClientTransport {
         private final Node self;
         private final ManualLoop loop = new ManualLoop();
-        private final RelayRegistry relays;
+        private final RelayManager relays;
         private int connectAttempts;
 
         Member(String name) {
             self = new Node(name, 1);
             relays =
-                    new RelayRegistry(
+                    new RelayManager(
                             new RealmLink.Context(
                                     null, this, () -> StubSerializer.JSON, "", Runnable::run));
             relays.setCluster(this);

@@ -14,7 +14,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /** The relays running on this node. In a cluster, each relay runs on one node. Thread-safe. */
-final class RelayRegistry {
+final class RelayManager {
     private static final int STOP_TIMEOUT_S = 3;
 
     private final RealmLink.Context context;
@@ -23,7 +23,7 @@ final class RelayRegistry {
 
     private record RunningRelay(RelaySpec spec, List<RealmLink> links) {}
 
-    RelayRegistry(RealmLink.Context context) {
+    RelayManager(RealmLink.Context context) {
         this.context = context;
     }
 
@@ -36,8 +36,12 @@ final class RelayRegistry {
         cluster = newCluster;
     }
 
-    private boolean isLocalOwner(String name) {
-        return cluster == null || cluster.isLocalOwner("relay " + name);
+    private boolean runsHere(RelaySpec spec) {
+        return spec.isEnabled() && (cluster == null || cluster.isLocalOwner(taskName(spec)));
+    }
+
+    private static String taskName(RelaySpec spec) {
+        return "relay " + spec.name();
     }
 
     /**
@@ -49,16 +53,13 @@ final class RelayRegistry {
             RelaySpec desired = specs.get(relay.spec.name());
             if (desired == null
                     || !desired.json().equals(relay.spec.json())
-                    || !desired.isEnabled()
-                    || !isLocalOwner(desired.name())) {
+                    || !runsHere(desired)) {
                 running.remove(relay.spec.name());
                 stop(relay.links);
             }
         }
         for (RelaySpec spec : specs.values()) {
-            if (spec.isEnabled()
-                    && isLocalOwner(spec.name())
-                    && !running.containsKey(spec.name())) {
+            if (runsHere(spec) && !running.containsKey(spec.name())) {
                 List<RealmLink> links =
                         spec.realms().stream()
                                 .map(realm -> new RealmLink(spec, realm, context))
@@ -81,15 +82,12 @@ final class RelayRegistry {
     }
 
     synchronized void close() {
-        running.values().forEach(relay -> stop(relay.links));
-        running.clear();
+        apply(Map.of());
     }
 
-    /** Returns the links of the local relays by relay name. */
-    synchronized Map<String, List<RealmLink>> links() {
-        var links = new TreeMap<String, List<RealmLink>>();
-        running.forEach((name, relay) -> links.put(name, relay.links));
-        return links;
+    /** Returns the links of all local relays. */
+    synchronized List<RealmLink> links() {
+        return running.values().stream().flatMap(relay -> relay.links.stream()).toList();
     }
 
     /** Returns the status of a relay as seen by this node. */
@@ -105,7 +103,7 @@ final class RelayRegistry {
             status.put("status", spec.isEnabled() ? "elsewhere" : "stopped");
         }
         if (cluster != null && spec.isEnabled()) {
-            status.put("node", cluster.owner("relay " + spec.name()).name());
+            status.put("node", cluster.owner(taskName(spec)).name());
         }
         return status;
     }
