@@ -18,6 +18,7 @@ import io.patchbay.wamp.codec.MessageCodec;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,9 @@ class MisbehavingRemoteRouterTest {
     private final RelayFixture routers = new RelayFixture(1);
     private final List<Message> received = new ArrayList<>();
     private FakeRouter fakeRouter;
+
+    /** The ID of the only registration that the fake router's meta API reports. */
+    private long remoteRegistration = 1;
 
     @AfterEach
     void closeAndCheckForLeaks() {
@@ -73,6 +77,8 @@ class MisbehavingRemoteRouterTest {
                         reply(new Message.Registered(m.request(), ID_OFFSET + m.request()));
                 case Message.Subscribe m ->
                         reply(new Message.Subscribed(m.request(), ID_OFFSET + m.request()));
+                case Message.Call m ->
+                        reply(new Message.Result(m.request(), Dict.EMPTY, metaResult(m)));
                 default -> {}
             }
             received.add(message);
@@ -89,6 +95,13 @@ class MisbehavingRemoteRouterTest {
 
         @Override
         public void closed() {}
+    }
+
+    private Payload metaResult(Message.Call call) {
+        return Payload.of(
+                call.procedure().toString().equals("wamp.registration.list")
+                        ? Map.of("exact", List.of(remoteRegistration))
+                        : Map.of("id", remoteRegistration, "uri", "com.example"));
     }
 
     private RealmLink relay() {
@@ -179,5 +192,26 @@ class MisbehavingRemoteRouterTest {
         TestClient client = routers.client(0);
         client.call("com.example");
         assertThat(client.next(Message.Error.class).error()).isEqualTo(WampError.NO_SUCH_PROCEDURE);
+    }
+
+    @Test
+    void keepsMirrorWhenRegistrationHasNewIdAfterReconnect() {
+        var transport =
+                new RelayFixture.InMemoryTransport(
+                        routers.router(0), routers.router(0).loop(1), FakeRouter::new);
+        routers.relay(0, transport, List.of(RelayFixture.route("com.", "prefix", "in")), List.of());
+
+        transport.cut();
+        remoteRegistration = 2;
+        transport.restore();
+        routers.advance(Duration.ofSeconds(5));
+        TestClient client = routers.client(0);
+        client.call("com.example");
+        routers.settle();
+
+        assertThat(received.getLast())
+                .isInstanceOfSatisfying(
+                        Message.Call.class,
+                        call -> assertThat(call.procedure()).hasToString("com.example"));
     }
 }

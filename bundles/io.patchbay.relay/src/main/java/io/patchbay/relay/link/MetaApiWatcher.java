@@ -4,6 +4,8 @@ import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -27,6 +29,9 @@ final class MetaApiWatcher {
 
     /** Entries from the previous session that have not yet been found in the current one. */
     private final Set<Long> unconfirmedIds = new HashSet<>();
+
+    /** The number of IDs per entry. A router may assign a new ID during an outage. */
+    private final Map<MirroredEntry.Key, Integer> idCounts = new HashMap<>();
 
     private int pendingQueries;
     private boolean isRejected;
@@ -188,13 +193,19 @@ final class MetaApiWatcher {
             }
         }
         if (isTracked) {
-            entries.put(id, entry);
+            idCounts.merge(entry.key(), 1, Integer::sum);
+            release(entries.put(id, entry));
         }
     }
 
     private void removeEntry(long id) {
-        MirroredEntry entry = entries.remove(id);
-        if (entry != null) {
+        release(entries.remove(id));
+    }
+
+    /** Reports an entry as removed once no ID refers to it. */
+    private void release(@Nullable MirroredEntry entry) {
+        if (entry != null && idCounts.merge(entry.key(), -1, Integer::sum) == 0) {
+            idCounts.remove(entry.key());
             mirrors.forEach(mirror -> mirror.onEntryRemoved(entry));
         }
     }
