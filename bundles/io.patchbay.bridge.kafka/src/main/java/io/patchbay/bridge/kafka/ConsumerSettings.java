@@ -40,14 +40,12 @@ record ConsumerSettings(
         config.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
         config.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, SESSION_TIMEOUT_MS);
         config.putAll(clientConfig);
-        config.put(
-                ConsumerConfig.CLIENT_ID_CONFIG,
-                clientConfig.get("client.id") + "-" + mapping + "-" + shard);
-        config.put(
-                ConsumerConfig.GROUP_ID_CONFIG, options.getString("group", "patchbay-" + mapping));
-        config.put(
-                ConsumerConfig.AUTO_OFFSET_RESET_CONFIG,
-                options.getChoice("begin", "earliest", "latest"));
+        String clientId = clientConfig.get("client.id") + "-" + mapping + "-" + shard;
+        String group = options.getString("group", "patchbay-" + mapping);
+        String begin = options.getChoice("begin", "earliest", "latest");
+        config.put(ConsumerConfig.CLIENT_ID_CONFIG, clientId);
+        config.put(ConsumerConfig.GROUP_ID_CONFIG, group);
+        config.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, begin);
         config.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
         config.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
         boolean skipCorruptRecords =
@@ -56,9 +54,7 @@ record ConsumerSettings(
     }
 
     Consumer<byte[], byte[]> open() {
-        return KafkaClientFactory.create(
-                () ->
-                        new KafkaConsumer<>(
-                                config, new ByteArrayDeserializer(), new ByteArrayDeserializer()));
+        var bytes = new ByteArrayDeserializer();
+        return KafkaClientFactory.create(() -> new KafkaConsumer<>(config, bytes, bytes));
     }
 }

@@ -3,7 +3,7 @@ package io.patchbay.bridge.kafka;
 import java.math.BigInteger;
 
 /** The Fowler-Noll-Vo (FNV) hash functions. Results are unsigned. */
-final class Fnv {
+final class FnvHash {
     private static final long MASK_32 = 0xffff_ffffL;
     private static final BigInteger MASK_128 =
             BigInteger.ONE.shiftLeft(128).subtract(BigInteger.ONE);
@@ -11,7 +11,7 @@ final class Fnv {
     private static final BigInteger BASIS_128 =
             new BigInteger("6c62272e07bb014262b821756295c58d", 16);
 
-    private Fnv() {}
+    private FnvHash() {}
 
     /** Returns the hash modulo the number of partitions. */
     static int partition(String algorithm, byte[] bytes, int partitions) {
@@ -23,7 +23,7 @@ final class Fnv {
             case "fnv64a" -> (int) Long.remainderUnsigned(hash64(bytes, true), partitions);
             case "fnv128" -> remainder(hash128(bytes, false), partitions);
             case "fnv128a" -> remainder(hash128(bytes, true), partitions);
-            default -> throw new IllegalArgumentException(algorithm);
+            default -> throw new IllegalArgumentException("unknown partitioner " + algorithm);
         };
     }
 

@@ -12,27 +12,18 @@ import java.util.Optional;
 /**
  * A connection to one or more Kafka clusters, which mappings select by {@code client_id}. Each
  * mapping has its own producer or consumer, configured from its options.
+ *
+ * @param topicAliases topic aliases available to mapping expressions
  */
-final class KafkaBrokerConnection implements BrokerConnection {
+record KafkaBrokerConnection(
+        Map<String, KafkaClusterClient> clusters, Map<String, Object> topicAliases)
+        implements BrokerConnection {
     static final String DEFAULT_CLIENT_ID = "default";
 
     private static final String CLIENT_ID = "client_id";
 
-    private final Map<String, KafkaCluster> clusters;
-    private final Map<String, Object> topicAliases;
-
-    /**
-     * Creates a connection.
-     *
-     * @param topicAliases topic aliases available to mapping expressions
-     */
-    KafkaBrokerConnection(Map<String, KafkaCluster> clusters, Map<String, Object> topicAliases) {
-        this.clusters = clusters;
-        this.topicAliases = topicAliases;
-    }
-
-    private KafkaCluster selectCluster(ConfigReader options) {
-        KafkaCluster cluster = clusters.get(options.getString(CLIENT_ID, DEFAULT_CLIENT_ID));
+    private KafkaClusterClient selectCluster(ConfigReader options) {
+        KafkaClusterClient cluster = clusters.get(options.getString(CLIENT_ID, DEFAULT_CLIENT_ID));
         if (cluster == null) {
             throw options.invalid(CLIENT_ID, "one of " + clusters.keySet());
         }
@@ -41,26 +32,24 @@ final class KafkaBrokerConnection implements BrokerConnection {
 
     @Override
     public Sink sink(String mapping, ConfigReader options) {
-        KafkaCluster cluster = selectCluster(options);
-        return new KafkaSink(
-                new ProducerSettings(mapping, options, cluster.clientConfig()),
-                PartitionSelector.of(options),
-                cluster::isTopicMissing);
+        KafkaClusterClient cluster = selectCluster(options);
+        var settings = new ProducerSettings(mapping, options, cluster.clientConfig());
+        return new KafkaSink(settings, PartitionSelector.of(options), cluster);
     }
 
     @Override
     public Source source(String mapping, int shard, ConfigReader options, RecordHandler handler)
             throws Exception {
-        KafkaCluster cluster = selectCluster(options);
+        KafkaClusterClient cluster = selectCluster(options);
         var settings = ConsumerSettings.of(mapping, shard, options, cluster.clientConfig());
         cluster.requireTopics(settings.topics());
-        return KafkaSource.start(settings, handler);
+        return new KafkaSource(settings, handler).start();
     }
 
     @Override
     public Optional<String> currentError() {
         return clusters.values().stream()
-                .map(KafkaCluster::currentError)
+                .map(KafkaClusterClient::currentError)
                 .flatMap(Optional::stream)
                 .findFirst();
     }
@@ -72,6 +61,6 @@ final class KafkaBrokerConnection implements BrokerConnection {
 
     @Override
     public void close() {
-        clusters.values().forEach(KafkaCluster::close);
+        clusters.values().forEach(KafkaClusterClient::close);
     }
 }

@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Builds the Kafka configuration shared by producers, consumers and admin clients: bootstrap
@@ -53,16 +55,12 @@ final class KafkaClientSettings {
     }
 
     private static List<String> endpoints(ConfigReader settings) {
-        List<String> endpoints =
-                settings.value("endpoints") instanceof String text && text.startsWith("[")
-                        ? BONDY_ENDPOINT
-                                .matcher(text)
-                                .results()
-                                .map(endpoint -> endpoint.group(1) + ":" + endpoint.group(2))
-                                .toList()
-                        : settings.getStringList("endpoints");
-        if (endpoints.isEmpty()
-                || !endpoints.stream().allMatch(endpoint -> ENDPOINT.matcher(endpoint).matches())) {
+        List<String> endpoints = settings.getStringList("endpoints");
+        if (settings.value("endpoints") instanceof String text && text.startsWith("[")) {
+            Stream<MatchResult> matches = BONDY_ENDPOINT.matcher(text).results();
+            endpoints = matches.map(match -> match.group(1) + ":" + match.group(2)).toList();
+        }
+        if (endpoints.isEmpty() || !endpoints.stream().allMatch(ENDPOINT.asMatchPredicate())) {
             throw settings.invalid("endpoints", "broker addresses such as kafka.example.com:9092");
         }
         return endpoints;
@@ -72,11 +70,10 @@ final class KafkaClientSettings {
         Optional<String> caCertificate = readPem(settings, "tls_ca_file");
         Optional<String> certificate = readPem(settings, "tls_certificate_file");
         Optional<String> key = readPem(settings, "tls_key_file");
-        caCertificate.ifPresent(
-                pem -> {
-                    config.put(SslConfigs.SSL_TRUSTSTORE_TYPE_CONFIG, "PEM");
-                    config.put(SslConfigs.SSL_TRUSTSTORE_CERTIFICATES_CONFIG, pem);
-                });
+        if (caCertificate.isPresent()) {
+            config.put(SslConfigs.SSL_TRUSTSTORE_TYPE_CONFIG, "PEM");
+            config.put(SslConfigs.SSL_TRUSTSTORE_CERTIFICATES_CONFIG, caCertificate.get());
+        }
         if (certificate.isPresent() != key.isPresent()) {
             throw settings.invalid(
                     "tls_key_file", "both tls_certificate_file and tls_key_file, or neither");
@@ -90,42 +87,38 @@ final class KafkaClientSettings {
     }
 
     private static Optional<String> readPem(ConfigReader settings, String key) {
-        return settings.findString(key)
-                .map(
-                        file -> {
-                            try {
-                                return Files.readString(Path.of(file));
-                            } catch (IOException e) {
-                                throw settings.invalid(key, "a readable PEM file");
-                            }
-                        });
+        if (!settings.has(key)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(Files.readString(Path.of(settings.getString(key))));
+        } catch (IOException e) {
+            throw settings.invalid(key, "a readable PEM file");
+        }
     }
 
     private static boolean configureSasl(ConfigReader settings, Map<String, Object> config) {
         String mechanism =
                 settings.getChoice(
                         "sasl", "none", "plain", "scram-sha-256", "scram-sha-512", "oauthbearer");
+        if (mechanism.equals("none")) {
+            return false;
+        }
         String jaasConfig =
                 switch (mechanism) {
-                    case "none" -> "";
                     case "plain" -> passwordJaasConfig(PlainLoginModule.class, settings);
                     case "oauthbearer" -> configureOAuthBearer(settings, config);
                     default -> passwordJaasConfig(ScramLoginModule.class, settings);
                 };
-        if (jaasConfig.isEmpty()) {
-            return false;
-        }
         config.put(SaslConfigs.SASL_MECHANISM, mechanism.toUpperCase(Locale.ROOT));
         config.put(SaslConfigs.SASL_JAAS_CONFIG, jaasConfig);
         return true;
     }
 
     private static String passwordJaasConfig(Class<?> module, ConfigReader settings) {
-        return "%s required username=%s password=%s;"
-                .formatted(
-                        module.getName(),
-                        quote(settings.getString("username")),
-                        quote(settings.getString("password")));
+        String username = quote(settings.getString("username"));
+        String password = quote(settings.getString("password"));
+        return module.getName() + " required username=" + username + " password=" + password + ";";
     }
 
     /**
@@ -133,31 +126,26 @@ final class KafkaClientSettings {
      * the JAAS configuration.
      */
     private static String configureOAuthBearer(ConfigReader settings, Map<String, Object> config) {
-        var jaasConfig =
-                new StringBuilder(OAuthBearerLoginModule.class.getName()).append(" required");
+        String module = OAuthBearerLoginModule.class.getName() + " required";
+        String username = quote(settings.getString("username"));
         Optional<String> tokenUrl = settings.findString("token_url");
-        if (tokenUrl.isPresent()) {
-            config.put(SaslConfigs.SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL, tokenUrl.get());
-            allowTokenUrl(tokenUrl.get());
-            // The default validator verifies signatures, which is the broker's task and requires
-            // an additional library.
-            config.put(
-                    SaslConfigs.SASL_OAUTHBEARER_JWT_VALIDATOR_CLASS,
-                    ClientJwtValidator.class.getName());
-            config.put(
-                    SaslConfigs.SASL_LOGIN_CALLBACK_HANDLER_CLASS,
-                    "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler");
-            jaasConfig.append(" clientId=").append(quote(settings.getString("username")));
-            jaasConfig.append(" clientSecret=").append(quote(settings.getString("password")));
-            settings.findString("scope")
-                    .ifPresent(scope -> jaasConfig.append(" scope=").append(quote(scope)));
-        } else {
+        if (tokenUrl.isEmpty()) {
             // Use an unsigned token, for brokers on a trusted network.
-            jaasConfig
-                    .append(" unsecuredLoginStringClaim_sub=")
-                    .append(quote(settings.getString("username")));
+            return module + " unsecuredLoginStringClaim_sub=" + username + ";";
         }
-        return jaasConfig.append(';').toString();
+        config.put(SaslConfigs.SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL, tokenUrl.get());
+        allowTokenUrl(tokenUrl.get());
+        // The default validator verifies signatures, which is the broker's task and requires
+        // an additional library.
+        config.put(
+                SaslConfigs.SASL_OAUTHBEARER_JWT_VALIDATOR_CLASS,
+                ClientJwtValidator.class.getName());
+        config.put(
+                SaslConfigs.SASL_LOGIN_CALLBACK_HANDLER_CLASS,
+                "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler");
+        String secret = quote(settings.getString("password"));
+        String scope = settings.findString("scope").map(name -> " scope=" + quote(name)).orElse("");
+        return module + " clientId=" + username + " clientSecret=" + secret + scope + ";";
     }
 
     /**

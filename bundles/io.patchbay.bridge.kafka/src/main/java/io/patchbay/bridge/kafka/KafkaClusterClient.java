@@ -20,8 +20,8 @@ import java.util.concurrent.ExecutionException;
  * The client configuration of a Kafka cluster and an admin client for health and topic checks.
  * Thread-safe.
  */
-final class KafkaCluster implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(KafkaCluster.class);
+final class KafkaClusterClient implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(KafkaClusterClient.class);
     private static final int REQUEST_TIMEOUT_MS = 5000;
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
@@ -44,12 +44,16 @@ final class KafkaCluster implements AutoCloseable {
      *
      * @param name the name from which client IDs are derived
      */
-    KafkaCluster(String name, ConfigReader settings) {
+    KafkaClusterClient(String name, ConfigReader settings) {
         this.clientConfig = KafkaClientSettings.of(name, settings);
         this.autoCreateTopics = settings.getBoolean("allow_topic_auto_creation", false);
         IGNORED_BONDY_SETTINGS.stream()
                 .filter(settings::has)
-                .forEach(key -> LOG.warn("Ignoring unsupported setting {}", settings.get(key)));
+                .forEach(
+                        key ->
+                                LOG.warn(
+                                        "Ignoring unsupported Kafka setting {}",
+                                        settings.get(key)));
         this.admin = KafkaClientFactory.create(() -> Admin.create(clientConfig));
         this.healthCheck = new KafkaHealthCheck(admin);
     }

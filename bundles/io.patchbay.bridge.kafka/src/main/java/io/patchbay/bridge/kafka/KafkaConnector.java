@@ -8,6 +8,7 @@ import org.osgi.service.component.annotations.Component;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Bridge connector for Apache Kafka, based on the official Java client. */
 @Component(property = BridgeConnector.NAME + "=kafka")
@@ -17,14 +18,17 @@ public final class KafkaConnector implements BridgeConnector {
     @Override
     public void validateSettings(ConfigReader settings) {
         settings.getSection("topics").asMap();
-        if (settings.has(CLIENTS)) {
-            ConfigReader clients = settings.getSection(CLIENTS);
-            clients.asMap()
-                    .keySet()
-                    .forEach(client -> KafkaCluster.validate(clients.getSection(client)));
-        } else {
-            KafkaCluster.validate(settings);
+        clientSettings(settings).values().forEach(KafkaClusterClient::validate);
+    }
+
+    /** Returns the settings of each cluster by client ID. */
+    private static Map<String, ConfigReader> clientSettings(ConfigReader settings) {
+        if (!settings.has(CLIENTS)) {
+            return Map.of(KafkaBrokerConnection.DEFAULT_CLIENT_ID, settings);
         }
+        ConfigReader clients = settings.getSection(CLIENTS);
+        return clients.asMap().keySet().stream()
+                .collect(Collectors.toMap(id -> id, clients::getSection));
     }
 
     @Override
@@ -42,21 +46,15 @@ public final class KafkaConnector implements BridgeConnector {
 
     @Override
     public BrokerConnection open(String name, ConfigReader settings) {
-        var clusters = new LinkedHashMap<String, KafkaCluster>();
+        var clusters = new LinkedHashMap<String, KafkaClusterClient>();
         Map<String, Object> topics = settings.getSection("topics").asMap();
         try {
-            if (settings.has(CLIENTS)) {
-                ConfigReader clients = settings.getSection(CLIENTS);
-                for (String client : Map.copyOf(clients.asMap()).keySet()) {
-                    String id = name + "-" + client;
-                    clusters.put(client, new KafkaCluster(id, clients.getSection(client)));
-                }
-            } else {
-                clusters.put(
-                        KafkaBrokerConnection.DEFAULT_CLIENT_ID, new KafkaCluster(name, settings));
+            for (Map.Entry<String, ConfigReader> client : clientSettings(settings).entrySet()) {
+                String id = settings.has(CLIENTS) ? name + "-" + client.getKey() : name;
+                clusters.put(client.getKey(), new KafkaClusterClient(id, client.getValue()));
             }
         } catch (RuntimeException e) {
-            clusters.values().forEach(KafkaCluster::close);
+            clusters.values().forEach(KafkaClusterClient::close);
             throw e;
         }
         return new KafkaBrokerConnection(clusters, topics);

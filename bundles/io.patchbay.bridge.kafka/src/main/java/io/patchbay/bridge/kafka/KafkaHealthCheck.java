@@ -2,6 +2,7 @@ package io.patchbay.bridge.kafka;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.jspecify.annotations.Nullable;
 
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -37,10 +38,10 @@ final class KafkaHealthCheck {
         nextProbeNanos.set(System.nanoTime() + PROBE_INTERVAL_NS);
         admin.describeCluster(new DescribeClusterOptions().timeoutMs(REQUEST_TIMEOUT_MS))
                 .clusterId()
-                .whenComplete(
-                        (id, failure) ->
-                                currentError =
-                                        Optional.ofNullable(failure)
-                                                .map(KafkaErrorClassifier::describe));
+                .whenComplete((id, failure) -> onProbed(failure));
+    }
+
+    private void onProbed(@Nullable Throwable failure) {
+        currentError = Optional.ofNullable(failure).map(KafkaErrorClassifier::describe);
     }
 }

@@ -8,7 +8,6 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 
 /**
  * Sends the records of one mapping to Kafka. To preserve order, a failed producer is discarded
@@ -17,23 +16,21 @@ import java.util.function.Predicate;
 final class KafkaSink implements Sink {
     private final ProducerSettings settings;
     private final PartitionSelector partitionSelector;
-    private final Predicate<String> isTopicMissing;
+    private final KafkaClusterClient cluster;
+
+    /** The topics known to exist. Cleared when the producer is replaced. */
     private final Set<String> checkedTopics = new HashSet<>();
+
     private ProducerSession session;
 
-    /**
-     * Creates the sink and its first producer.
-     *
-     * @param isTopicMissing tests whether a topic is missing; a negative result is cached until the
-     *     producer is replaced
-     */
+    /** Creates the sink and its first producer. */
     KafkaSink(
             ProducerSettings settings,
             PartitionSelector partitionSelector,
-            Predicate<String> isTopicMissing) {
+            KafkaClusterClient cluster) {
         this.settings = settings;
         this.partitionSelector = partitionSelector;
-        this.isTopicMissing = isTopicMissing;
+        this.cluster = cluster;
         this.session = settings.open();
     }
 
@@ -45,7 +42,7 @@ final class KafkaSink implements Sink {
             session = settings.open();
         }
         if (!checkedTopics.contains(record.topic())) {
-            if (isTopicMissing.test(record.topic())) {
+            if (cluster.isTopicMissing(record.topic())) {
                 return CompletableFuture.completedStage(
                         SendResult.rejected("topic " + record.topic() + " does not exist"));
             }

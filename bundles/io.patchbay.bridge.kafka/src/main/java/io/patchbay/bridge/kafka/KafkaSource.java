@@ -24,6 +24,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -43,39 +44,30 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     private static final long DRAIN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final int ERROR_BACKOFF_MS = 1000;
 
-    private final String name;
+    private final ConsumerSettings settings;
     private final Consumer<byte[], byte[]> consumer;
     private final RecordHandler handler;
     private final Map<TopicPartition, OffsetTracker> offsetTrackers = new HashMap<>();
     private final Thread thread;
     private long nextCommit;
-    private final boolean skipCorruptRecords;
     private boolean isPaused;
     private volatile long lag;
     private volatile String currentError = "";
     private volatile boolean isPauseRequested;
     private volatile boolean isClosed;
 
-    private KafkaSource(
-            String name,
-            Consumer<byte[], byte[]> consumer,
-            boolean skipCorruptRecords,
-            RecordHandler handler) {
-        this.name = name;
-        this.consumer = consumer;
-        this.skipCorruptRecords = skipCorruptRecords;
+    KafkaSource(ConsumerSettings settings, RecordHandler handler) {
+        this.settings = settings;
+        this.consumer = settings.open();
         this.handler = handler;
-        this.thread = Thread.ofPlatform().daemon().name("kafka-" + name).unstarted(this);
+        this.thread = Thread.ofPlatform().daemon().name("kafka-" + settings.name()).unstarted(this);
         thread.setContextClassLoader(KafkaSource.class.getClassLoader());
     }
 
-    static KafkaSource start(ConsumerSettings settings, RecordHandler handler) {
-        var source =
-                new KafkaSource(
-                        settings.name(), settings.open(), settings.skipCorruptRecords(), handler);
-        source.consumer.subscribe(settings.topics(), source);
-        source.thread.start();
-        return source;
+    KafkaSource start() {
+        consumer.subscribe(settings.topics(), this);
+        thread.start();
+        return this;
     }
 
     @Override
@@ -112,14 +104,12 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
             }
             currentError = "";
         } catch (RuntimeException e) {
-            if (skipCorruptRecords
-                    && e instanceof KafkaException failure
-                    && skipCorruptRecord(failure)) {
+            if (e instanceof KafkaException failure && skipCorruptRecord(failure)) {
                 return;
             }
             String cause = "failed to consume from Kafka: " + KafkaErrorClassifier.describe(e);
             if (!cause.equals(currentError)) {
-                LOG.warn("Mapping {}: {}; retrying", name, cause);
+                LOG.warn("Mapping {}: {}; retrying", settings.name(), cause);
             }
             currentError = cause;
             backOff();
@@ -151,7 +141,8 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     private boolean skipCorruptRecord(KafkaException failure) {
         String message = String.valueOf(failure.getMessage());
         for (TopicPartition partition : consumer.assignment()) {
-            if (message.contains("fetching the next record from " + partition + ". ")) {
+            if (settings.skipCorruptRecords()
+                    && message.contains("fetching the next record from " + partition + ". ")) {
                 long offset = consumer.position(partition);
                 Throwable cause = failure.getCause() == null ? failure : failure.getCause();
                 dispatch(
@@ -194,9 +185,9 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
             done = action.apply(toBridgeRecord(record)).toCompletableFuture();
         } catch (RuntimeException e) {
             LOG.error(
-                    "Mapping {}: failed to process offset {} of partition {}; the"
-                            + " offset will not be committed",
-                    name,
+                    "Mapping {}: failed to process offset {} of Kafka partition {}; no later offset"
+                            + " is committed until the mapping restarts and consumes it again",
+                    settings.name(),
                     record.offset(),
                     partition,
                     e);
@@ -213,8 +204,10 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
             headers.put(header.key(), decodeUtf8(header.value()));
         }
         byte[] value = record.value();
+        long partition = record.partition();
+        long offset = record.offset();
         return new BridgeRecord(
-                record.topic() + "-" + record.partition() + "-" + record.offset(),
+                record.topic() + "-" + partition + "-" + offset,
                 record.topic(),
                 record.key() == null ? null : decodeUtf8(record.key()),
                 headers,
@@ -224,9 +217,9 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
                 Dict.of(
                         Map.of(
                                 "partition",
-                                (long) record.partition(),
+                                partition,
                                 "offset",
-                                record.offset(),
+                                offset,
                                 "deleted",
                                 value == null)));
     }
@@ -238,20 +231,20 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     private void commit(Collection<TopicPartition> partitions) {
         nextCommit = System.nanoTime() + COMMIT_INTERVAL_NS;
         var offsets = new HashMap<TopicPartition, OffsetAndMetadata>();
-        for (TopicPartition partition : partitions) {
-            OffsetTracker tracker = offsetTrackers.get(partition);
-            if (tracker != null && tracker.needsCommit()) {
-                offsets.put(partition, new OffsetAndMetadata(tracker.committableOffset()));
-            }
-        }
+        offsetTrackers.forEach(
+                (partition, tracker) -> {
+                    if (partitions.contains(partition) && tracker.needsCommit()) {
+                        offsets.put(partition, new OffsetAndMetadata(tracker.committableOffset()));
+                    }
+                });
         if (!offsets.isEmpty()) {
             consumer.commitSync(offsets, CLOSE_TIMEOUT);
-            offsets.forEach(
-                    (partition, offset) ->
-                            offsetTrackers.computeIfPresent(
-                                    partition,
-                                    (key, tracker) -> tracker.markCommitted(offset.offset())));
+            offsets.forEach(this::markCommitted);
         }
+    }
+
+    private void markCommitted(TopicPartition partition, OffsetAndMetadata offset) {
+        Objects.requireNonNull(offsetTrackers.get(partition)).markCommitted(offset.offset());
     }
 
     /** Waits for in-flight records and commits their offsets, to avoid redelivery. */
@@ -268,7 +261,7 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
         } catch (KafkaException e) {
             LOG.warn(
                     "Mapping {}: failed to commit Kafka offsets: {}; records may be redelivered",
-                    name,
+                    settings.name(),
                     KafkaErrorClassifier.unwrap(e).getMessage());
         }
     }

@@ -2,6 +2,7 @@ package io.patchbay.bridge.kafka;
 
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 
 /**
  * Tracks the highest contiguous processed offset of a partition, so that a commit never skips an
@@ -25,13 +26,8 @@ final class OffsetTracker {
 
     /** Returns the offset at which to resume after a restart. */
     long committableOffset() {
-        while (!pending.isEmpty()) {
-            PendingRecord first = pending.getFirst();
-            if (!first.done().isDone() || first.done().isCompletedExceptionally()) {
-                break;
-            }
-            committableOffset = first.offset() + 1;
-            pending.removeFirst();
+        while (!pending.isEmpty() && pending.getFirst().done().state() == Future.State.SUCCESS) {
+            committableOffset = pending.removeFirst().offset() + 1;
         }
         return committableOffset;
     }
@@ -40,15 +36,13 @@ final class OffsetTracker {
         return committableOffset() > committedOffset;
     }
 
-    OffsetTracker markCommitted(long offset) {
+    void markCommitted(long offset) {
         committedOffset = offset;
-        return this;
     }
 
     /** Returns whether the oldest unprocessed record is still in flight, as opposed to failed. */
     boolean hasPendingRecord() {
-        return committableOffset() >= 0
-                && !pending.isEmpty()
-                && !pending.getFirst().done().isDone();
+        committableOffset(); // removes the processed records
+        return !pending.isEmpty() && !pending.getFirst().done().isDone();
     }
 }

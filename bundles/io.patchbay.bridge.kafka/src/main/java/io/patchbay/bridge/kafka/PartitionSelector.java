@@ -15,7 +15,7 @@ import java.util.function.IntSupplier;
  * Selects the partition for a record: an explicit partition, a hash of a value, or Kafka's default
  * partitioning by key. Options that are expressions are evaluated per record and passed with it.
  */
-final class PartitionSelector {
+record PartitionSelector(@Nullable Long partition, String algorithm, @Nullable String value) {
     private static final String PARTITION = "partition";
     private static final String PARTITIONER = "partitioner";
     private static final String VALUE = "value";
@@ -25,27 +25,10 @@ final class PartitionSelector {
 
     private static final String RANDOM = "random";
 
-    /** Used when a partitioner does not specify an algorithm. */
-    private static final String DEFAULT_ALGORITHM = "fnv32a";
-
-    private final @Nullable Long partition;
-    private final String algorithm;
-    private final @Nullable String value;
-
-    private PartitionSelector(@Nullable Long partition, String algorithm, @Nullable String value) {
-        this.partition = partition;
-        this.algorithm = algorithm;
-        this.value = value;
-    }
-
-    /** Thrown when the requested partition does not exist. */
-    static final class NoSuchPartitionException extends RuntimeException {
-        private static final long serialVersionUID = 1;
-
-        NoSuchPartitionException(String message) {
-            super(message);
-        }
-    }
+    /** The first algorithm is used when a partitioner does not specify one. */
+    private static final String[] ALGORITHMS = {
+        "fnv32a", "fnv32", "fnv32m", "fnv64", "fnv64a", "fnv128", "fnv128a", HASH, RANDOM
+    };
 
     static PartitionSelector of(ConfigReader options) {
         Long partition =
@@ -54,18 +37,7 @@ final class PartitionSelector {
             return new PartitionSelector(partition, HASH, null);
         }
         ConfigReader partitioner = options.getSection(PARTITIONER);
-        String algorithm =
-                partitioner.getChoice(
-                        "algorithm",
-                        "fnv32a",
-                        "fnv32",
-                        "fnv32m",
-                        "fnv64",
-                        "fnv64a",
-                        "fnv128",
-                        "fnv128a",
-                        HASH,
-                        RANDOM);
+        String algorithm = partitioner.getChoice("algorithm", ALGORITHMS);
         return new PartitionSelector(
                 partition, algorithm, partitioner.findString(VALUE).orElse(null));
     }
@@ -74,7 +46,7 @@ final class PartitionSelector {
      * Returns the partition, or {@code null} to let Kafka select it.
      *
      * @param partitionCount supplies the topic's partition count; may block
-     * @throws NoSuchPartitionException if the requested partition does not exist
+     * @throws IllegalArgumentException if the requested partition does not exist
      */
     @Nullable Integer select(BridgeRecord record, IntSupplier partitionCount) {
         Dict evaluated = record.options().dict(PARTITIONER);
@@ -84,27 +56,21 @@ final class PartitionSelector {
         if (number != null) {
             int count = partitionCount.getAsInt();
             if (number < 0 || number >= count) {
-                throw new NoSuchPartitionException(
+                throw new IllegalArgumentException(
                         "topic %s has no partition %d, expected 0 to %d"
                                 .formatted(record.topic(), number, count - 1));
             }
             return number.intValue();
         }
-        String effectiveAlgorithm =
-                evaluated.string("algorithm", evaluated.isEmpty() ? algorithm : DEFAULT_ALGORITHM);
-        return switch (effectiveAlgorithm) {
-            case HASH -> null;
-            case RANDOM -> ThreadLocalRandom.current().nextInt(partitionCount.getAsInt());
-            default -> {
-                String input = hashInput(record, evaluated.get(VALUE));
-                yield input == null
-                        ? null
-                        : Fnv.partition(
-                                effectiveAlgorithm,
-                                input.getBytes(UTF_8),
-                                partitionCount.getAsInt());
-            }
-        };
+        String name =
+                evaluated.string("algorithm", evaluated.isEmpty() ? algorithm : ALGORITHMS[0]);
+        if (name.equals(RANDOM)) {
+            return ThreadLocalRandom.current().nextInt(partitionCount.getAsInt());
+        }
+        String input = name.equals(HASH) ? null : hashInput(record, evaluated.get(VALUE));
+        return input == null
+                ? null
+                : FnvHash.partition(name, input.getBytes(UTF_8), partitionCount.getAsInt());
     }
 
     /** Returns the partitioner's value, or the record key if there is none. */

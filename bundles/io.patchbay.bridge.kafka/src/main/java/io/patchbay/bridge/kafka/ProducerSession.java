@@ -9,6 +9,7 @@ import io.patchbay.api.bridge.SendResult;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -46,12 +47,8 @@ class ProducerSession {
         try {
             producer.send(
                     toProducerRecord(record, partitionSelector),
-                    (metadata, failure) ->
-                            future.complete(
-                                    failure == null
-                                            ? SendResult.ACCEPTED
-                                            : handleFailure(record, failure)));
-        } catch (PartitionSelector.NoSuchPartitionException | IllegalArgumentException e) {
+                    (metadata, failure) -> future.complete(toResult(record, failure)));
+        } catch (IllegalArgumentException e) {
             future.complete(SendResult.rejected(String.valueOf(e.getMessage())));
         } catch (KafkaException | IllegalStateException e) {
             // The producer failed on a different record, so this one can be retried.
@@ -63,27 +60,25 @@ class ProducerSession {
     }
 
     private ProducerRecord<byte[], byte[]> toProducerRecord(
-            BridgeRecord record, PartitionSelector partitionSelector) {
-        String key = record.key();
-        var producerRecord =
-                new ProducerRecord<>(
-                        record.topic(),
-                        partitionSelector.select(
-                                record, () -> producer.partitionsFor(record.topic()).size()),
-                        record.timestamp(),
-                        key == null ? null : key.getBytes(UTF_8),
-                        record.payload());
+            BridgeRecord record, PartitionSelector selector) {
+        String topic = record.topic();
+        Integer partition = selector.select(record, () -> producer.partitionsFor(topic).size());
+        byte[] key = record.key() == null ? null : record.key().getBytes(UTF_8);
+        var result =
+                new ProducerRecord<>(topic, partition, record.timestamp(), key, record.payload());
         record.headers()
-                .forEach(
-                        (name, value) -> producerRecord.headers().add(name, value.getBytes(UTF_8)));
+                .forEach((name, value) -> result.headers().add(name, value.getBytes(UTF_8)));
         String type = record.contentType();
         if (type != null && !record.headers().containsKey(CONTENT_TYPE)) {
-            producerRecord.headers().add(CONTENT_TYPE, type.getBytes(UTF_8));
+            result.headers().add(CONTENT_TYPE, type.getBytes(UTF_8));
         }
-        return producerRecord;
+        return result;
     }
 
-    private SendResult handleFailure(BridgeRecord record, Exception failure) {
+    private SendResult toResult(BridgeRecord record, @Nullable Exception failure) {
+        if (failure == null) {
+            return SendResult.ACCEPTED;
+        }
         SendResult result = KafkaErrorClassifier.classify(failure);
         if (result instanceof SendResult.Rejected rejected && !mayReject()) {
             result = new SendResult.Retry(rejected.cause());

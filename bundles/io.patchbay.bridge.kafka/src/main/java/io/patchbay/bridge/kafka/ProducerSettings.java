@@ -9,6 +9,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Translates the options of a mapping to a Kafka producer configuration. */
@@ -22,50 +23,38 @@ final class ProducerSettings {
     private static final int BATCH_BYTES = 128 * 1024;
     private static final int BUFFER_BYTES = 32 * 1024 * 1024;
 
-    private final Map<String, Object> config;
+    private final Map<String, Object> config = new HashMap<>();
 
     ProducerSettings(String mapping, ConfigReader options, Map<String, Object> clientConfig) {
-        config = new HashMap<>();
         String acks = acks(options);
+        boolean isIdempotent = acks.equals("all");
+        int limit = isIdempotent ? MAX_IN_FLIGHT_REQUESTS : Integer.MAX_VALUE;
+        int inFlight = options.getInt("partition_onwire_limit", MAX_IN_FLIGHT_REQUESTS, 1, limit);
+        int batchBytes = options.getInt("max_batch_size", BATCH_BYTES, 0, BUFFER_BYTES);
         config.put(ProducerConfig.ACKS_CONFIG, acks);
-        config.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, acks.equals("all"));
-        int maxInFlight =
-                options.getInt(
-                        "partition_onwire_limit",
-                        MAX_IN_FLIGHT_REQUESTS,
-                        1,
-                        acks.equals("all") ? MAX_IN_FLIGHT_REQUESTS : Integer.MAX_VALUE);
+        config.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, isIdempotent);
         config.put(
-                ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION,
-                acks.equals("all") ? maxInFlight : 1);
+                ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, isIdempotent ? inFlight : 1);
         config.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, compression(options));
         config.put(
-                ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG,
-                millis(options, "ack_timeout", Duration.ofSeconds(10)));
+                ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, millis(options, "ack_timeout", 10_000));
         config.put(
-                ProducerConfig.RETRY_BACKOFF_MS_CONFIG,
-                (long) millis(options, "retry_backoff_ms", Duration.ofMillis(100)));
-        config.put(
-                ProducerConfig.LINGER_MS_CONFIG,
-                (long) millis(options, "max_linger_ms", Duration.ofMillis(2)));
-        config.put(
-                ProducerConfig.BATCH_SIZE_CONFIG,
-                options.getInt("max_batch_size", BATCH_BYTES, 0, BUFFER_BYTES));
+                ProducerConfig.RETRY_BACKOFF_MS_CONFIG, millis(options, "retry_backoff_ms", 100));
+        config.put(ProducerConfig.LINGER_MS_CONFIG, millis(options, "max_linger_ms", 2));
+        config.put(ProducerConfig.BATCH_SIZE_CONFIG, batchBytes);
         config.put(ProducerConfig.BUFFER_MEMORY_CONFIG, (long) BUFFER_BYTES);
         config.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, (long) MAX_BLOCK_MS);
         config.putAll(clientConfig);
         config.put(ProducerConfig.CLIENT_ID_CONFIG, clientConfig.get("client.id") + "-" + mapping);
         if (options.getBoolean("transactions", false)) {
-            if (!acks.equals("all")) {
+            if (!isIdempotent) {
                 throw options.invalid("required_acks", "all when transactions are enabled");
             }
             config.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, "patchbay-" + mapping);
         }
         // Accepted but ignored: the bridge handles retries and back-pressure itself.
-        options.findString("max_retries");
-        options.findString("max_linger_count");
-        options.findString("partition_buffer_limit");
-        options.findString("acknowledge");
+        List.of("max_retries", "max_linger_count", "partition_buffer_limit", "acknowledge")
+                .forEach(options::findString);
     }
 
     private static String acks(ConfigReader options) {
@@ -84,19 +73,15 @@ final class ProducerSettings {
         return name.equals("no_compression") ? "none" : name;
     }
 
-    private static int millis(ConfigReader options, String key, Duration defaultValue) {
-        return Math.toIntExact(options.getDuration(key, defaultValue).toMillis());
+    private static int millis(ConfigReader options, String key, int defaultMs) {
+        return Math.toIntExact(options.getDuration(key, Duration.ofMillis(defaultMs)).toMillis());
     }
 
     /** Creates a producer session. Blocks on the broker if transactions are enabled. */
     ProducerSession open() {
+        var bytes = new ByteArraySerializer();
         Producer<byte[], byte[]> kafkaProducer =
-                KafkaClientFactory.create(
-                        () ->
-                                new KafkaProducer<>(
-                                        config,
-                                        new ByteArraySerializer(),
-                                        new ByteArraySerializer()));
+                KafkaClientFactory.create(() -> new KafkaProducer<>(config, bytes, bytes));
         if (!config.containsKey(ProducerConfig.TRANSACTIONAL_ID_CONFIG)) {
             return new ProducerSession(kafkaProducer);
         }

@@ -17,16 +17,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * read_committed} consumers see all of them or none. Not thread-safe.
  */
 final class TransactionalProducerSession extends ProducerSession {
-    private final List<PendingSend> pending = new ArrayList<>();
+    /** The records of the open transaction. */
+    private final List<BridgeRecord> pending = new ArrayList<>();
+
     private final AtomicBoolean hasRejected = new AtomicBoolean();
 
-    /**
-     * A record in the open transaction, with the future that reports its result after the commit.
-     */
-    private record PendingSend(
-            BridgeRecord record,
-            CompletionStage<SendResult> sent,
-            CompletableFuture<SendResult> future) {}
+    /** Completes with the outcome of the open transaction. */
+    private CompletableFuture<SendResult> commit = new CompletableFuture<>();
 
     /** Blocks until the transactions of the mapping's previous producer have finished. */
     TransactionalProducerSession(Producer<byte[], byte[]> producer) {
@@ -43,9 +40,11 @@ final class TransactionalProducerSession extends ProducerSession {
                 abort(record, toRetry(e));
             }
         }
-        var future = new CompletableFuture<SendResult>();
-        pending.add(new PendingSend(record, super.send(record, partitionSelector), future));
-        return future;
+        pending.add(record);
+        return super.send(record, partitionSelector)
+                .thenCombine(
+                        commit,
+                        (sent, outcome) -> sent instanceof SendResult.Rejected ? sent : outcome);
     }
 
     /**
@@ -73,28 +72,11 @@ final class TransactionalProducerSession extends ProducerSession {
         } catch (KafkaException | IllegalStateException e) {
             SendResult.Retry retry = toRetry(e);
             outcome = retry;
-            pending.forEach(pendingSend -> abort(pendingSend.record(), retry));
-        }
-        for (PendingSend pendingSend : pending) {
-            complete(pendingSend, outcome);
+            pending.forEach(record -> abort(record, retry));
         }
         pending.clear();
-    }
-
-    /**
-     * Completes a send with the outcome of the transaction, unless the record itself was rejected.
-     */
-    private static void complete(PendingSend pendingSend, SendResult outcome) {
-        pendingSend
-                .sent()
-                .thenAccept(
-                        sent ->
-                                pendingSend
-                                        .future()
-                                        .complete(
-                                                sent instanceof SendResult.Rejected
-                                                        ? sent
-                                                        : outcome));
+        commit.complete(outcome);
+        commit = new CompletableFuture<>();
     }
 
     @Override
