@@ -21,10 +21,10 @@ final class BatchingOutputStream extends OutputStream {
     private static final int PACKET_TYPE_MASK = 0xf0;
     private static final int PUBLISH = 0x30;
 
-    private final OutputStream socket;
     private final Runnable onWritten;
     private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
     private final AtomicInteger expectedMessages = new AtomicInteger();
+    private OutputStream socket = nullOutputStream();
     private boolean isWithinPacket;
     private boolean isPublishPacket;
 
@@ -34,13 +34,16 @@ final class BatchingOutputStream extends OutputStream {
     private volatile @Nullable Thread parkedWriter;
 
     /**
-     * Wraps a socket stream.
+     * Creates a stream that is not attached to a socket yet.
      *
      * @param onWritten runs after every socket write, even a failed one
      */
-    BatchingOutputStream(OutputStream socket, Runnable onWritten) {
-        this.socket = socket;
+    BatchingOutputStream(Runnable onWritten) {
         this.onWritten = onWritten;
+    }
+
+    synchronized void attach(OutputStream socketStream) {
+        socket = socketStream;
     }
 
     /** Announces a PUBLISH packet. Does not block. */

@@ -15,15 +15,12 @@ import org.eclipse.paho.client.mqttv3.MqttMessage;
 import org.eclipse.paho.client.mqttv3.MqttPersistable;
 import org.eclipse.paho.client.mqttv3.internal.NetworkModule;
 import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** An MQTT 3.1.1 connection. This protocol version does not support headers. */
 final class Mqtt3Connection extends PahoConnection implements MqttCallback {
@@ -39,47 +36,26 @@ final class Mqtt3Connection extends PahoConnection implements MqttCallback {
         public void remove(String key) {}
     }
 
-    private static final Logger LOG = LoggerFactory.getLogger(Mqtt3Connection.class);
-
-    private final MqttBrokerSettings broker;
     private final MqttAsyncClient client;
 
-    Mqtt3Connection(MqttBrokerSettings broker, String mapping, Listener listener) {
+    Mqtt3Connection(MqttBrokerSettings broker, String name, MqttListener listener)
+            throws MqttException {
         super(broker, listener);
-        this.broker = broker;
-        try {
-            this.client =
-                    new MqttAsyncClient(
-                            broker.uri(), broker.clientId(mapping), new NoOpPersistence()) {
-                        @Override
-                        protected NetworkModule[] createNetworkModules(
-                                String address, MqttConnectOptions options) {
-                            return new NetworkModule[] {networkModule};
-                        }
-                    };
-        } catch (MqttException e) {
-            throw new IllegalStateException(e);
-        }
+        client =
+                new MqttAsyncClient(broker.uri(), broker.clientId(name), new NoOpPersistence()) {
+                    @Override
+                    protected NetworkModule[] createNetworkModules(
+                            String address, MqttConnectOptions options) {
+                        return new NetworkModule[] {networkModule};
+                    }
+                };
         client.setManualAcks(true);
         client.setCallback(this);
     }
 
     @Override
-    public CompletionStage<Boolean> connect(SessionOptions session) {
-        return open(
-                future ->
-                        client.connect(
-                                options(session),
-                                null,
-                                actionListener(
-                                        future,
-                                        token -> {
-                                            openSendWindow(MAX_IN_FLIGHT);
-                                            future.complete(token.getSessionPresent());
-                                        })));
-    }
-
-    private MqttConnectOptions options(SessionOptions session) {
+    void sendConnect(MqttSessionOptions session, CompletableFuture<Boolean> future)
+            throws MqttException {
         var options = new MqttConnectOptions();
         options.setMqttVersion(MqttConnectOptions.MQTT_VERSION_3_1_1);
         options.setCleanSession(session.expirySeconds() == 0);
@@ -90,11 +66,16 @@ final class Mqtt3Connection extends PahoConnection implements MqttCallback {
             options.setUserName(broker.username());
             options.setPassword(new String(broker.password(), UTF_8).toCharArray());
         }
-        Will will = session.will();
+        MqttSessionOptions.Will will = session.will();
         if (will != null) {
             options.setWill(will.topic(), will.payload(), will.qos(), will.retain());
         }
-        return options;
+        client.connect(options, null, actionListener(future, token -> onConnack(token, future)));
+    }
+
+    private void onConnack(IMqttToken token, CompletableFuture<Boolean> future) {
+        openSendWindow(MAX_IN_FLIGHT);
+        future.complete(token.getSessionPresent());
     }
 
     private static IMqttActionListener actionListener(
@@ -113,46 +94,34 @@ final class Mqtt3Connection extends PahoConnection implements MqttCallback {
     }
 
     @Override
-    public CompletionStage<?> publish(BridgeRecord record, int qos, boolean retain) {
-        return send(
-                false,
-                future ->
-                        client.publish(
-                                record.topic(),
-                                record.payload(),
-                                qos,
-                                retain,
-                                null,
-                                actionListener(future, token -> future.complete(null))));
+    void sendPublish(BridgeRecord record, int qos, boolean retain, CompletableFuture<Void> future)
+            throws MqttException {
+        var onComplete = actionListener(future, token -> future.complete(null));
+        client.publish(record.topic(), record.payload(), qos, retain, null, onComplete);
     }
 
     @Override
-    public CompletionStage<?> subscribe(List<String> filters, int qos) {
-        return this.<Void>submit(
-                future ->
-                        client.subscribe(
-                                filters.toArray(String[]::new),
-                                filters.stream().mapToInt(filter -> qos).toArray(),
-                                null,
-                                actionListener(future, token -> checkGrantedQos(token, future))));
+    void sendSubscribe(String[] filters, int qos, CompletableFuture<Void> future)
+            throws MqttException {
+        var onComplete = actionListener(future, token -> checkGrantedQos(token, future));
+        client.subscribe(
+                filters, Stream.of(filters).mapToInt(filter -> qos).toArray(), null, onComplete);
     }
 
     @Override
-    public CompletionStage<?> unsubscribe(List<String> filters) {
-        return this.<Void>submit(
-                future ->
-                        client.unsubscribe(
-                                filters.toArray(String[]::new),
-                                null,
-                                actionListener(future, token -> future.complete(null))));
+    void sendUnsubscribe(String[] filters, CompletableFuture<Void> future) throws MqttException {
+        client.unsubscribe(filters, null, actionListener(future, token -> future.complete(null)));
+    }
+
+    @Override
+    void sendAcknowledgement(int messageId, int qos) throws MqttException {
+        client.messageArrivedComplete(messageId, qos);
     }
 
     private static void checkGrantedQos(IMqttToken token, CompletableFuture<Void> future) {
-        if (IntStream.of(token.getGrantedQos())
-                .anyMatch(qos -> qos >= MqttRejectedException.UNSPECIFIED)) {
-            future.completeExceptionally(
-                    new MqttRejectedException(
-                            MqttRejectedException.UNSPECIFIED, "subscription denied"));
+        int failure = MqttRejectedException.UNSPECIFIED;
+        if (IntStream.of(token.getGrantedQos()).anyMatch(qos -> qos >= failure)) {
+            future.completeExceptionally(new MqttRejectedException(failure, "subscription denied"));
         } else {
             future.complete(null);
         }
@@ -160,25 +129,15 @@ final class Mqtt3Connection extends PahoConnection implements MqttCallback {
 
     @Override
     public void messageArrived(String topic, MqttMessage message) {
-        notifyMessage(
-                new InboundMessage(
+        listener.onMessage(
+                new MqttListener.InboundMessage(
                         topic,
                         message.getPayload(),
                         message.getQos(),
                         message.isRetained(),
                         Map.of(),
                         null,
-                        () -> acknowledge(message)));
-    }
-
-    private void acknowledge(MqttMessage message) {
-        try {
-            client.messageArrivedComplete(message.getId(), message.getQos());
-        } catch (MqttException e) {
-            LOG.debug(
-                    "Failed to acknowledge an MQTT message: {}; the broker will redeliver it",
-                    e.getMessage());
-        }
+                        () -> acknowledge(message.getId(), message.getQos())));
     }
 
     @Override

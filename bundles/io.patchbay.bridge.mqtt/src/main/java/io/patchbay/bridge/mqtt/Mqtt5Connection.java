@@ -18,14 +18,14 @@ import org.eclipse.paho.mqttv5.common.MqttSubscription;
 import org.eclipse.paho.mqttv5.common.packet.MqttProperties;
 import org.eclipse.paho.mqttv5.common.packet.MqttPublish;
 import org.eclipse.paho.mqttv5.common.packet.UserProperty;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
-import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -57,58 +57,39 @@ final class Mqtt5Connection extends PahoConnection implements MqttCallback {
         org.eclipse.paho.mqttv5.client.logging.LoggerFactory.setLogger(PahoLogger.class.getName());
     }
 
-    private final MqttBrokerSettings broker;
     private final MqttAsyncClient client;
     private volatile long maxPacketBytes = Long.MAX_VALUE;
 
-    Mqtt5Connection(MqttBrokerSettings broker, String mapping, Listener listener) {
+    Mqtt5Connection(MqttBrokerSettings broker, String name, MqttListener listener)
+            throws MqttException {
         super(broker, listener);
-        this.broker = broker;
-        try {
-            this.client =
-                    new MqttAsyncClient(
-                            broker.uri(), broker.clientId(mapping), new NoOpPersistence()) {
-                        @Override
-                        protected NetworkModule[] createNetworkModules(
-                                String address, MqttConnectionOptions options) {
-                            return new NetworkModule[] {networkModule};
-                        }
-                    };
-        } catch (MqttException e) {
-            throw new IllegalStateException(e);
-        }
+        client =
+                new MqttAsyncClient(broker.uri(), broker.clientId(name), new NoOpPersistence()) {
+                    @Override
+                    protected NetworkModule[] createNetworkModules(
+                            String address, MqttConnectionOptions options) {
+                        return new NetworkModule[] {networkModule};
+                    }
+                };
         client.setManualAcks(true);
         client.setCallback(this);
     }
 
-    @Override
-    public CompletionStage<Boolean> connect(SessionOptions session) {
-        return open(
-                future ->
-                        client.connect(
-                                options(session),
-                                null,
-                                actionListener(
-                                        future,
-                                        token -> {
-                                            applyBrokerLimits(token.getResponseProperties());
-                                            future.complete(token.getSessionPresent());
-                                        })));
-    }
-
     /** Applies the Receive Maximum and Maximum Packet Size from CONNACK. */
-    private void applyBrokerLimits(@Nullable MqttProperties limits) {
+    private void onConnack(IMqttToken token, CompletableFuture<Boolean> future) {
+        MqttProperties limits = token.getResponseProperties();
         Integer receiveMaximum = limits == null ? null : limits.getReceiveMaximum();
         Long maximumPacketSize = limits == null ? null : limits.getMaximumPacketSize();
         maxPacketBytes = maximumPacketSize == null ? Long.MAX_VALUE : maximumPacketSize;
         // Paho counts a QoS 0 message as in flight briefly after it has completed.
-        openSendWindow(
-                receiveMaximum == null
-                        ? MAX_IN_FLIGHT
-                        : Math.clamp(receiveMaximum - 1, 1, MAX_IN_FLIGHT));
+        int window = receiveMaximum == null ? MAX_IN_FLIGHT : receiveMaximum - 1;
+        openSendWindow(Math.clamp(window, 1, MAX_IN_FLIGHT));
+        future.complete(token.getSessionPresent());
     }
 
-    private MqttConnectionOptions options(SessionOptions session) {
+    @Override
+    void sendConnect(MqttSessionOptions session, CompletableFuture<Boolean> future)
+            throws MqttException {
         var options = new MqttConnectionOptions();
         options.setCleanStart(session.expirySeconds() == 0);
         options.setSessionExpiryInterval(session.expirySeconds());
@@ -118,14 +99,14 @@ final class Mqtt5Connection extends PahoConnection implements MqttCallback {
             options.setUserName(broker.username());
             options.setPassword(broker.password());
         }
-        Will will = session.will();
+        MqttSessionOptions.Will will = session.will();
         if (will != null) {
-            options.setWill(
-                    will.topic(),
+            var message =
                     new MqttMessage(
-                            will.payload(), will.qos(), will.retain(), new MqttProperties()));
+                            will.payload(), will.qos(), will.retain(), new MqttProperties());
+            options.setWill(will.topic(), message);
         }
-        return options;
+        client.connect(options, null, actionListener(future, token -> onConnack(token, future)));
     }
 
     private static MqttActionListener actionListener(
@@ -143,42 +124,31 @@ final class Mqtt5Connection extends PahoConnection implements MqttCallback {
         };
     }
 
-    /**
-     * Publishes a record. QoS 2 messages are sent one at a time: if the broker rejects one, Paho
-     * closes the connection and fails all in-flight messages without identifying the rejected one.
-     */
     @Override
-    public CompletionStage<?> publish(BridgeRecord record, int qos, boolean retain) {
-        var message = new MqttMessage(record.payload(), qos, retain, properties(record));
-        CompletionStage<Void> published =
-                send(
-                        qos == 2,
-                        future -> {
-                            checkSize(record.topic(), message);
-                            client.publish(
-                                    record.topic(),
-                                    message,
-                                    null,
-                                    actionListener(
-                                            future, token -> checkReasonCodes(token, future)));
-                        });
+    CompletionStage<Void> publish(BridgeRecord record, int qos, boolean retain) {
+        CompletionStage<Void> published = super.publish(record, qos, retain);
         return qos == 2
-                ? published.exceptionallyCompose(
-                        failure -> CompletableFuture.failedStage(translateFailure(failure)))
+                ? published.exceptionallyCompose(Mqtt5Connection::translateFailure)
                 : published;
+    }
+
+    @Override
+    void sendPublish(BridgeRecord record, int qos, boolean retain, CompletableFuture<Void> future)
+            throws MqttException {
+        var message = new MqttMessage(record.payload(), qos, retain, properties(record));
+        checkSize(record.topic(), message);
+        client.publish(record.topic(), message, null, checkingReasonCodes(future));
     }
 
     private static MqttProperties properties(BridgeRecord record) {
         var properties = new MqttProperties();
         properties.setContentType(record.contentType());
         var headers = new ArrayList<UserProperty>();
-        record.headers()
-                .forEach(
-                        (name, value) -> {
-                            MqttStringValidator.validate(name, name);
-                            MqttStringValidator.validate(name, value);
-                            headers.add(new UserProperty(name, value));
-                        });
+        for (Map.Entry<String, String> header : record.headers().entrySet()) {
+            MqttStringValidator.validate(header.getKey(), header.getKey());
+            MqttStringValidator.validate(header.getKey(), header.getValue());
+            headers.add(new UserProperty(header.getKey(), header.getValue()));
+        }
         properties.setUserProperties(headers);
         return properties;
     }
@@ -188,21 +158,30 @@ final class Mqtt5Connection extends PahoConnection implements MqttCallback {
         if (maxPacketBytes < Long.MAX_VALUE) {
             int header =
                     new MqttPublish(topic, message, message.getProperties()).getHeader().length;
-            if ((long) header + message.getPayload().length + MAX_TOPIC_ALIAS_BYTES
-                    > maxPacketBytes) {
+            long size = (long) header + message.getPayload().length + MAX_TOPIC_ALIAS_BYTES;
+            if (size > maxPacketBytes) {
                 throw new IllegalArgumentException(
-                        "the message exceeds the broker's maximum packet size of "
-                                + maxPacketBytes
-                                + " bytes");
+                        "the message exceeds the broker's maximum packet size of %d bytes"
+                                .formatted(maxPacketBytes));
             }
         }
     }
 
-    private static Throwable translateFailure(Throwable failure) {
-        return WampException.unwrap(failure) instanceof MqttException e
-                        && MqttRejectedException.isErrorCode(e.getReasonCode())
-                ? new MqttRejectedException(e.getReasonCode(), String.valueOf(e.getMessage()))
-                : failure;
+    /** Converts the connection failure that Paho reports for a rejected QoS 2 message. */
+    private static CompletionStage<Void> translateFailure(Throwable failure) {
+        if (WampException.unwrap(failure) instanceof MqttException e
+                && MqttRejectedException.isErrorCode(e.getReasonCode())) {
+            return CompletableFuture.failedStage(rejection(e));
+        }
+        return CompletableFuture.failedStage(failure);
+    }
+
+    private static MqttRejectedException rejection(MqttException cause) {
+        return new MqttRejectedException(cause.getReasonCode(), String.valueOf(cause.getMessage()));
+    }
+
+    private static MqttActionListener checkingReasonCodes(CompletableFuture<Void> future) {
+        return actionListener(future, token -> checkReasonCodes(token, future));
     }
 
     /** Completes the future, exceptionally if any reason code indicates an error. */
@@ -210,37 +189,29 @@ final class Mqtt5Connection extends PahoConnection implements MqttCallback {
         int[] reasonCodes = token.getReasonCodes();
         int highestCode = reasonCodes == null ? 0 : IntStream.of(reasonCodes).max().orElse(0);
         if (MqttRejectedException.isErrorCode(highestCode)) {
-            future.completeExceptionally(
-                    new MqttRejectedException(
-                            highestCode,
-                            String.valueOf(new MqttException(highestCode).getMessage())));
+            future.completeExceptionally(rejection(new MqttException(highestCode)));
         } else {
             future.complete(null);
         }
     }
 
     @Override
-    public CompletionStage<?> subscribe(List<String> filters, int qos) {
-        return this.<Void>submit(
-                future ->
-                        client.subscribe(
-                                filters.stream()
-                                        .map(filter -> subscription(filter, qos))
-                                        .toArray(MqttSubscription[]::new),
-                                null,
-                                actionListener(future, token -> checkReasonCodes(token, future)),
-                                new MqttProperties()));
+    void sendSubscribe(String[] filters, int qos, CompletableFuture<Void> future)
+            throws MqttException {
+        var subscriptions = new MqttSubscription[filters.length];
+        Arrays.setAll(subscriptions, i -> subscription(filters[i], qos));
+        client.subscribe(subscriptions, null, checkingReasonCodes(future), new MqttProperties());
     }
 
     @Override
-    public CompletionStage<?> unsubscribe(List<String> filters) {
-        return this.<Void>submit(
-                future ->
-                        client.unsubscribe(
-                                filters.toArray(String[]::new),
-                                null,
-                                actionListener(future, token -> future.complete(null)),
-                                new MqttProperties()));
+    void sendUnsubscribe(String[] filters, CompletableFuture<Void> future) throws MqttException {
+        var onComplete = actionListener(future, token -> future.complete(null));
+        client.unsubscribe(filters, null, onComplete, new MqttProperties());
+    }
+
+    @Override
+    void sendAcknowledgement(int messageId, int qos) throws MqttException {
+        client.messageArrivedComplete(messageId, qos);
     }
 
     private static MqttSubscription subscription(String filter, int qos) {
@@ -256,37 +227,25 @@ final class Mqtt5Connection extends PahoConnection implements MqttCallback {
         message.getProperties()
                 .getUserProperties()
                 .forEach(property -> headers.put(property.getKey(), property.getValue()));
-        notifyMessage(
-                new InboundMessage(
+        listener.onMessage(
+                new MqttListener.InboundMessage(
                         topic,
                         message.getPayload(),
                         message.getQos(),
                         message.isRetained(),
                         headers,
                         message.getProperties().getContentType(),
-                        () -> acknowledge(message)));
-    }
-
-    private void acknowledge(MqttMessage message) {
-        try {
-            client.messageArrivedComplete(message.getId(), message.getQos());
-        } catch (MqttException e) {
-            LOG.debug(
-                    "Failed to acknowledge an MQTT message: {}; the broker will redeliver it",
-                    e.getMessage());
-        }
+                        () -> acknowledge(message.getId(), message.getQos())));
     }
 
     @Override
     public void disconnected(MqttDisconnectResponse response) {
-        MqttException cause = response.getException();
-        notifyConnectionLost(
-                cause != null
-                        ? cause
-                        : new IOException(
-                                "the broker closed the connection: "
-                                        + new MqttException(response.getReturnCode())
-                                                .getMessage()));
+        Throwable cause = response.getException();
+        if (cause == null) {
+            String reason = new MqttException(response.getReturnCode()).getMessage();
+            cause = new IOException("the broker closed the connection: " + reason);
+        }
+        notifyConnectionLost(cause);
     }
 
     @Override

@@ -17,45 +17,45 @@ import java.util.Optional;
  * other. An additional connection monitors the broker's availability and registers the router's
  * will message.
  */
-final class MqttBrokerConnection implements BrokerConnection, MqttConnection.Listener {
+final class MqttBrokerConnection implements BrokerConnection, MqttListener {
     private final MqttBrokerSettings broker;
     private final TopicFilterTracker subscriptions;
-    private final MqttConnection monitorConnection;
-    private final LoopbackHeaderCache headerCache = new LoopbackHeaderCache();
+    private final ReconnectingConnection monitorConnection;
+
+    /** The header cache for MQTT 3.1.1, or {@code null} for MQTT 5. */
+    private final @Nullable LoopbackHeaderCache headerCache;
+
     private volatile Optional<String> currentError = Optional.of("not connected yet");
-    private volatile boolean isClosed;
 
     MqttBrokerConnection(
             MqttBrokerSettings broker,
-            MqttConnection.@Nullable Will will,
+            MqttSessionOptions.@Nullable Will will,
             TopicFilterTracker subscriptions) {
         this.broker = broker;
         this.subscriptions = subscriptions;
+        this.headerCache = broker.isMqtt5() ? null : new LoopbackHeaderCache();
         // All nodes open the same link, and a broker allows only one connection per client ID.
         String name = "watch-" + Long.toString(new SecureRandom().nextLong(Long.MAX_VALUE), 36);
-        this.monitorConnection = MqttConnection.of(broker, name, this);
-        monitorConnection.connect(new MqttConnection.SessionOptions(0, will));
+        var session = new MqttSessionOptions(0, will);
+        this.monitorConnection = new ReconnectingConnection(broker, name, session, this);
+        monitorConnection.connect();
     }
 
     @Override
     public Sink sink(String mapping, ConfigReader options) throws Exception {
-        return new MqttSink(
-                () -> MqttConnection.of(broker, mapping, MqttConnection.Listener.NONE),
-                options,
-                broker.isMqtt5() ? null : headerCache);
+        return new MqttSink(broker, mapping, MqttSink.Options.of(options), headerCache);
     }
 
     @Override
     public Source source(String mapping, int shard, ConfigReader options, RecordHandler handler)
             throws Exception {
-        var source =
-                new MqttSource(
-                        mapping, shard, options, handler, broker.isMqtt5() ? null : headerCache);
-        String session = mapping + "-" + shard;
-        source.start(
-                MqttConnection.of(broker, session, source),
-                subscriptions,
-                broker.uri() + " " + broker.clientId(session));
+        var parsed = MqttSource.Options.of(options);
+        if (shard > 0 && parsed.group().isEmpty()) {
+            throw options.invalid(
+                    "group", "a shared subscription name when the mapping has multiple shards");
+        }
+        var source = new MqttSource(mapping, parsed, handler, headerCache);
+        source.start(broker, mapping + "-" + shard, subscriptions);
         return source;
     }
 
@@ -75,24 +75,17 @@ final class MqttBrokerConnection implements BrokerConnection, MqttConnection.Lis
     }
 
     @Override
-    public void onMessage(MqttConnection.InboundMessage message) {
-        // The monitor connection has no subscriptions.
-    }
-
-    @Override
     public void onConnected() {
         currentError = Optional.empty();
     }
 
     @Override
-    public boolean onConnectionLost(Throwable cause) {
+    public void onConnectionLost(Throwable cause) {
         currentError = Optional.of(MqttErrorClassifier.describe(cause));
-        return !isClosed;
     }
 
     @Override
     public void close() {
-        isClosed = true;
         monitorConnection.disconnect();
     }
 }

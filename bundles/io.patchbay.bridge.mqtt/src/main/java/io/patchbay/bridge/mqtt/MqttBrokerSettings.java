@@ -13,10 +13,8 @@ import java.net.URISyntaxException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManagerFactory;
 
 /**
  * The address, TLS settings and credentials for an MQTT broker.
@@ -60,18 +58,13 @@ record MqttBrokerSettings(
     }
 
     private static @Nullable SSLSocketFactory createSocketFactory(ConfigReader settings) {
-        var files = PemFiles.of(settings);
+        var files = MqttTlsFiles.of(settings);
         if (!settings.getBoolean("tls", files.isConfigured())) {
             return null;
         }
         try {
-            KeyManagerFactory keyManagers = files.keyManagerFactory();
-            TrustManagerFactory trustManagers = files.trustManagerFactory();
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(
-                    keyManagers == null ? null : keyManagers.getKeyManagers(),
-                    trustManagers == null ? null : trustManagers.getTrustManagers(),
-                    null);
+            context.init(files.keyManagers(), files.trustManagers(), null);
             return context.getSocketFactory();
         } catch (GeneralSecurityException | IOException e) {
             throw new ConfigException("/tls has invalid PEM files: " + e.getMessage());

@@ -17,13 +17,12 @@ public final class MqttConnector implements BridgeConnector {
     @Override
     public void validateSettings(ConfigReader settings) {
         MqttBrokerSettings.of("", settings);
-        readWill(settings.getSection("will"));
+        readWill(settings);
     }
 
     @Override
     public void validateSinkOptions(ConfigReader options) {
-        options.getInt("qos", 1, 0, 2);
-        options.getBoolean("retain", false);
+        MqttSink.Options.of(options);
     }
 
     @Override
@@ -34,17 +33,16 @@ public final class MqttConnector implements BridgeConnector {
     @Override
     public BrokerConnection open(String name, ConfigReader settings) throws Exception {
         return new MqttBrokerConnection(
-                MqttBrokerSettings.of(name, settings),
-                readWill(settings.getSection("will")),
-                subscriptions);
+                MqttBrokerSettings.of(name, settings), readWill(settings), subscriptions);
     }
 
     /**
      * Reads the will message, which the broker publishes if the router disconnects unexpectedly.
      */
-    private static MqttConnection.@Nullable Will readWill(ConfigReader will) {
+    private static MqttSessionOptions.@Nullable Will readWill(ConfigReader settings) {
+        ConfigReader will = settings.getSection("will");
         return will.has("topic")
-                ? new MqttConnection.Will(
+                ? new MqttSessionOptions.Will(
                         will.getString("topic"),
                         will.getString("payload", "").getBytes(UTF_8),
                         will.getInt("qos", 1, 0, 2),

@@ -14,6 +14,8 @@ import java.util.concurrent.TimeoutException;
 
 /** Classifies MQTT client exceptions as retriable or permanent. */
 final class MqttErrorClassifier {
+    private static final int RESPONSE_TIMEOUT_S = 25;
+
     private MqttErrorClassifier() {}
 
     static SendResult classify(Throwable failure) {
@@ -60,10 +62,9 @@ final class MqttErrorClassifier {
      * Waits for the stage and converts a failure or timeout to an {@link IOException} with a
      * readable message.
      */
-    static void await(CompletionStage<?> future, int timeoutSeconds)
-            throws IOException, InterruptedException {
+    static void await(CompletionStage<?> future) throws IOException, InterruptedException {
         try {
-            future.toCompletableFuture().get(timeoutSeconds, TimeUnit.SECONDS);
+            future.toCompletableFuture().get(RESPONSE_TIMEOUT_S, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
             throw new IOException(describe(e), e);
         }

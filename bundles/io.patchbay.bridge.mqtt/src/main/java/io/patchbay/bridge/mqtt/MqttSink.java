@@ -10,27 +10,33 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 
 /**
  * Publishes the records of one mapping. To preserve order, a connection is discarded with all
  * in-flight records on its first retriable failure and replaced when the bridge retries.
  */
 final class MqttSink implements Sink {
-    private static final int CONNECT_TIMEOUT_S = 25;
-    private static final MqttConnection.SessionOptions CLEAN_SESSION =
-            new MqttConnection.SessionOptions(0, null);
 
-    private final Supplier<MqttConnection> connectionFactory;
-    private final int qos;
-    private final boolean retain;
+    private final MqttBrokerSettings broker;
+    private final String mapping;
+    private final Options defaults;
     private final @Nullable LoopbackHeaderCache headerCache;
     private final InFlightCounter inFlight = new InFlightCounter();
     private PublishSession session;
 
+    /** The options of an outbound mapping. */
+    record Options(int qos, boolean retain) {
+        static Options of(ConfigReader options) {
+            return new Options(options.getInt("qos", 1, 0, 2), options.getBoolean("retain", false));
+        }
+    }
+
     /** A connection that is used until its first retriable failure. */
-    private record PublishSession(MqttConnection connection, OrderingBarrier barrier) {
-        SendResult handleFailure(BridgeRecord record, Throwable failure) {
+    private record PublishSession(PahoConnection connection, OrderingBarrier barrier) {
+        SendResult onCompleted(BridgeRecord record, @Nullable Throwable failure) {
+            if (failure == null) {
+                return SendResult.ACCEPTED;
+            }
             SendResult result = MqttErrorClassifier.classify(failure);
             if (result instanceof SendResult.Retry retry && barrier.trip(record, retry)) {
                 connection.disconnect();
@@ -55,20 +61,22 @@ final class MqttSink implements Sink {
      * @param headerCache the header cache for MQTT 3.1.1, or {@code null} for MQTT 5
      */
     MqttSink(
-            Supplier<MqttConnection> connectionFactory,
-            ConfigReader options,
+            MqttBrokerSettings broker,
+            String mapping,
+            Options defaults,
             @Nullable LoopbackHeaderCache headerCache)
             throws Exception {
-        this.connectionFactory = connectionFactory;
-        this.qos = options.getInt("qos", 1, 0, 2);
-        this.retain = options.getBoolean("retain", false);
+        this.broker = broker;
+        this.mapping = mapping;
+        this.defaults = defaults;
         this.headerCache = headerCache;
         this.session = connect();
     }
 
     private PublishSession connect() throws Exception {
-        MqttConnection connection = connectionFactory.get();
-        MqttErrorClassifier.await(connection.connect(CLEAN_SESSION), CONNECT_TIMEOUT_S);
+        // Failed sends reveal a lost connection.
+        var connection = PahoConnection.of(broker, mapping, cause -> {});
+        MqttErrorClassifier.await(connection.connect(new MqttSessionOptions(0, null)));
         return new PublishSession(connection, new OrderingBarrier());
     }
 
@@ -87,7 +95,8 @@ final class MqttSink implements Sink {
                 session = connect();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                return CompletableFuture.completedStage(SendResult.retry("interrupted"));
+                return CompletableFuture.completedStage(
+                        SendResult.retry("interrupted while connecting to the MQTT broker"));
             } catch (Exception e) {
                 session = session.withConnectFailure(record, MqttErrorClassifier.describe(e));
             }
@@ -104,30 +113,23 @@ final class MqttSink implements Sink {
      */
     private CompletionStage<SendResult> publish(BridgeRecord record, PublishSession current) {
         Object retainOverride = record.options().get("retain");
+        boolean retain =
+                retainOverride == null
+                        ? defaults.retain
+                        : Boolean.parseBoolean(retainOverride.toString());
         try {
-            long effectiveQos = record.options().integer("qos", qos);
-            if (effectiveQos < 0 || effectiveQos > 2) {
-                throw new IllegalArgumentException(
-                        "qos is " + effectiveQos + ", expected 0, 1 or 2");
+            long qos = record.options().integer("qos", defaults.qos);
+            if (qos < 0 || qos > 2) {
+                throw new IllegalArgumentException("qos is " + qos + ", expected 0, 1 or 2");
             }
             MqttStringValidator.validate("topic", record.topic());
             if (headerCache != null) {
                 headerCache.onSent(record);
             }
-            return current.connection()
-                    .publish(
-                            record,
-                            (int) effectiveQos,
-                            retainOverride == null
-                                    ? retain
-                                    : Boolean.parseBoolean(retainOverride.toString()))
-                    .handle(
-                            (done, failure) ->
-                                    failure == null
-                                            ? SendResult.ACCEPTED
-                                            : current.handleFailure(record, failure));
+            CompletionStage<Void> sent = current.connection().publish(record, (int) qos, retain);
+            return sent.handle((done, failure) -> current.onCompleted(record, failure));
         } catch (IllegalArgumentException e) {
-            return CompletableFuture.completedStage(current.handleFailure(record, e));
+            return CompletableFuture.completedStage(current.onCompleted(record, e));
         }
     }
 

@@ -20,26 +20,23 @@ import java.util.concurrent.atomic.AtomicLong;
  * Consumes messages for one mapping in a persistent MQTT session. A message is acknowledged only
  * after the handler has accepted it, which propagates back-pressure to the broker.
  */
-final class MqttSource implements Source, MqttConnection.Listener {
+final class MqttSource implements Source, MqttListener {
     private static final Logger LOG = LoggerFactory.getLogger(MqttSource.class);
-    private static final int RESPONSE_TIMEOUT_S = 25;
     private static final String SHARED_SUBSCRIPTION_PREFIX = "$share/";
 
     private final String mapping;
     private final RecordHandler handler;
-    private final List<String> filters;
+    private final Options options;
 
     /** The filters without the shared subscription prefix, for matching incoming topics. */
     private final List<String> topicFilters;
 
-    private final int qos;
-    private final long expirySeconds;
     private final @Nullable LoopbackHeaderCache headerCache;
     private final InFlightCounter inFlight = new InFlightCounter();
     private final AtomicLong receivedCount = new AtomicLong();
     private final AtomicLong dropped = new AtomicLong();
     private final String id = Long.toString(System.currentTimeMillis(), Character.MAX_RADIX);
-    private @Nullable MqttConnection connection;
+    private @Nullable ReconnectingConnection connection;
     private volatile boolean isEstablished;
     private volatile boolean isPaused;
     private volatile boolean isClosed;
@@ -51,31 +48,16 @@ final class MqttSource implements Source, MqttConnection.Listener {
      */
     MqttSource(
             String mapping,
-            int shard,
-            ConfigReader options,
+            Options options,
             RecordHandler handler,
             @Nullable LoopbackHeaderCache headerCache) {
         this.mapping = mapping;
+        this.options = options;
         this.handler = handler;
         this.headerCache = headerCache;
-        Options parsed = Options.of(options);
-        List<String> topics = parsed.topics();
-        String group = parsed.group();
-        if (shard > 0 && group.isEmpty()) {
-            throw options.invalid(
-                    "group", "a shared subscription name when the mapping has multiple shards");
-        }
-        this.filters =
-                group.isEmpty()
-                        ? topics
-                        : topics.stream()
-                                .map(topic -> SHARED_SUBSCRIPTION_PREFIX + group + "/" + topic)
-                                .toList();
-        this.topicFilters = topics.stream().map(MqttSource::stripSharePrefix).toList();
-        this.qos = parsed.qos();
-        this.expirySeconds = parsed.sessionExpiry().toSeconds();
+        this.topicFilters = options.topics.stream().map(MqttSource::stripSharePrefix).toList();
         if (headerCache != null) {
-            topics.forEach(headerCache::addFilter);
+            options.topics.forEach(headerCache::addFilter);
         }
     }
 
@@ -92,36 +74,42 @@ final class MqttSource implements Source, MqttConnection.Listener {
                     options.getInt("qos", 1, 0, 2),
                     options.getDuration("session_expiry", Duration.ofDays(1)));
         }
+
+        /** Returns the filters to subscribe to, which are shared if a group is set. */
+        List<String> filters() {
+            String prefix = group.isEmpty() ? "" : SHARED_SUBSCRIPTION_PREFIX + group + "/";
+            return topics.stream().map(topic -> prefix + topic).toList();
+        }
     }
 
     /**
      * Connects and subscribes, blocking until the broker has acknowledged both.
      *
-     * @param sessionKey the key under which the session's filters are tracked
+     * @param name the session name, which is appended to the client ID
      */
-    void start(MqttConnection newConnection, TopicFilterTracker subscriptions, String sessionKey)
+    void start(MqttBrokerSettings broker, String name, TopicFilterTracker subscriptions)
             throws Exception {
-        connection = newConnection;
+        var session = new MqttSessionOptions(options.sessionExpiry.toSeconds(), null);
+        var opened = new ReconnectingConnection(broker, name, session, this);
+        connection = opened;
         try {
-            MqttErrorClassifier.await(
-                    newConnection.connect(new MqttConnection.SessionOptions(expirySeconds, null)),
-                    RESPONSE_TIMEOUT_S);
+            MqttErrorClassifier.await(opened.connect());
             isEstablished = true;
-            MqttErrorClassifier.await(newConnection.subscribe(filters, qos), RESPONSE_TIMEOUT_S);
-            List<String> obsoleteFilters = subscriptions.replace(sessionKey, filters);
+            MqttErrorClassifier.await(opened.subscribe(options.filters(), options.qos));
+            String sessionKey = broker.uri() + " " + broker.clientId(name);
+            List<String> obsoleteFilters = subscriptions.replace(sessionKey, options.filters());
             if (!obsoleteFilters.isEmpty()) {
-                MqttErrorClassifier.await(
-                        newConnection.unsubscribe(obsoleteFilters), RESPONSE_TIMEOUT_S);
+                MqttErrorClassifier.await(opened.unsubscribe(obsoleteFilters));
             }
         } catch (Exception e) {
             isClosed = true;
-            newConnection.disconnect();
+            opened.disconnect();
             throw e;
         }
     }
 
     @Override
-    public void onMessage(MqttConnection.InboundMessage message) {
+    public void onMessage(InboundMessage message) {
         if (isClosed) {
             return;
         }
@@ -134,16 +122,16 @@ final class MqttSource implements Source, MqttConnection.Listener {
             return;
         }
         inFlight.increment();
-        handler.accept(toRecord(message))
-                .whenComplete(
-                        (ignored, failure) -> {
-                            if (failure == null) {
-                                message.acknowledge().run();
-                            } else if (message.qos() == 0) {
-                                dropped.incrementAndGet();
-                            }
-                            inFlight.decrement();
-                        });
+        handler.accept(toRecord(message)).whenComplete((done, failure) -> settle(message, failure));
+    }
+
+    private void settle(InboundMessage message, @Nullable Throwable failure) {
+        if (failure == null) {
+            message.acknowledge().run();
+        } else if (message.qos() == 0) {
+            dropped.incrementAndGet();
+        }
+        inFlight.decrement();
     }
 
     /**
@@ -166,7 +154,7 @@ final class MqttSource implements Source, MqttConnection.Listener {
                 : filter;
     }
 
-    private BridgeRecord toRecord(MqttConnection.InboundMessage message) {
+    private BridgeRecord toRecord(InboundMessage message) {
         Map<String, String> headers =
                 headerCache == null
                         ? message.properties()
@@ -190,14 +178,13 @@ final class MqttSource implements Source, MqttConnection.Listener {
     }
 
     @Override
-    public boolean onConnectionLost(Throwable cause) {
+    public void onConnectionLost(Throwable cause) {
         if (isEstablished && !isClosed) {
             LOG.warn(
                     "Mapping {}: lost the connection to the MQTT broker: {}; reconnecting",
                     mapping,
                     MqttErrorClassifier.describe(cause));
         }
-        return isEstablished && !isClosed;
     }
 
     @Override

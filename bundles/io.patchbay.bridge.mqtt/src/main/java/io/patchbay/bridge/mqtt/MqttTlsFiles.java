@@ -14,27 +14,27 @@ import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
  * The optional PEM files with the trusted CA certificates, the client certificate and its private
  * key.
  */
-record PemFiles(Optional<Path> caCertificates, Optional<Path> certificate, Optional<Path> key) {
+record MqttTlsFiles(Optional<Path> caCertificates, Optional<Path> certificate, Optional<Path> key) {
     private static final char[] NO_PASSWORD = {};
 
-    static PemFiles of(ConfigReader settings) {
-        var files =
-                new PemFiles(
-                        file(settings, "tls_ca_file"),
-                        file(settings, "tls_certificate_file"),
-                        file(settings, "tls_key_file"));
-        if (files.certificate.isPresent() != files.key.isPresent()) {
+    static MqttTlsFiles of(ConfigReader settings) {
+        Optional<Path> caCertificates = file(settings, "tls_ca_file");
+        Optional<Path> certificate = file(settings, "tls_certificate_file");
+        Optional<Path> key = file(settings, "tls_key_file");
+        if (certificate.isPresent() != key.isPresent()) {
             throw settings.invalid(
                     "tls_key_file", "both tls_certificate_file and tls_key_file, or neither");
         }
-        return files;
+        return new MqttTlsFiles(caCertificates, certificate, key);
     }
 
     private static Optional<Path> file(ConfigReader settings, String key) {
@@ -50,8 +50,7 @@ record PemFiles(Optional<Path> caCertificates, Optional<Path> certificate, Optio
     }
 
     /** Returns the trust managers, or {@code null} to use the JVM's default trust store. */
-    @Nullable TrustManagerFactory trustManagerFactory()
-            throws GeneralSecurityException, IOException {
+    TrustManager @Nullable [] trustManagers() throws GeneralSecurityException, IOException {
         if (caCertificates.isEmpty()) {
             return null;
         }
@@ -62,11 +61,11 @@ record PemFiles(Optional<Path> caCertificates, Optional<Path> certificate, Optio
         }
         var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         factory.init(store);
-        return factory;
+        return factory.getTrustManagers();
     }
 
     /** Returns the key managers, or {@code null} if no client certificate is configured. */
-    @Nullable KeyManagerFactory keyManagerFactory() throws GeneralSecurityException, IOException {
+    KeyManager @Nullable [] keyManagers() throws GeneralSecurityException, IOException {
         if (certificate.isEmpty() || key.isEmpty()) {
             return null;
         }
@@ -75,7 +74,7 @@ record PemFiles(Optional<Path> caCertificates, Optional<Path> certificate, Optio
         store.setKeyEntry("router", Pem.readPrivateKey(key.get(), chain[0]), NO_PASSWORD, chain);
         var factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         factory.init(store, NO_PASSWORD);
-        return factory;
+        return factory.getKeyManagers();
     }
 
     private static KeyStore emptyStore() throws GeneralSecurityException, IOException {

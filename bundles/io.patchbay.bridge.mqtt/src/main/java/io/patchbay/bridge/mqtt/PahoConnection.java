@@ -1,10 +1,13 @@
 package io.patchbay.bridge.mqtt;
 
+import io.patchbay.api.bridge.BridgeRecord;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -14,12 +17,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Base class for version-specific connections backed by a Paho client.
+ * A connection to an MQTT broker. Subclasses adapt the Paho client of one protocol version.
+ * Thread-safe.
  *
  * <p>An instance never reconnects: a late acknowledgement must not be sent on a new connection,
  * where its packet identifier may belong to a different message.
  */
-abstract class PahoConnection implements MqttConnection {
+abstract class PahoConnection {
     /** Maximum number of unacknowledged messages in each direction. */
     static final int MAX_IN_FLIGHT = 1000;
 
@@ -28,8 +32,9 @@ abstract class PahoConnection implements MqttConnection {
     private static final int DISCONNECT_TIMEOUT_MS = 3000;
     private static final int CLOSE_TIMEOUT_S = 5;
 
+    final MqttBrokerSettings broker;
     final SocketNetworkModule networkModule;
-    private final Listener listener;
+    final MqttListener listener;
     private final Set<CompletableFuture<?>> pendingRequests = ConcurrentHashMap.newKeySet();
     private final Semaphore sendWindow = new Semaphore(0);
     private volatile CompletableFuture<Boolean> connectFuture =
@@ -39,27 +44,57 @@ abstract class PahoConnection implements MqttConnection {
 
     /** An asynchronous Paho operation that reports its outcome through a future. */
     @FunctionalInterface
-    interface Request<T> {
+    private interface Request<T> {
         void start(CompletableFuture<T> future) throws Exception;
     }
 
-    PahoConnection(MqttBrokerSettings broker, Listener listener) {
+    PahoConnection(MqttBrokerSettings broker, MqttListener listener) {
+        this.broker = broker;
         this.networkModule = new SocketNetworkModule(broker);
         this.listener = listener;
     }
+
+    /** Creates a connection without connecting it. The name is appended to the client ID. */
+    static PahoConnection of(MqttBrokerSettings broker, String name, MqttListener listener) {
+        try {
+            return broker.isMqtt5()
+                    ? new Mqtt5Connection(broker, name, listener)
+                    : new Mqtt3Connection(broker, name, listener);
+        } catch (Exception e) {
+            throw new IllegalStateException("failed to create MQTT client " + name + ": " + e, e);
+        }
+    }
+
+    // Each of these methods starts a Paho operation and completes the future with its outcome.
+
+    abstract void sendConnect(MqttSessionOptions session, CompletableFuture<Boolean> future)
+            throws Exception;
+
+    abstract void sendPublish(
+            BridgeRecord record, int qos, boolean retain, CompletableFuture<Void> future)
+            throws Exception;
+
+    abstract void sendSubscribe(String[] filters, int qos, CompletableFuture<Void> future)
+            throws Exception;
+
+    abstract void sendUnsubscribe(String[] filters, CompletableFuture<Void> future)
+            throws Exception;
+
+    abstract void sendAcknowledgement(int messageId, int qos) throws Exception;
 
     /** Sends DISCONNECT after all queued packets. */
     abstract void sendDisconnect(long timeoutMs) throws Exception;
 
     /**
-     * Runs the connect request with a timeout, because Paho would wait indefinitely for an
-     * unresponsive broker.
+     * Connects with a timeout, because Paho would wait indefinitely for an unresponsive broker.
+     *
+     * @return a stage with the Session Present flag, which indicates that the broker still has the
+     *     session and its subscriptions
      */
-    final CompletionStage<Boolean> open(Request<Boolean> request) {
-        CompletableFuture<Boolean> future =
-                submit(request).orTimeout(RESPONSE_TIMEOUT_S, TimeUnit.SECONDS);
-        connectFuture = future;
-        return future.whenComplete(
+    final CompletionStage<Boolean> connect(MqttSessionOptions session) {
+        CompletableFuture<Boolean> connected = submit(0, future -> sendConnect(session, future));
+        connectFuture = connected.orTimeout(RESPONSE_TIMEOUT_S, TimeUnit.SECONDS);
+        return connected.whenComplete(
                 (sessionPresent, failure) -> {
                     if (failure == null) {
                         listener.onConnected();
@@ -77,56 +112,65 @@ abstract class PahoConnection implements MqttConnection {
     }
 
     /**
-     * Publishes a message. Blocks while the send window is full, because Paho would fail instead of
-     * waiting.
+     * Publishes a record. Blocks while the send window is full, because Paho would fail instead of
+     * waiting. The stage completes when the message is acknowledged as required by its QoS.
      *
-     * @param isExclusive whether this must be the only message in flight
+     * <p>MQTT 5 messages with QoS 2 are sent one at a time: if the broker rejects one, Paho closes
+     * the connection and fails all in-flight messages without identifying the rejected one.
      */
-    final CompletionStage<Void> send(boolean isExclusive, Request<Void> request) {
-        int permits = isExclusive ? sendWindowSize : 1;
+    CompletionStage<Void> publish(BridgeRecord record, int qos, boolean retain) {
+        int permits = qos == 2 && broker.isMqtt5() ? sendWindowSize : 1;
         try {
             if (!sendWindow.tryAcquire(permits)) {
                 flush();
                 if (!sendWindow.tryAcquire(permits, RESPONSE_TIMEOUT_S, TimeUnit.SECONDS)) {
-                    return CompletableFuture.failedStage(
-                            new TimeoutException(
-                                    "timed out waiting for acknowledgements from the MQTT broker"));
+                    String message = "timed out waiting for acknowledgements from the MQTT broker";
+                    return CompletableFuture.failedStage(new TimeoutException(message));
                 }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return CompletableFuture.failedStage(e);
         }
-        return submit(permits, future -> publish(request, future));
+        return submit(permits, future -> addToBatch(record, qos, retain, future));
     }
 
-    @Override
-    public final void flush() {
-        networkModule.flush();
-    }
-
-    private void publish(Request<Void> request, CompletableFuture<Void> future) throws Exception {
-        networkModule.expectMessage();
+    private void addToBatch(
+            BridgeRecord record, int qos, boolean retain, CompletableFuture<Void> future)
+            throws Exception {
+        networkModule.output.expectMessage();
         try {
-            request.start(future);
+            sendPublish(record, qos, retain, future);
         } catch (Exception e) {
-            networkModule.cancelExpectedMessage();
+            networkModule.output.cancelExpectedMessage();
             throw e;
         }
+    }
+
+    /** Sends batched messages. Must be called before waiting for their acknowledgements. */
+    final void flush() {
+        networkModule.output.endBatch();
+    }
+
+    /**
+     * Subscribes with at most QoS 1. Paho acknowledges a QoS 2 message on receipt, before the
+     * router has processed it, whereas the broker holds a QoS 1 message until it is acknowledged
+     * explicitly. The stage fails if the broker rejects any filter.
+     */
+    final CompletionStage<Void> subscribe(List<String> filters, int qos) {
+        String[] array = filters.toArray(String[]::new);
+        return submit(0, future -> sendSubscribe(array, Math.min(qos, 1), future));
+    }
+
+    final CompletionStage<Void> unsubscribe(List<String> filters) {
+        return submit(0, future -> sendUnsubscribe(filters.toArray(String[]::new), future));
     }
 
     /**
      * Starts a request. Its future fails when the connection closes, because Paho leaves some
      * requests incomplete.
-     */
-    final <T> CompletableFuture<T> submit(Request<T> request) {
-        return submit(0, request);
-    }
-
-    /**
-     * Starts a request that occupies part of the send window.
      *
-     * @param permits the number of permits to release on completion
+     * @param permits the number of send window permits to release on completion
      */
     private <T> CompletableFuture<T> submit(int permits, Request<T> request) {
         var future = new CompletableFuture<T>();
@@ -148,8 +192,12 @@ abstract class PahoConnection implements MqttConnection {
         return future;
     }
 
-    final void notifyMessage(InboundMessage message) {
-        listener.onMessage(message);
+    final void acknowledge(int messageId, int qos) {
+        try {
+            sendAcknowledgement(messageId, qos);
+        } catch (Exception e) {
+            LOG.debug("Failed to acknowledge an MQTT message; the broker will redeliver it", e);
+        }
     }
 
     final void notifyConnectionLost(Throwable cause) {
@@ -166,8 +214,7 @@ abstract class PahoConnection implements MqttConnection {
      * Disconnects on a separate thread, because a Paho thread would deadlock waiting for itself.
      * Waits for a pending connect first, because Paho would otherwise leak threads.
      */
-    @Override
-    public final CompletionStage<?> disconnect() {
+    final CompletionStage<?> disconnect() {
         return connectFuture
                 .handle((sessionPresent, failure) -> failure == null)
                 .thenAcceptAsync(this::closeConnection, task -> Thread.ofVirtual().start(task))
@@ -184,7 +231,7 @@ abstract class PahoConnection implements MqttConnection {
             LOG.debug("Failed to send MQTT DISCONNECT: {}; closing the socket", e.getMessage());
         } finally {
             networkModule.stop();
-            failPendingRequests(new IOException("disconnected"));
+            failPendingRequests(new IOException("the MQTT connection was closed"));
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.patchbay.bridge.mqtt;
 
-import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.support.retry.Backoff;
 
 import org.jspecify.annotations.Nullable;
@@ -17,67 +16,61 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /**
- * An MQTT connection that reconnects with exponential backoff if its listener requests it. Each
- * attempt uses a new underlying connection and resubscribes if the broker has lost the session.
+ * An MQTT connection that reconnects with exponential backoff. Each attempt uses a new underlying
+ * connection and resubscribes if the broker has lost the session. Thread-safe.
  */
-final class ReconnectingConnection implements MqttConnection {
+final class ReconnectingConnection {
     private static final Backoff BACKOFF =
             new Backoff(Duration.ofMillis(250), Duration.ofSeconds(8));
 
-    private final Function<Listener, MqttConnection> connectionFactory;
-    private final Listener listener;
+    private final Function<MqttListener, PahoConnection> connectionFactory;
+    private final MqttSessionOptions session;
+    private final MqttListener listener;
     private final AtomicInteger failureCount = new AtomicInteger();
-    private volatile @Nullable MqttConnection current;
+    private volatile @Nullable PahoConnection current;
     private volatile @Nullable Subscription subscription;
     private boolean isClosed;
 
     private record Subscription(List<String> filters, int qos) {}
 
     ReconnectingConnection(
-            Function<Listener, MqttConnection> connectionFactory, Listener listener) {
-        this.connectionFactory = connectionFactory;
+            MqttBrokerSettings broker,
+            String name,
+            MqttSessionOptions session,
+            MqttListener listener) {
+        this.connectionFactory = attempt -> PahoConnection.of(broker, name, attempt);
+        this.session = session;
         this.listener = listener;
     }
 
-    @Override
-    public synchronized CompletionStage<Boolean> connect(SessionOptions session) {
+    /** Makes a connection attempt. Further attempts follow a failure until {@link #disconnect}. */
+    synchronized CompletionStage<?> connect() {
         if (isClosed) {
-            return CompletableFuture.failedStage(new IOException("closed"));
+            return CompletableFuture.failedStage(new IOException("the MQTT connection is closed"));
         }
-        var attempt = new AttemptListener(session);
-        MqttConnection next = connectionFactory.apply(attempt);
+        var attempt = new AttemptListener();
+        PahoConnection next = connectionFactory.apply(attempt);
         current = next;
-        return next.connect(session)
-                .whenComplete(
-                        (sessionPresent, failure) -> {
-                            if (failure == null && !sessionPresent) {
-                                resubscribe(next, attempt);
-                            }
-                        });
+        return next.connect(session).thenAccept(isPresent -> resubscribe(next, attempt, isPresent));
     }
 
-    private void resubscribe(MqttConnection next, AttemptListener attempt) {
+    private void resubscribe(
+            PahoConnection next, AttemptListener attempt, boolean isSessionPresent) {
         Subscription previous = subscription;
-        if (previous != null) {
-            next.subscribe(previous.filters(), previous.qos())
-                    .whenComplete(
-                            (done, failure) -> {
-                                if (failure != null) {
-                                    next.disconnect();
-                                    attempt.onConnectionLost(failure);
-                                }
-                            });
+        if (previous != null && !isSessionPresent) {
+            CompletionStage<Void> subscribed = next.subscribe(previous.filters(), previous.qos());
+            subscribed.exceptionally(
+                    failure -> {
+                        next.disconnect();
+                        attempt.onConnectionLost(failure);
+                        return null;
+                    });
         }
     }
 
     /** Listens to one underlying connection and schedules the reconnect. */
-    private final class AttemptListener implements Listener {
-        private final SessionOptions session;
+    private final class AttemptListener implements MqttListener {
         private final AtomicBoolean isLost = new AtomicBoolean();
-
-        AttemptListener(SessionOptions session) {
-            this.session = session;
-        }
 
         @Override
         public void onMessage(InboundMessage message) {
@@ -91,54 +84,34 @@ final class ReconnectingConnection implements MqttConnection {
         }
 
         @Override
-        public boolean onConnectionLost(Throwable cause) {
-            boolean shouldReconnect =
-                    isLost.compareAndSet(false, true) && listener.onConnectionLost(cause);
-            if (shouldReconnect) {
-                CompletableFuture.delayedExecutor(
-                                BACKOFF.jitteredDelayNanos(failureCount.incrementAndGet()),
-                                TimeUnit.NANOSECONDS)
-                        .execute(() -> connect(session));
+        public void onConnectionLost(Throwable cause) {
+            if (isLost.compareAndSet(false, true)) {
+                listener.onConnectionLost(cause);
+                long delay = BACKOFF.jitteredDelayNanos(failureCount.incrementAndGet());
+                CompletableFuture.delayedExecutor(delay, TimeUnit.NANOSECONDS)
+                        .execute(ReconnectingConnection.this::connect);
             }
-            return shouldReconnect;
         }
     }
 
-    @Override
-    public CompletionStage<?> publish(BridgeRecord record, int qos, boolean retain) {
-        return current().publish(record, qos, retain);
+    /** Subscribes now and whenever the broker has lost the session. */
+    CompletionStage<?> subscribe(List<String> filters, int qos) {
+        subscription = new Subscription(filters, qos);
+        return current().subscribe(filters, qos);
     }
 
-    @Override
-    public void flush() {
-        current().flush();
-    }
-
-    /**
-     * Subscribes with at most QoS 1. Paho acknowledges a QoS 2 message on receipt, before the
-     * router has processed it, whereas the broker holds a QoS 1 message until it is acknowledged
-     * explicitly.
-     */
-    @Override
-    public CompletionStage<?> subscribe(List<String> filters, int qos) {
-        var requested = new Subscription(filters, Math.min(qos, 1));
-        subscription = requested;
-        return current().subscribe(requested.filters(), requested.qos());
-    }
-
-    @Override
-    public CompletionStage<?> unsubscribe(List<String> filters) {
+    CompletionStage<?> unsubscribe(List<String> filters) {
         return current().unsubscribe(filters);
     }
 
-    private MqttConnection current() {
+    private PahoConnection current() {
         return Objects.requireNonNull(current, "not connected yet");
     }
 
-    @Override
-    public synchronized CompletionStage<?> disconnect() {
+    /** Sends pending acknowledgements, disconnects and stops reconnecting. */
+    synchronized CompletionStage<?> disconnect() {
         isClosed = true;
-        MqttConnection last = current;
+        PahoConnection last = current;
         return last == null ? CompletableFuture.completedStage(null) : last.disconnect();
     }
 }

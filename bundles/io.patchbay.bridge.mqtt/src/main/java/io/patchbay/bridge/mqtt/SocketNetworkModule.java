@@ -32,8 +32,8 @@ final class SocketNetworkModule
 
     private final MqttBrokerSettings broker;
     private final CountDownLatch firstWrite = new CountDownLatch(1);
+    final BatchingOutputStream output = new BatchingOutputStream(firstWrite::countDown);
     private volatile @Nullable Socket socket;
-    private volatile @Nullable BatchingOutputStream output;
 
     SocketNetworkModule(MqttBrokerSettings broker) {
         this.broker = broker;
@@ -60,7 +60,7 @@ final class SocketNetworkModule
     private Socket socket() throws IOException {
         Socket current = socket;
         if (current == null) {
-            throw new IOException("not connected");
+            throw new IOException("the MQTT socket is not connected");
         }
         return current;
     }
@@ -97,33 +97,8 @@ final class SocketNetworkModule
 
     @Override
     public OutputStream getOutputStream() throws IOException {
-        var stream = new BatchingOutputStream(socket().getOutputStream(), firstWrite::countDown);
-        output = stream;
-        return stream;
-    }
-
-    /** Announces a PUBLISH packet, so that earlier writes can be batched with it. */
-    void expectMessage() {
-        BatchingOutputStream current = output;
-        if (current != null) {
-            current.expectMessage();
-        }
-    }
-
-    /** Ends the current batch. */
-    void flush() {
-        BatchingOutputStream current = output;
-        if (current != null) {
-            current.endBatch();
-        }
-    }
-
-    /** Cancels an announced PUBLISH packet that Paho did not accept. */
-    void cancelExpectedMessage() throws IOException {
-        BatchingOutputStream current = output;
-        if (current != null) {
-            current.cancelExpectedMessage();
-        }
+        output.attach(socket().getOutputStream());
+        return output;
     }
 
     /** Closes the socket in any state. Paho then cleans up as after a lost connection. */

@@ -1,10 +1,12 @@
 package io.patchbay.bridge.mqtt;
 
-import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
  * A one-to-one mapping between MQTT topic levels and WAMP URI components.
@@ -22,59 +24,56 @@ final class TopicLevelEscaper {
     private static final String SAFE_CHARACTERS =
             "abcdefghijklmnopqrstuvwxyz0123456789_-ABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
+    private static final EscapeTable MQTT_ONLY =
+            EscapeTable.of(c -> c == '.' || Character.isWhitespace(c) || Character.isSpaceChar(c));
+    private static final EscapeTable WAMP_ONLY =
+            EscapeTable.of(
+                    c ->
+                            c == '/'
+                                    || c == '+'
+                                    || (Character.isISOControl(c) && !Character.isWhitespace(c)));
+
     /**
-     * Escape codes of the characters that are valid only in MQTT, and of those valid only in WAMP.
+     * The characters that are valid in only one protocol, and their codes without the leading
+     * {@code %}.
      */
-    private final Map<Character, String> mqttOnlyCharacters = new HashMap<>();
-
-    private final Map<Character, String> wampOnlyCharacters = new HashMap<>();
-
-    /** The inverse maps, keyed by escape code without the leading percent sign. */
-    private final Map<String, Character> mqttCodes = new LinkedHashMap<>();
-
-    private final Map<String, Character> wampCodes = new LinkedHashMap<>();
-
-    TopicLevelEscaper() {
-        add('.', mqttOnlyCharacters, mqttCodes);
-        for (int i = 0; i <= Character.MAX_VALUE; i++) {
-            if (Character.isWhitespace(i) || Character.isSpaceChar(i)) {
-                add((char) i, mqttOnlyCharacters, mqttCodes);
+    private record EscapeTable(Map<Character, String> codes, Map<String, Character> characters) {
+        static EscapeTable of(IntPredicate isIncluded) {
+            var table = new EscapeTable(new HashMap<>(), new LinkedHashMap<>());
+            HexFormat hex = HexFormat.ofDelimiter("%").withUpperCase();
+            for (int c :
+                    IntStream.rangeClosed(0, Character.MAX_VALUE).filter(isIncluded).toArray()) {
+                String code = hex.formatHex(Character.toString(c).getBytes(StandardCharsets.UTF_8));
+                table.codes.put((char) c, code);
+                table.characters.put(code, (char) c);
             }
+            return table;
         }
-        add('/', wampOnlyCharacters, wampCodes);
-        add('+', wampOnlyCharacters, wampCodes);
-        for (int i = 0; i <= Character.MAX_VALUE; i++) {
-            if (Character.isISOControl(i) && !Character.isWhitespace(i)) {
-                add((char) i, wampOnlyCharacters, wampCodes);
+
+        /** Returns the code that starts at the index, or an empty string if there is none. */
+        String codeAt(String text, int index) {
+            for (String code : characters.keySet()) {
+                if (text.startsWith(code, index)) {
+                    return code;
+                }
             }
+            return "";
         }
     }
 
-    private static void add(
-            char character, Map<Character, String> characters, Map<String, Character> codes) {
-        String code =
-                switch (character) {
-                    case '.' -> "2E";
-                    case ' ' -> "20";
-                    default ->
-                            URLEncoder.encode(String.valueOf(character), StandardCharsets.UTF_8)
-                                    .substring(1);
-                };
-        characters.put(character, code);
-        codes.put(code, character);
-    }
+    private TopicLevelEscaper() {}
 
-    String toWamp(String level) {
+    static String toWamp(String level) {
         if (isPlain(level)) {
             return level;
         }
         if (isEmptyLevel(level)) {
             return level.isEmpty() ? "%" : "%" + PERCENT_CODE + level.substring(1);
         }
-        return translate(level, mqttOnlyCharacters, mqttCodes, wampCodes);
+        return translate(level, MQTT_ONLY, WAMP_ONLY);
     }
 
-    String toMqtt(String component) {
+    static String toMqtt(String component) {
         if (isPlain(component)) {
             return component;
         }
@@ -83,7 +82,7 @@ final class TopicLevelEscaper {
                     ? ""
                     : "%" + component.substring(1 + PERCENT_CODE.length());
         }
-        return translate(component, wampOnlyCharacters, wampCodes, mqttCodes);
+        return translate(component, WAMP_ONLY, MQTT_ONLY);
     }
 
     /**
@@ -117,22 +116,16 @@ final class TopicLevelEscaper {
     /**
      * Translates text from the source protocol to the target protocol.
      *
-     * @param sourceOnlyCharacters escape codes of the characters that are invalid in the target
-     *     protocol
-     * @param sourceCodes the same characters by escape code
-     * @param targetCodes the characters that are invalid in the source protocol, by escape code
+     * @param source the characters that are valid only in the source protocol
+     * @param target the characters that are valid only in the target protocol
      */
-    private static String translate(
-            String text,
-            Map<Character, String> sourceOnlyCharacters,
-            Map<String, Character> sourceCodes,
-            Map<String, Character> targetCodes) {
+    private static String translate(String text, EscapeTable source, EscapeTable target) {
         var result = new StringBuilder(text.length() + 8);
         int index = 0;
         while (index < text.length()) {
             char character = text.charAt(index);
             if (character != '%') {
-                String code = sourceOnlyCharacters.get(character);
+                String code = source.codes.get(character);
                 if (code == null) {
                     result.append(character);
                 } else {
@@ -142,8 +135,8 @@ final class TopicLevelEscaper {
                 continue;
             }
             int code = skipPercentCodes(text, index + 1);
-            String sourceCode = codeAt(text, code, sourceCodes);
-            String targetCode = codeAt(text, code, targetCodes);
+            String sourceCode = source.codeAt(text, code);
+            String targetCode = target.codeAt(text, code);
             result.append('%');
             if (!sourceCode.isEmpty()) {
                 result.append(PERCENT_CODE).append(text, index + 1, code).append(sourceCode);
@@ -154,19 +147,11 @@ final class TopicLevelEscaper {
                 result.append(text, index + 1 + PERCENT_CODE.length(), code).append(targetCode);
                 index = code + targetCode.length();
             } else {
-                result.setCharAt(result.length() - 1, targetCodes.getOrDefault(targetCode, '%'));
+                char unescaped = target.characters.getOrDefault(targetCode, '%');
+                result.setCharAt(result.length() - 1, unescaped);
                 index = code + targetCode.length();
             }
         }
         return result.toString();
-    }
-
-    private static String codeAt(String text, int index, Map<String, Character> codes) {
-        for (String code : codes.keySet()) {
-            if (text.startsWith(code, index)) {
-                return code;
-            }
-        }
-        return "";
     }
 }

@@ -11,18 +11,18 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.util.Optional;
 
-class PemFilesTest {
+class MqttTlsFilesTest {
     @Test
     void rejectsKeyOfAnotherCertificate(@TempDir Path directory) throws Exception {
         var own = TestCertificate.create(directory, "own");
         var other = TestCertificate.create(directory, "other");
 
-        assertThat(files(own.certificate(), own.key()).keyManagerFactory()).isNotNull();
-        assertThatThrownBy(files(own.certificate(), other.key())::keyManagerFactory)
+        assertThat(files(own.certificate(), own.key()).keyManagers()).isNotNull();
+        assertThatThrownBy(files(own.certificate(), other.key())::keyManagers)
                 .hasMessage("the private key does not match the certificate");
     }
 
-    private static PemFiles files(Path certificate, Path key) {
-        return new PemFiles(Optional.empty(), Optional.of(certificate), Optional.of(key));
+    private static MqttTlsFiles files(Path certificate, Path key) {
+        return new MqttTlsFiles(Optional.empty(), Optional.of(certificate), Optional.of(key));
     }
 }

@@ -2,7 +2,6 @@ package io.patchbay.bridge.mqtt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
 
@@ -15,8 +14,6 @@ import net.jqwik.api.Tuple;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-
-import java.util.List;
 
 class TopicMapperTest {
     @ParameterizedTest
@@ -52,30 +49,6 @@ class TopicMapperTest {
         assertThat(TopicMapper.toUri(topic)).isEqualTo(Uri.of(text));
     }
 
-    @Property
-    void filterIsEquivalentToWildcardPattern(
-            @ForAll("levels") List<String> levels, @ForAll("levels") List<String> pattern) {
-        Uri wildcards = Uri.of(String.join(".", pattern));
-        Uri uri = TopicMapper.toUri(String.join("/", levels));
-
-        assertThat(
-                        matches(
-                                TopicMapper.toFilter(wildcards, MatchPolicy.WILDCARD),
-                                TopicMapper.toTopic(uri)))
-                .isEqualTo(MatchPolicy.WILDCARD.matches(wildcards, uri));
-    }
-
-    @Property
-    void filterCoversPrefixPattern(@ForAll("uris") String text, @ForAll int length) {
-        Uri prefix = Uri.of(text.substring(0, Math.floorMod(length, text.length() + 1)));
-
-        assertThat(
-                        matches(
-                                TopicMapper.toFilter(prefix, MatchPolicy.PREFIX),
-                                TopicMapper.toTopic(Uri.of(text))))
-                .isTrue();
-    }
-
     @Provide
     Arbitrary<String> topics() {
         return Arbitraries.frequencyOf(
@@ -96,15 +69,6 @@ class TopicMapperTest {
         return stringsOf("%25E20F./+\0\1BAC9x").filter(text -> Uri.of(text).isValid(UriRule.LOOSE));
     }
 
-    /**
-     * Generates levels from a small set so that some match. Omits escapes, which are the same in
-     * patterns and topics.
-     */
-    @Provide
-    Arbitrary<List<String>> levels() {
-        return Arbitraries.of("", "a", "b").list().ofMinSize(1).ofMaxSize(4);
-    }
-
     private static Arbitrary<String> stringsOf(String characters) {
         return Arbitraries.strings()
                 .withChars(characters.toCharArray())
@@ -114,21 +78,5 @@ class TopicMapperTest {
 
     private static boolean isForbidden(int character) {
         return Character.isSurrogate((char) character) || Character.isISOControl(character);
-    }
-
-    /** Matches a topic filter as defined in section 4.7 of the MQTT specification. */
-    private static boolean matches(String filter, String topic) {
-        String[] filterLevels = filter.split("/", -1);
-        String[] levels = topic.split("/", -1);
-        for (int i = 0; i < filterLevels.length; i++) {
-            if (filterLevels[i].equals("#")) {
-                return true;
-            }
-            if (i >= levels.length
-                    || !(filterLevels[i].equals("+") || filterLevels[i].equals(levels[i]))) {
-                return false;
-            }
-        }
-        return filterLevels.length == levels.length;
     }
 }
