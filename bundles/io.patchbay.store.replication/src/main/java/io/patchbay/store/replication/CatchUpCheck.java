@@ -42,7 +42,9 @@ final class CatchUpCheck {
         }
         String missing = String.join(", ", unsyncedNodes);
         if (!missing.isEmpty() && System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
-            LOG.warn("Timed out catching up with {}; serving with possibly stale records", missing);
+            LOG.warn(
+                    "Store replication timed out catching up with {}; records may be stale",
+                    missing);
             missing = "";
         }
         pendingNodes = missing;

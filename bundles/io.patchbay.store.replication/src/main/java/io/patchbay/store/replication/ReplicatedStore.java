@@ -8,6 +8,7 @@ import io.patchbay.api.store.LocalStore;
 import io.patchbay.api.store.RecordMap;
 import io.patchbay.api.store.Store;
 import io.patchbay.api.store.StoreException;
+import io.patchbay.api.store.StoreException.Reason;
 import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.store.replication.replica.Replica;
 
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -39,9 +41,13 @@ final class ReplicatedStore implements Store {
 
     /** Rejects all further writes. Earlier writes are queued in the local store on return. */
     void discard() {
+        excludingWrites(() -> isDiscarded = true);
+    }
+
+    private void excludingWrites(Runnable action) {
         lock.writeLock().lock();
         try {
-            isDiscarded = true;
+            action.run();
         } finally {
             lock.writeLock().unlock();
         }
@@ -61,12 +67,7 @@ final class ReplicatedStore implements Store {
 
     /** Routes subsequent writes through the replicator, ordered after those already submitted. */
     void enableReplication(Replicator newReplicator) {
-        lock.writeLock().lock();
-        try {
-            replicator = newReplicator;
-        } finally {
-            lock.writeLock().unlock();
-        }
+        excludingWrites(() -> replicator = newReplicator);
     }
 
     @Override
@@ -95,15 +96,15 @@ final class ReplicatedStore implements Store {
         boolean isUserData =
                 origin == WriteOrigin.USER
                         && changes.stream().map(Change::map).anyMatch(Replica::isReplicated);
-        return ifWritable(
-                isUserData,
-                () -> {
-                    if (replicator == null) {
-                        return local.commit(changes);
-                    }
-                    local.validate(changes);
-                    return replicator.commit(List.copyOf(changes), origin);
-                });
+        return ifWritable(isUserData, () -> submit(changes, origin));
+    }
+
+    private CompletionStage<Void> submit(List<Change> changes, WriteOrigin origin) {
+        if (replicator == null) {
+            return local.commit(changes);
+        }
+        local.validate(changes);
+        return replicator.commit(List.copyOf(changes), origin);
     }
 
     /** User data makes the identity permanent first, so that it can never be discarded. */
@@ -112,23 +113,19 @@ final class ReplicatedStore implements Store {
         lock.readLock().lock();
         try {
             if (isUserData && !isDiscarded && !identity.establish()) {
-                return CompletableFuture.failedStage(
-                        new StoreException(
-                                StoreException.Reason.OVERLOADED,
-                                "the cluster identity could not be stored",
-                                null));
+                return rejected(Reason.OVERLOADED, "the cluster identity could not be stored");
             }
             if (isDiscarded || identity.claim().state() == State.JOINING) {
-                return CompletableFuture.failedStage(
-                        new StoreException(
-                                StoreException.Reason.STOPPED,
-                                "this node is joining another cluster",
-                                null));
+                return rejected(Reason.STOPPED, "this node is joining another cluster");
             }
             return write.get();
         } finally {
             lock.readLock().unlock();
         }
+    }
+
+    private static <T> CompletionStage<T> rejected(Reason reason, String message) {
+        return CompletableFuture.failedStage(new StoreException(reason, message, null));
     }
 
     @Override
@@ -138,13 +135,8 @@ final class ReplicatedStore implements Store {
 
     /** Notifies a listener of the changes, omitting replication metadata. */
     private static void notifyListener(ChangeListener listener, List<Change> changes) {
-        List<Change> visible = changes;
-        if (changes.stream().anyMatch(change -> Replica.isInternalMap(change.map()))) {
-            visible =
-                    changes.stream()
-                            .filter(change -> !Replica.isInternalMap(change.map()))
-                            .toList();
-        }
+        Predicate<Change> isVisible = change -> !Replica.isInternalMap(change.map());
+        List<Change> visible = changes.stream().filter(isVisible).toList();
         if (!visible.isEmpty() || changes.isEmpty()) {
             listener.committed(visible);
         }
@@ -163,9 +155,9 @@ final class ReplicatedStore implements Store {
     @Override
     public CompletionStage<BackupSummary> restore(Path file) {
         // The node stays in its cluster even if the backup was taken in another one.
-        return ifWritable(
-                        true,
-                        () -> replicator == null ? local.restore(file) : replicator.restore(file))
+        Supplier<CompletionStage<BackupSummary>> restore =
+                () -> replicator == null ? local.restore(file) : replicator.restore(file);
+        return ifWritable(true, restore)
                 .thenCompose(summary -> identity.save().thenApply(saved -> summary));
     }
 }

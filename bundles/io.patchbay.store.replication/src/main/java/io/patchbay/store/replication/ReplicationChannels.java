@@ -73,22 +73,17 @@ final class ReplicationChannels {
         for (OutboundMessage outbound : messages) {
             ReplicaChannel channel = channelsByNode.get(outbound.node());
             if (channel != null) {
-                channel.send(encoded.computeIfAbsent(outbound.message(), ReplicationCodec::encode));
+                byte[] bytes =
+                        encoded.computeIfAbsent(outbound.message(), ReplicationCodec::encode);
+                channel.connection.loop().execute(() -> channel.send(bytes));
             }
         }
     }
 
     void close() {
-        channelsByNode
-                .values()
-                .forEach(
-                        channel ->
-                                channel.connection
-                                        .loop()
-                                        .execute(
-                                                () ->
-                                                        channel.connection.close(
-                                                                CloseReason.NORMAL)));
+        for (ReplicaChannel channel : channelsByNode.values()) {
+            channel.connection.loop().execute(() -> channel.connection.close(CloseReason.NORMAL));
+        }
     }
 
     private final class ReplicaChannel implements ConnectionHandler {
@@ -110,10 +105,6 @@ final class ReplicationChannels {
         }
 
         void send(byte[] message) {
-            connection.loop().execute(() -> sendNow(message));
-        }
-
-        private void sendNow(byte[] message) {
             if (message.length > maxMessageBytes) {
                 dropped.increment();
                 LOG.error(
@@ -146,14 +137,11 @@ final class ReplicationChannels {
             if (inboundBytes.addAndGet(length) > MAX_INBOUND_BYTES) {
                 connection.setReading(false);
             }
-            replicator.submit(
-                    replica -> {
-                        replica.onMessage(node, message);
-                        onProcessed(length);
-                    });
+            replicator.submit(replica -> process(replica, message, length));
         }
 
-        private void onProcessed(int length) {
+        private void process(Replica replica, ReplicationMessage message, int length) {
+            replica.onMessage(node, message);
             long before = inboundBytes.getAndAdd(-length);
             if (before > MAX_INBOUND_BYTES && before - length <= MAX_INBOUND_BYTES) {
                 connection.loop().execute(() -> connection.setReading(true));

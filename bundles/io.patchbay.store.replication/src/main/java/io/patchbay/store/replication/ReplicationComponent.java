@@ -32,7 +32,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -72,9 +71,8 @@ public final class ReplicationComponent
     /** Starts standalone if no installed bundle provides the cluster service. */
     @Activate
     synchronized void activate() {
-        if (replication == null
-                && Stream.of(bundle.getBundles())
-                        .noneMatch(ReplicationComponent::providesCluster)) {
+        Stream<Bundle> installed = Stream.of(bundle.getBundles());
+        if (replication == null && installed.noneMatch(ReplicationComponent::providesCluster)) {
             isStandalone = true;
             ensureStarted("").updateMembership(Set.of(), false);
         }
@@ -88,27 +86,12 @@ public final class ReplicationComponent
     private synchronized ReplicationLifecycle ensureStarted(String node) {
         ReplicationLifecycle started = replication;
         if (started == null) {
-            started =
-                    new ReplicationLifecycle(
-                            local,
-                            rules,
-                            node,
-                            this::registerStore,
-                            this::shutdownNode,
-                            new Context());
+            started = new ReplicationLifecycle(local, rules, node, new Context());
             replication = started;
             identityRegistration =
                     bundle.registerService(ClusterIdentity.class, started, new Hashtable<>());
         }
         return started;
-    }
-
-    private void shutdownNode(String reason) {
-        clusterRegistrations.keySet().forEach(cluster -> cluster.shutdownNode(reason));
-    }
-
-    private void registerStore(Store store) {
-        registration.set(bundle.registerService(Store.class, store, new Hashtable<>()));
     }
 
     private void unregisterStore() {
@@ -136,6 +119,16 @@ public final class ReplicationComponent
         }
 
         @Override
+        public void publishStore(Store store) {
+            registration.set(bundle.registerService(Store.class, store, new Hashtable<>()));
+        }
+
+        @Override
+        public void shutdownNode(String reason) {
+            clusterRegistrations.keySet().forEach(cluster -> cluster.shutdownNode(reason));
+        }
+
+        @Override
         public void withdrawStore() {
             unregisterStore();
         }
@@ -147,18 +140,17 @@ public final class ReplicationComponent
             policyOption = ReferencePolicyOption.GREEDY)
     void addCluster(Cluster cluster) {
         currentCluster.set(cluster);
-        String self = cluster.self().name();
-        ReplicationLifecycle started = ensureStarted(self);
-        ListenerRegistration clusterRegistration =
-                cluster.watch(
-                        reachable ->
-                                started.updateMembership(
-                                        reachable.stream()
-                                                .map(Node::name)
-                                                .filter(node -> !node.equals(self))
-                                                .collect(Collectors.toUnmodifiableSet()),
-                                        cluster.isDiscovering()));
-        clusterRegistrations.put(cluster, clusterRegistration);
+        ReplicationLifecycle started = ensureStarted(cluster.self().name());
+        Cluster.Listener listener =
+                nodes ->
+                        started.updateMembership(
+                                peerNames(cluster, nodes), cluster.isDiscovering());
+        clusterRegistrations.put(cluster, cluster.watch(listener));
+    }
+
+    private static Set<String> peerNames(Cluster cluster, Set<Node> nodes) {
+        Stream<String> names = nodes.stream().map(Node::name);
+        return Set.copyOf(names.filter(name -> !name.equals(cluster.self().name())).toList());
     }
 
     void removeCluster(Cluster cluster) {

@@ -6,6 +6,7 @@ import io.patchbay.api.store.Store;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.store.replication.replica.Replica;
+import io.patchbay.store.replication.replica.ReplicaState;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,6 +33,12 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
 
         void announceIdentity();
 
+        /** Registers the store once it is ready, and a new instance after a withdrawal. */
+        void publishStore(Store store);
+
+        /** Shuts down the router, because the node cannot safely continue to serve. */
+        void shutdownNode(String reason);
+
         /** Unregisters the store service and returns when its users have stopped. */
         void withdrawStore();
     }
@@ -44,8 +51,6 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
     private final LocalStore local;
     private final MergeRuleRegistry rules;
     private final String node;
-    private final Consumer<Store> onStoreReady;
-    private final Consumer<String> shutdownAction;
     private final BootstrapContext context;
     private final StoredClusterIdentity identity;
 
@@ -70,23 +75,12 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
 
     /**
      * @param node the name of this node
-     * @param onStoreReady receives the store once it is ready, and a new instance after a
-     *     withdrawal
-     * @param shutdownAction receives the shutdown reason if the cluster evicts this node while it
-     *     is in use
      */
     ReplicationLifecycle(
-            LocalStore local,
-            MergeRuleRegistry rules,
-            String node,
-            Consumer<Store> onStoreReady,
-            Consumer<String> shutdownAction,
-            BootstrapContext context) {
-        this.shutdownAction = shutdownAction;
+            LocalStore local, MergeRuleRegistry rules, String node, BootstrapContext context) {
         this.local = local;
         this.rules = rules;
         this.node = node;
-        this.onStoreReady = onStoreReady;
         this.context = context;
         this.identity = new StoredClusterIdentity(local);
         this.store = new ReplicatedStore(local, identity);
@@ -197,7 +191,9 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
                 isResetting = false;
             }
         } catch (RuntimeException e) {
-            shutdownAction.accept("failed to discard the generated defaults: " + e);
+            context.shutdownNode(
+                    "failed to discard this node's generated records before joining a cluster: "
+                            + e);
         }
     }
 
@@ -215,7 +211,7 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
         synchronized (publication) {
             if (claim().state() != State.JOINING) {
                 pendingCondition = "";
-                onStoreReady.accept(store);
+                context.publishStore(store);
             }
         }
     }
@@ -231,17 +227,11 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
             identity.markLinked();
             running =
                     new Replicator(
-                            local,
-                            rules,
-                            channels,
-                            node,
-                            isOpen,
-                            this::bootstrapReplica,
-                            this::afterStep);
+                            local, rules, channels, node, this::bootstrapReplica, this::afterStep);
             running.submit(replica -> replica.setBootstrapCondition(this::mayBootstrap));
             replicator = running;
             store.enableReplication(running);
-            running.start();
+            running.start(isOpen);
         }
         return running;
     }
@@ -249,7 +239,7 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
     /** Updates the state after a replica step. Runs on the replicator thread. */
     private void afterStep(Replica replica) {
         boolean wasExpelled = state.isExpelled();
-        state = ReplicaState.of(replica);
+        state = replica.state();
         if (!catchUp.isDone()) {
             catchUp.check(replica.unsyncedNodes());
         }
@@ -274,20 +264,19 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
             isOpening = true;
             // Consumers of the store may block on commits, which this thread has to process.
             Thread.ofPlatform().name("patchbay-replication-open").start(this::publishStore);
+        } else if (initializer.isPresent()) {
+            pendingCondition = "node " + initializer.get() + " to finish initializing the cluster";
         } else {
-            pendingCondition =
-                    initializer
-                            .map(name -> "node " + name + " to finish initializing the cluster")
-                            .orElse("the records of another node");
+            pendingCondition = "the records of another node";
         }
     }
 
     /** Stops an expelled node from serving, because its permissions data may be stale. */
     private void fence() {
         if (isOpening || isOpen) {
-            shutdownAction.accept(EXPELLED_MESSAGE);
+            context.shutdownNode(EXPELLED_MESSAGE);
         } else {
-            LOG.error("{}", EXPELLED_MESSAGE);
+            LOG.error("The store is unavailable: {}", EXPELLED_MESSAGE);
         }
     }
 
@@ -331,10 +320,9 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
         }
         Optional<Throwable> failure = replicator().flatMap(Replicator::failure);
         if (failure.isPresent()) {
-            return failure.map(
-                    e ->
-                            "store replication failed; writes will fail until this node is restarted: "
-                                    + e);
+            String message =
+                    "store replication failed; writes will fail until this node is restarted: ";
+            return Optional.of(message + failure.get());
         }
         Optional<String> catchUpReason = catchUp.unmetCondition();
         return catchUpReason.isPresent() || pendingCondition.isEmpty()

@@ -2,6 +2,10 @@ package io.patchbay.store.replication;
 
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.store.replication.replica.ReplicaCounters;
+import io.patchbay.store.replication.replica.ReplicaState;
+import io.patchbay.store.replication.replica.ReplicationAnomaly;
+
+import java.util.Locale;
 
 /** Reports replication metrics. */
 final class ReplicationMetrics {
@@ -10,20 +14,10 @@ final class ReplicationMetrics {
     private static final String ALARMS = "patchbay_replication_alarms_total";
     private static final String ALARMS_HELP = "Replication anomalies detected";
 
-    private final Sink sink;
-
-    private ReplicationMetrics(Sink sink) {
-        this.sink = sink;
-    }
+    private ReplicationMetrics() {}
 
     static void collect(ReplicationLifecycle replication, Sink sink) {
-        var metrics = new ReplicationMetrics(sink);
-        metrics.collectState(replication.state());
-        metrics.collectChannels(replication.channels());
-        replication.replicator().ifPresent(running -> metrics.collectCounters(running.counters()));
-    }
-
-    private void collectState(ReplicaState state) {
+        ReplicaState state = replication.state();
         sink.gauge("patchbay_replication_records", "Replicated records", state.records());
         sink.gauge(
                 "patchbay_replication_tombstones",
@@ -37,23 +31,22 @@ final class ReplicationMetrics {
                 "patchbay_replication_peers_ahead",
                 "Peers with changes that are missing locally",
                 state.peersAhead());
-    }
-
-    private void collectChannels(ReplicationChannels channels) {
+        ReplicationChannels channels = replication.channels();
         sink.gauge("patchbay_replication_channels", "Open replication channels", channels.size());
         sink.counter(
                 "patchbay_replication_dropped_total",
                 "Messages dropped because of a slow peer, which later pulls what it missed",
                 channels.dropped());
-        alarm("malformed", channels.malformed());
+        sink.counter(ALARMS, ALARMS_HELP, channels.malformed(), "kind", "malformed");
+        replication.replicator().ifPresent(running -> collect(running.counters(), sink));
     }
 
-    private void collectCounters(ReplicaCounters counters) {
-        records("written", counters.written.sum());
-        records("merged", counters.merged.sum());
-        records("sent", counters.pushed.sum());
-        records("served", counters.served.sum());
-        records("repaired", counters.repaired.sum());
+    private static void collect(ReplicaCounters counters, Sink sink) {
+        sink.counter(EXCHANGED, EXCHANGED_HELP, counters.written.sum(), "operation", "written");
+        sink.counter(EXCHANGED, EXCHANGED_HELP, counters.merged.sum(), "operation", "merged");
+        sink.counter(EXCHANGED, EXCHANGED_HELP, counters.pushed.sum(), "operation", "sent");
+        sink.counter(EXCHANGED, EXCHANGED_HELP, counters.served.sum(), "operation", "served");
+        sink.counter(EXCHANGED, EXCHANGED_HELP, counters.repaired.sum(), "operation", "repaired");
         sink.counter(
                 "patchbay_replication_pulls_total",
                 "Pulls started to fetch missing changes",
@@ -62,19 +55,9 @@ final class ReplicationMetrics {
                 "patchbay_replication_pulls_aborted_total",
                 "Pulls that were aborted",
                 counters.pullsAborted.sum());
-        alarm("mismatch", counters.mismatches.sum());
-        alarm("rollback", counters.rollbacks.sum());
-        alarm("clock_skew", counters.skewed.sum());
-        alarm("expelled", counters.rejected.sum());
-        alarm("oversized", counters.oversized.sum());
-        alarm("unreadable", counters.unreadable.sum());
-    }
-
-    private void records(String operation, long count) {
-        sink.counter(EXCHANGED, EXCHANGED_HELP, count, "operation", operation);
-    }
-
-    private void alarm(String kind, long count) {
-        sink.counter(ALARMS, ALARMS_HELP, count, "kind", kind);
+        for (ReplicationAnomaly anomaly : ReplicationAnomaly.values()) {
+            String kind = anomaly.name().toLowerCase(Locale.ROOT);
+            sink.counter(ALARMS, ALARMS_HELP, counters.count(anomaly), "kind", kind);
+        }
     }
 }

@@ -9,6 +9,7 @@ import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.store.replication.replica.Replica;
 import io.patchbay.store.replication.replica.ReplicaCounters;
 import io.patchbay.store.replication.replica.ReplicaEffects;
+import io.patchbay.store.replication.replica.ReplicationAnomaly;
 import io.patchbay.store.replication.replica.ReplicationMessage;
 
 import org.jspecify.annotations.Nullable;
@@ -51,12 +52,14 @@ final class Replicator implements AutoCloseable {
     private final Consumer<Replica> observer;
     private final Consumer<Replica> beforeCommit;
     private final ReplicaCounters counters = new ReplicaCounters();
-    private final AnomalyLogger anomalyLogger = new AnomalyLogger(counters);
+    private final long[] loggedAnomalies = new long[ReplicationAnomaly.values().length];
     private final BlockingQueue<Task> tasks = new LinkedBlockingQueue<>();
     private final Queue<Task> postponed = new ArrayDeque<>();
     private final Queue<RestoreRequest> restores = new ArrayDeque<>();
     private final AtomicLong queuedBytes = new AtomicLong();
-    private final Thread thread;
+    private final Thread thread =
+            Thread.ofPlatform().name("patchbay-replication").daemon().unstarted(this::run);
+    private boolean isInUse;
     private long nextTick = System.nanoTime();
     private volatile boolean isClosed;
     private @Nullable Replica replica;
@@ -67,14 +70,25 @@ final class Replicator implements AutoCloseable {
      * durable.
      */
     private record Task(Consumer<Replica> action, @Nullable CompletableFuture<Void> done) {
-        /** Returns whether the task may run while pre-existing records are still being imported. */
-        boolean isUrgent() {
-            return done != null;
+        /** Returns whether the task must wait until pre-existing records have been imported. */
+        boolean awaitsImport() {
+            return done == null;
+        }
+
+        void succeed() {
+            if (done != null) {
+                done.complete(null);
+            }
+        }
+
+        void fail(StoreException failure) {
+            if (done != null) {
+                done.completeExceptionally(failure);
+            }
         }
     }
 
     /**
-     * @param isInUse whether this node's records are already in use
      * @param beforeCommit may add changes to each step, on the replicator thread
      * @param observer receives the replica after each step, on the replicator thread
      */
@@ -83,7 +97,6 @@ final class Replicator implements AutoCloseable {
             MergeRuleRegistry rules,
             ReplicationChannels channels,
             String node,
-            boolean isInUse,
             Consumer<Replica> beforeCommit,
             Consumer<Replica> observer) {
         this.store = store;
@@ -92,11 +105,13 @@ final class Replicator implements AutoCloseable {
         this.node = node;
         this.beforeCommit = beforeCommit;
         this.observer = observer;
-        this.thread = new Thread(() -> run(isInUse), "patchbay-replication");
-        thread.setDaemon(true);
     }
 
-    void start() {
+    /**
+     * @param hasRecordsInUse whether this node's records are already in use
+     */
+    void start(boolean hasRecordsInUse) {
+        isInUse = hasRecordsInUse;
         thread.start();
     }
 
@@ -141,18 +156,16 @@ final class Replicator implements AutoCloseable {
     private void rejectQueued() {
         var remaining = new ArrayList<Task>();
         tasks.drainTo(remaining);
-        remaining.forEach(task -> complete(task, stoppedException()));
+        remaining.forEach(task -> task.fail(stoppedException()));
     }
 
     CompletionStage<Void> commit(List<Change> changes, WriteOrigin origin) {
         long bytes = estimateBytes(changes);
         if (queuedBytes.addAndGet(bytes) > Math.max(bytes, MAX_QUEUED_BYTES)) {
             queuedBytes.addAndGet(-bytes);
+            String message = "the replication write queue is full with " + queuedBytes + " bytes";
             return CompletableFuture.failedStage(
-                    new StoreException(
-                            StoreException.Reason.OVERLOADED,
-                            "the replication write queue is full with " + queuedBytes + " bytes",
-                            null));
+                    new StoreException(StoreException.Reason.OVERLOADED, message, null));
         }
         CompletableFuture<Void> done = submitAndCommit(replica -> replica.write(changes, origin));
         done.whenComplete((ignored, error) -> queuedBytes.addAndGet(-bytes));
@@ -195,26 +208,22 @@ final class Replicator implements AutoCloseable {
     private static long estimateBytes(List<Change> changes) {
         long bytes = CHANGE_OVERHEAD_BYTES;
         for (Change change : changes) {
-            byte[] value = change.value();
-            bytes +=
-                    CHANGE_OVERHEAD_BYTES
-                            + change.key().length()
-                            + (value == null ? 0 : value.length);
+            int valueBytes = change.value() == null ? 0 : change.value().length;
+            bytes += CHANGE_OVERHEAD_BYTES + change.key().length() + valueBytes;
         }
         return bytes;
     }
 
     private StoreException stoppedException() {
         Throwable cause = failure;
-        return new StoreException(
-                StoreException.Reason.STOPPED,
+        String message =
                 cause == null
                         ? "the store is closed"
-                        : "store replication failed: " + cause.getMessage(),
-                cause);
+                        : "store replication failed: " + cause.getMessage();
+        return new StoreException(StoreException.Reason.STOPPED, message, cause);
     }
 
-    private void run(boolean isInUse) {
+    private void run() {
         var batch = new ArrayList<Task>();
         try {
             store.commit(List.of()).toCompletableFuture().join(); // await earlier commits
@@ -237,7 +246,7 @@ final class Replicator implements AutoCloseable {
                     e);
         }
         isClosed = true;
-        batch.forEach(task -> complete(task, stoppedException()));
+        batch.forEach(task -> task.fail(stoppedException()));
         restores.forEach(request -> request.done().completeExceptionally(stoppedException()));
         rejectQueued();
     }
@@ -269,15 +278,26 @@ final class Replicator implements AutoCloseable {
         postponed.clear();
         tasks.drainTo(batch, MAX_BATCH_SIZE);
         if (replica.isImporting()) {
-            postpone(batch);
+            batch.stream().filter(Task::awaitsImport).forEach(postponed::add);
+            batch.removeIf(Task::awaitsImport);
         }
         batch.forEach(task -> task.action().accept(replica));
         if (nextTick - System.nanoTime() <= 0) {
             nextTick = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TICK_MS);
             replica.tick();
-            anomalyLogger.check();
+            logNewAnomalies();
         }
-        applyEffects(replica, () -> batch.forEach(task -> complete(task, null)));
+        applyEffects(replica, () -> batch.forEach(Task::succeed));
+    }
+
+    private void logNewAnomalies() {
+        for (ReplicationAnomaly anomaly : ReplicationAnomaly.values()) {
+            long count = counters.count(anomaly);
+            if (count > loggedAnomalies[anomaly.ordinal()]) {
+                LOG.warn("Replication: {} ({} times so far)", anomaly.description, count);
+                loggedAnomalies[anomaly.ordinal()] = count;
+            }
+        }
     }
 
     /**
@@ -292,26 +312,6 @@ final class Replicator implements AutoCloseable {
         onDurable.run();
         channels.send(effects.messages());
         observer.accept(replica);
-    }
-
-    private void postpone(List<Task> batch) {
-        batch.removeIf(
-                task -> {
-                    boolean canWait = !task.isUrgent();
-                    if (canWait) {
-                        postponed.add(task);
-                    }
-                    return canWait;
-                });
-    }
-
-    private static void complete(Task task, @Nullable StoreException failure) {
-        CompletableFuture<Void> done = task.done();
-        if (done != null && failure == null) {
-            done.complete(null);
-        } else if (done != null) {
-            done.completeExceptionally(failure);
-        }
     }
 
     /** Blocks until the changes are durable, retrying while the store is overloaded. */

@@ -74,10 +74,8 @@ final class StoredClusterIdentity {
         if (claim.state() != State.EMPTY) {
             return false;
         }
-        update(
-                new Claim(
-                        hasConnectedToPeer ? State.ESTABLISHED : State.PROVISIONAL,
-                        newId(System.currentTimeMillis())));
+        State state = hasConnectedToPeer ? State.ESTABLISHED : State.PROVISIONAL;
+        update(new Claim(state, newId(System.currentTimeMillis())));
         LOG.info("Initializing new cluster {}", claim.id());
         return true;
     }
@@ -145,7 +143,9 @@ final class StoredClusterIdentity {
         return saved.whenComplete(
                 (done, failure) -> {
                     if (failure != null) {
-                        LOG.error("Failed to store the cluster identity", failure);
+                        LOG.error(
+                                "Failed to store the cluster ID; retrying on the next write",
+                                failure);
                     }
                 });
     }

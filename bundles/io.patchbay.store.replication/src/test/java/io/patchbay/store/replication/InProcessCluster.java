@@ -45,16 +45,16 @@ final class InProcessCluster implements AutoCloseable {
             this.name = name;
             this.localStore = localStore;
             this.replication =
-                    new ReplicationLifecycle(
-                            localStore,
-                            new MergeRuleRegistry(),
-                            name,
-                            this::opened,
-                            reason -> isShutdownRequested = true,
-                            this);
+                    new ReplicationLifecycle(localStore, new MergeRuleRegistry(), name, this);
         }
 
-        private void opened(Store opened) {
+        @Override
+        public void shutdownNode(String reason) {
+            isShutdownRequested = true;
+        }
+
+        @Override
+        public void publishStore(Store opened) {
             if (completesBootstrap) {
                 opened.completeBootstrap();
             }

@@ -8,6 +8,7 @@ import io.patchbay.api.store.Change;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.store.replication.InProcessCluster.Member;
 import io.patchbay.store.replication.replica.ReplicaCounters;
+import io.patchbay.store.replication.replica.ReplicationAnomaly;
 import io.patchbay.testkit.MemoryStore;
 
 import org.junit.jupiter.api.AfterEach;
@@ -266,7 +267,7 @@ class ReplicationLifecycleTest {
         b.awaitValue("users", "large", "small");
         assertThat(b.get("users", "bob")).isNull();
         assertThat(a.replication().channels().dropped()).isZero();
-        assertThat(counters(a).oversized.sum()).isPositive();
+        assertThat(counters(a).count(ReplicationAnomaly.OVERSIZED)).isPositive();
         assertThat(counters(b).pulls.sum()).isLessThan(20);
     }
 
@@ -288,7 +289,7 @@ class ReplicationLifecycleTest {
     }
 
     private static long mismatches(Member member) {
-        return counters(member).mismatches.sum();
+        return counters(member).count(ReplicationAnomaly.MISMATCH);
     }
 
     @Test

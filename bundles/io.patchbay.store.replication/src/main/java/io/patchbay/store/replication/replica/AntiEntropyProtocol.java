@@ -1,10 +1,20 @@
 package io.patchbay.store.replication.replica;
 
+import io.patchbay.store.replication.replica.ReplicaEffects.OutboundMessage;
+import io.patchbay.store.replication.replica.ReplicationMessage.BucketDigests;
+import io.patchbay.store.replication.replica.ReplicationMessage.Expelled;
+import io.patchbay.store.replication.replica.ReplicationMessage.NextPage;
+import io.patchbay.store.replication.replica.ReplicationMessage.Page;
+import io.patchbay.store.replication.replica.ReplicationMessage.Pull;
+import io.patchbay.store.replication.replica.ReplicationMessage.Push;
+import io.patchbay.store.replication.replica.ReplicationMessage.Status;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
@@ -28,10 +38,9 @@ final class AntiEntropyProtocol {
     private final Replica.Context context;
     private final VersionedRecordStore store;
     private final ReplicaMembership members;
-    private final BootstrapSources bootstrapSources;
     private final ReplicaCounters counters;
     private final NavigableMap<String, PeerState> peers = new TreeMap<>();
-    private List<ReplicaEffects.OutboundMessage> outbound = new ArrayList<>();
+    private List<OutboundMessage> outbound = new ArrayList<>();
     private Set<String> reachableNodes = Set.of();
     private boolean isDiscovering = true;
     private Predicate<Set<String>> bootstrapGuard = emptyNodes -> true;
@@ -40,17 +49,11 @@ final class AntiEntropyProtocol {
     private String lastPolledNode;
     private @Nullable PendingPull pendingPull;
 
-    AntiEntropyProtocol(
-            Replica replica,
-            Replica.Context context,
-            VersionedRecordStore store,
-            ReplicaMembership members,
-            BootstrapSources bootstrapSources) {
+    AntiEntropyProtocol(Replica replica) {
         this.replica = replica;
-        this.context = context;
-        this.store = store;
-        this.members = members;
-        this.bootstrapSources = bootstrapSources;
+        this.context = replica.context;
+        this.store = replica.store;
+        this.members = replica.members;
         this.counters = context.counters();
         this.lastPolledNode = context.node();
     }
@@ -59,7 +62,7 @@ final class AntiEntropyProtocol {
     private static final class PeerState {
         private final int maxMessageBytes;
 
-        private ReplicationMessage.@Nullable Status status;
+        private @Nullable Status status;
 
         /** The latest context reported by the peer that the local context covered. */
         private CausalContext syncedContext = CausalContext.EMPTY;
@@ -87,8 +90,11 @@ final class AntiEntropyProtocol {
         }
 
         CausalContext context() {
-            ReplicationMessage.Status last = status;
-            return last == null ? CausalContext.EMPTY : last.context();
+            return status == null ? CausalContext.EMPTY : status.context();
+        }
+
+        boolean isBootstrapped() {
+            return status != null && status.isBootstrapped();
         }
 
         /**
@@ -96,9 +102,8 @@ final class AntiEntropyProtocol {
          * ahead until its next status.
          */
         void excludeUnavailable(CausalContext missing) {
-            ReplicationMessage.Status last = status;
-            if (last != null && !missing.isEmpty()) {
-                status = last.without(missing);
+            if (status != null && !missing.isEmpty()) {
+                status = status.without(missing);
             }
         }
     }
@@ -108,11 +113,7 @@ final class AntiEntropyProtocol {
     }
 
     int peersAhead() {
-        int count = 0;
-        for (PeerState peer : peers.values()) {
-            count += isAhead(peer) ? 1 : 0;
-        }
-        return count;
+        return (int) peers.values().stream().filter(this::isAhead).count();
     }
 
     /**
@@ -120,27 +121,19 @@ final class AntiEntropyProtocol {
      */
     Set<String> unsyncedNodes() {
         var unsynced = new TreeSet<>(reachableNodes);
-        peers.forEach(
-                (node, peer) -> {
-                    peer.isSynced |= peer.status != null && !isAhead(peer);
-                    if (peer.isSynced) {
-                        unsynced.remove(node);
-                    }
-                });
+        peers.values().forEach(peer -> peer.isSynced |= peer.status != null && !isAhead(peer));
+        unsynced.removeIf(node -> peers.containsKey(node) && peers.get(node).isSynced);
         return unsynced;
     }
 
     private boolean isAhead(PeerState peer) {
-        ReplicationMessage.Status status = peer.status;
-        return status != null
-                && status.isBootstrapped()
-                && syncedContext(peer, status) != status.context();
+        return peer.isBootstrapped() && syncedContext(peer) != peer.context();
     }
 
     /** Updates and returns the latest context of the peer that this replica fully covers. */
-    private CausalContext syncedContext(PeerState peer, ReplicationMessage.Status status) {
-        if (peer.syncedContext != status.context() && store.context().covers(status.context())) {
-            peer.syncedContext = status.context();
+    private CausalContext syncedContext(PeerState peer) {
+        if (peer.syncedContext != peer.context() && store.context().covers(peer.context())) {
+            peer.syncedContext = peer.context();
         }
         return peer.syncedContext;
     }
@@ -169,12 +162,12 @@ final class AntiEntropyProtocol {
     }
 
     private void send(String node, ReplicationMessage message) {
-        outbound.add(new ReplicaEffects.OutboundMessage(node, message));
+        outbound.add(new OutboundMessage(node, message));
     }
 
-    private ReplicationMessage.Status localStatus(boolean replyRequested) {
-        return new ReplicationMessage.Status(
-                replica.identity().actor(),
+    private Status localStatus(boolean replyRequested) {
+        return new Status(
+                replica.actor(),
                 replica.isBootstrapped(),
                 store.size(),
                 store.context(),
@@ -188,14 +181,13 @@ final class AntiEntropyProtocol {
             return;
         }
         switch (message) {
-            case ReplicationMessage.Status status -> onStatus(node, peer, status);
-            case ReplicationMessage.Push push -> onPush(push);
-            case ReplicationMessage.Pull pull -> onPull(node, peer, pull);
-            case ReplicationMessage.NextPage nextPage -> sendNextPage(node, peer, nextPage);
-            case ReplicationMessage.Page page -> onPage(node, page);
-            case ReplicationMessage.BucketDigests digests -> onBucketDigests(node, digests);
-            case ReplicationMessage.Expelled expelled ->
-                    isExpelled = expelled.actor().equals(replica.identity().actor());
+            case Status status -> onStatus(node, peer, status);
+            case Push push -> onPush(push);
+            case Pull pull -> onPull(node, peer, pull);
+            case NextPage nextPage -> sendNextPage(node, peer, nextPage);
+            case Page page -> onPage(node, page);
+            case BucketDigests digests -> onBucketDigests(node, digests);
+            case Expelled expelled -> isExpelled = expelled.actor().equals(replica.actor());
         }
     }
 
@@ -205,17 +197,17 @@ final class AntiEntropyProtocol {
      */
     private boolean isAcceptable(PeerState peer, ReplicationMessage message) {
         return switch (message) {
-            case ReplicationMessage.Status status -> true;
-            case ReplicationMessage.Expelled expelled -> true;
+            case Status status -> true;
+            case Expelled expelled -> true;
             default -> peer.status != null && !members.isExpelled(peer.status.actor());
         };
     }
 
-    private void onStatus(String node, PeerState peer, ReplicationMessage.Status reported) {
-        ReplicationMessage.Status status = reported.internContext(store.context());
+    private void onStatus(String node, PeerState peer, Status reported) {
+        Status status = reported.internContext(store.context());
         if (members.isExpelled(status.actor())) {
-            counters.rejected.increment();
-            send(node, new ReplicationMessage.Expelled(status.actor()));
+            counters.increment(ReplicationAnomaly.EXPELLED);
+            send(node, new Expelled(status.actor()));
             return;
         }
         peer.status = status;
@@ -223,7 +215,7 @@ final class AntiEntropyProtocol {
             send(node, localStatus(false));
         }
         if (!replica.isBootstrapped()) {
-            bootstrapSources.update(node, status.isBootstrapped());
+            replica.bootstrapSources.update(node, status.isBootstrapped());
             if (status.isBootstrapped()) {
                 pull(node, PendingPull.allBuckets());
             } else {
@@ -234,8 +226,8 @@ final class AntiEntropyProtocol {
         }
     }
 
-    private void reconcile(String node, ReplicationMessage.Status status) {
-        Actor self = replica.identity().actor();
+    private void reconcile(String node, Status status) {
+        ActorId self = replica.actor();
         CausalContext context = store.context();
         if (status.context().of(self).last() > context.of(self).last()) {
             replica.rotateActor();
@@ -243,14 +235,12 @@ final class AntiEntropyProtocol {
         } else if (!context.covers(status.context())) {
             pull(node, null);
         } else if (status.context().covers(context) && status.digest() != store.digest().total()) {
-            counters.mismatches.increment();
-            send(
-                    node,
-                    new ReplicationMessage.BucketDigests(context, store.digest().bucketHashes()));
+            counters.increment(ReplicationAnomaly.MISMATCH);
+            send(node, new BucketDigests(context, store.digest().bucketHashes()));
         }
     }
 
-    private void onBucketDigests(String node, ReplicationMessage.BucketDigests digests) {
+    private void onBucketDigests(String node, BucketDigests digests) {
         if (digests.context().equals(store.context())) {
             BitSet differences = store.digest().differingBuckets(digests.hashes());
             if (!differences.isEmpty()) {
@@ -267,8 +257,7 @@ final class AntiEntropyProtocol {
             return;
         }
         for (var other : peers.entrySet()) {
-            ReplicationMessage.Status status = other.getValue().status;
-            if (status != null && status.isBootstrapped()) {
+            if (other.getValue().isBootstrapped()) {
                 pull(other.getKey(), PendingPull.allBuckets());
                 return;
             }
@@ -279,8 +268,9 @@ final class AntiEntropyProtocol {
     private void bootstrapIfFirst() {
         if (pendingPull == null
                 && !isDiscovering
-                && bootstrapSources.isEmpty()
-                && peers.values().stream().allMatch(this::ranksBelowLocal)
+                && replica.bootstrapSources.isEmpty()
+                && peers.values().stream()
+                        .allMatch(peer -> peer.status != null && outranks(peer.status))
                 && peers.keySet().containsAll(reachableNodes)
                 && bootstrapGuard.test(peers.keySet())) {
             replica.bootstrap();
@@ -288,19 +278,15 @@ final class AntiEntropyProtocol {
         }
     }
 
-    private boolean ranksBelowLocal(PeerState peer) {
-        return peer.status != null && outranks(peer.status);
-    }
-
     /**
      * Returns whether this node should bootstrap first. Nodes with leftover records precede empty
      * ones; ties are broken by actor.
      */
-    private boolean outranks(ReplicationMessage.Status other) {
+    private boolean outranks(Status other) {
         boolean hasRecords = store.size() > 0;
         boolean otherHasRecords = other.records() > 0;
         return hasRecords == otherHasRecords
-                ? replica.identity().actor().compareTo(other.actor()) < 0
+                ? replica.actor().compareTo(other.actor()) < 0
                 : hasRecords;
     }
 
@@ -316,31 +302,27 @@ final class AntiEntropyProtocol {
     void pushChanges(Optional<List<ReplicatedRecord>> items) {
         List<ReplicatedRecord> changed = items.orElse(List.of());
         int bytes = changed.stream().mapToInt(PullCursor::estimateBytes).sum();
-        ReplicationMessage push = new ReplicationMessage.Push(store.context(), changed);
+        ReplicationMessage push = new Push(store.context(), changed);
         ReplicationMessage hint = localStatus(false);
-        peers.forEach(
-                (node, peer) -> {
-                    ReplicationMessage.Status status = peer.status;
-                    if (status == null || !status.isBootstrapped()) {
-                        return;
-                    }
-                    if (items.isPresent() && bytes <= peer.maxRecordBytes()) {
-                        send(node, push);
-                        counters.pushed.add(changed.size());
-                    } else {
-                        send(node, hint);
-                    }
-                });
+        for (Map.Entry<String, PeerState> entry : peers.entrySet()) {
+            PeerState peer = entry.getValue();
+            if (peer.isBootstrapped() && items.isPresent() && bytes <= peer.maxRecordBytes()) {
+                send(entry.getKey(), push);
+                counters.pushed.add(changed.size());
+            } else if (peer.isBootstrapped()) {
+                send(entry.getKey(), hint);
+            }
+        }
     }
 
-    private void onPush(ReplicationMessage.Push push) {
+    private void onPush(Push push) {
         if (replica.isBootstrapped()) {
             push.items().forEach(item -> store.merge(item, push.context()));
         }
     }
 
-    private void onPull(String node, PeerState peer, ReplicationMessage.Pull pull) {
-        ReplicationMessage.Status status = peer.status;
+    private void onPull(String node, PeerState peer, Pull pull) {
+        Status status = peer.status;
         if (!replica.isBootstrapped() || status == null || pull.id() == peer.lastPullId) {
             return;
         }
@@ -350,20 +332,16 @@ final class AntiEntropyProtocol {
         }
         BitSet buckets = pull.buckets();
         Set<RecordKey> recordKeys =
-                buckets == null
-                        ? store.keysMissingFrom(pull.context())
-                        : store.keysMatching(
-                                recordKey -> buckets.get(ReplicaDigest.bucket(recordKey)));
+                buckets == null ? store.keysMissingFrom(pull.context()) : store.keysIn(buckets);
         peer.cursor = new PullCursor(pull.id(), recordKeys, store.context());
-        sendNextPage(node, peer, new ReplicationMessage.NextPage(pull.id(), 0));
+        sendNextPage(node, peer, new NextPage(pull.id(), 0));
     }
 
-    private void sendNextPage(String node, PeerState peer, ReplicationMessage.NextPage nextPage) {
+    private void sendNextPage(String node, PeerState peer, NextPage nextPage) {
         PullCursor cursor = peer.cursor;
         if (cursor != null && cursor.isNext(nextPage)) {
             int targetBytes = Math.min(context.pageBytes(), peer.maxRecordBytes() / 2);
-            ReplicationMessage.Page page =
-                    cursor.nextPage(store, targetBytes, peer.maxRecordBytes());
+            Page page = cursor.nextPage(store, targetBytes, peer.maxRecordBytes());
             counters.served.add(page.items().size());
             send(node, page);
             peer.cursor = page.isLast() ? null : cursor;
@@ -379,21 +357,17 @@ final class AntiEntropyProtocol {
     private void pull(String node, @Nullable BitSet buckets) {
         if (pendingPull == null) {
             counters.pulls.increment();
-            Set<RecordKey> unconfirmed =
-                    buckets == null
-                            ? Set.of()
-                            : store.keysMatching(
-                                    recordKey -> buckets.get(ReplicaDigest.bucket(recordKey)));
+            Set<RecordKey> unconfirmed = buckets == null ? Set.of() : store.keysIn(buckets);
             long id = context.random().nextLong();
             long now = context.millis().getAsLong();
             PeerState peer = peers.get(node);
             CausalContext targetContext = peer == null ? CausalContext.EMPTY : peer.context();
-            pendingPull = new PendingPull(node, id, targetContext, unconfirmed, now);
-            send(node, new ReplicationMessage.Pull(id, store.context(), buckets));
+            pendingPull = new PendingPull(node, id, targetContext, unconfirmed, now, 0);
+            send(node, new Pull(id, store.context(), buckets));
         }
     }
 
-    private void onPage(String node, ReplicationMessage.Page page) {
+    private void onPage(String node, Page page) {
         PendingPull current = pendingPull;
         if (current == null || !current.isNext(node, page)) {
             return;
@@ -411,7 +385,7 @@ final class AntiEntropyProtocol {
             completePull(current, page.coveredContext());
         } else {
             pendingPull = current.next(context.millis().getAsLong());
-            send(node, new ReplicationMessage.NextPage(page.id(), page.number() + 1));
+            send(node, new NextPage(page.id(), page.number() + 1));
         }
     }
 
@@ -421,8 +395,8 @@ final class AntiEntropyProtocol {
      */
     private void completePull(PendingPull current, CausalContext coveredContext) {
         for (RecordKey recordKey : current.unconfirmed()) {
-            if (store.merge(
-                    new ReplicatedRecord(recordKey, RecordVersions.EMPTY), coveredContext)) {
+            var absent = new ReplicatedRecord(recordKey, RecordVersions.EMPTY);
+            if (store.merge(absent, coveredContext)) {
                 counters.repaired.increment();
             }
         }
@@ -474,7 +448,7 @@ final class AntiEntropyProtocol {
         if (!replica.isBootstrapped()) {
             return; // purging is unsafe without the full member list
         }
-        replica.write(members.joinChanges(replica.identity().actor()));
+        replica.write(members.joinChanges(replica.actor()));
         if (store.tombstoneCount() > 0) {
             purgeTombstones();
         }
@@ -483,15 +457,13 @@ final class AntiEntropyProtocol {
     /** Requests the status of all peers that have not sent one, and of some others round-robin. */
     private void pollPeers() {
         ReplicationMessage request = localStatus(true);
-        peers.forEach(
-                (node, peer) -> {
-                    if (peer.status == null) {
-                        send(node, request);
-                    }
-                });
-        for (int remaining = peers.isEmpty() ? 0 : 1 + peers.size() / MAX_ROUNDS_PER_CYCLE;
-                remaining > 0;
-                remaining--) {
+        for (Map.Entry<String, PeerState> entry : peers.entrySet()) {
+            if (entry.getValue().status == null) {
+                send(entry.getKey(), request);
+            }
+        }
+        int count = peers.isEmpty() ? 0 : 1 + peers.size() / MAX_ROUNDS_PER_CYCLE;
+        for (int i = 0; i < count; i++) {
             String next = peers.higherKey(lastPolledNode);
             lastPolledNode = next == null ? peers.firstKey() : next;
             send(lastPolledNode, request);
@@ -501,9 +473,8 @@ final class AntiEntropyProtocol {
     /** Purges the tombstones that all members have seen. */
     private void purgeTombstones() {
         for (PeerState peer : peers.values()) {
-            if (peer.status != null
-                    && peer.status.isBootstrapped()
-                    && !members.isKnown(peer.status.actor())) {
+            Status status = peer.status;
+            if (status != null && status.isBootstrapped() && !members.isKnown(status.actor())) {
                 return; // the peer's membership record has not arrived yet
             }
         }
@@ -517,20 +488,20 @@ final class AntiEntropyProtocol {
     }
 
     private boolean isSeenByAllMembers(CausalContext dots) {
-        Actor self = replica.identity().actor();
+        ActorId self = replica.actor();
         return members.active().stream()
                 .allMatch(member -> member.equals(self) || syncedContext(member).covers(dots));
     }
 
-    private CausalContext syncedContext(Actor member) {
+    private CausalContext syncedContext(ActorId member) {
         PeerState peer = peers.get(member.node());
         return peer != null && peer.status != null && peer.status.actor().equals(member)
-                ? syncedContext(peer, peer.status)
+                ? syncedContext(peer)
                 : CausalContext.EMPTY;
     }
 
-    List<ReplicaEffects.OutboundMessage> drainOutbound() {
-        List<ReplicaEffects.OutboundMessage> drained = outbound;
+    List<OutboundMessage> drainOutbound() {
+        List<OutboundMessage> drained = outbound;
         outbound = new ArrayList<>();
         return drained;
     }

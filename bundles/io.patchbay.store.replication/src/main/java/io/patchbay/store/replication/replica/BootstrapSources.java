@@ -19,9 +19,9 @@ final class BootstrapSources {
         this.batch = batch;
         byte[] packed = batch.value(KEY);
         if (packed != null) {
-            var unpacker = new ReplicaDataDecoder(packed, 0, packed.length);
-            while (!unpacker.isAtEnd()) {
-                nodes.add(unpacker.readString());
+            var decoder = new ReplicaDataDecoder(packed);
+            while (!decoder.isAtEnd()) {
+                nodes.add(decoder.readString());
             }
         }
     }
@@ -44,9 +44,9 @@ final class BootstrapSources {
     /** Adds the set to the write batch if it has changed. */
     void flush() {
         if (isDirty) {
-            var packer = new ReplicaDataEncoder();
-            nodes.forEach(packer::writeString);
-            batch.put(KEY, nodes.isEmpty() ? null : packer.toByteArray());
+            var encoder = new ReplicaDataEncoder();
+            nodes.forEach(encoder::writeString);
+            batch.put(KEY, nodes.isEmpty() ? null : encoder.toByteArray());
             isDirty = false;
         }
     }

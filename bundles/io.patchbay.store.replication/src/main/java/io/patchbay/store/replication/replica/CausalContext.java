@@ -12,23 +12,24 @@ import java.util.function.BinaryOperator;
  * as sorted arrays, because contexts are compared often and usually have the same actors.
  */
 public final class CausalContext {
-    public static final CausalContext EMPTY = new CausalContext(new Actor[0], new LongRangeSet[0]);
+    public static final CausalContext EMPTY =
+            new CausalContext(new ActorId[0], new LongRangeSet[0]);
 
-    private final Actor[] actors;
+    private final ActorId[] actors;
 
     /** The sequence numbers seen per actor, parallel to {@link #actors}. No element is empty. */
     private final LongRangeSet[] rangesByActor;
 
-    private CausalContext(Actor[] actors, LongRangeSet[] rangesByActor) {
+    private CausalContext(ActorId[] actors, LongRangeSet[] rangesByActor) {
         this.actors = actors;
         this.rangesByActor = rangesByActor;
     }
 
-    static CausalContext of(SortedMap<Actor, LongRangeSet> rangesByActor) {
+    static CausalContext of(SortedMap<ActorId, LongRangeSet> rangesByActor) {
         return rangesByActor.isEmpty()
                 ? EMPTY
                 : new CausalContext(
-                        rangesByActor.keySet().toArray(Actor[]::new),
+                        rangesByActor.keySet().toArray(ActorId[]::new),
                         rangesByActor.values().toArray(LongRangeSet[]::new));
     }
 
@@ -40,22 +41,22 @@ public final class CausalContext {
         return actors.length;
     }
 
-    List<Actor> actors() {
+    List<ActorId> actors() {
         return List.of(actors);
     }
 
-    LongRangeSet of(Actor actor) {
+    LongRangeSet of(ActorId actor) {
         int index = Arrays.binarySearch(actors, actor);
         return index < 0 ? LongRangeSet.EMPTY : rangesByActor[index];
     }
 
-    void forEach(BiConsumer<Actor, LongRangeSet> visitor) {
+    void forEach(BiConsumer<ActorId, LongRangeSet> visitor) {
         for (int i = 0; i < actors.length; i++) {
             visitor.accept(actors[i], rangesByActor[i]);
         }
     }
 
-    boolean covers(Dot dot) {
+    boolean covers(VersionDot dot) {
         return of(dot.actor()).contains(dot.sequence());
     }
 
@@ -71,7 +72,7 @@ public final class CausalContext {
     }
 
     /** Returns the index or insertion point of the actor, scanning forward from {@code from}. */
-    private int find(Actor actor, int from) {
+    private int find(ActorId actor, int from) {
         int index = from;
         while (index < actors.length
                 && actors[index] != actor
@@ -81,20 +82,20 @@ public final class CausalContext {
         return index;
     }
 
-    private LongRangeSet rangesAt(Actor actor, int index) {
+    private LongRangeSet rangesAt(ActorId actor, int index) {
         return index < actors.length && actors[index].equals(actor)
                 ? rangesByActor[index]
                 : LongRangeSet.EMPTY;
     }
 
-    CausalContext with(Dot dot) {
+    CausalContext with(VersionDot dot) {
         return with(dot.actor(), LongRangeSet.of(dot.sequence(), dot.sequence()));
     }
 
-    CausalContext with(Actor actor, LongRangeSet ranges) {
+    CausalContext with(ActorId actor, LongRangeSet ranges) {
         int index = Arrays.binarySearch(actors, actor);
         if (index < 0) {
-            return with(new CausalContext(new Actor[] {actor}, new LongRangeSet[] {ranges}));
+            return with(new CausalContext(new ActorId[] {actor}, new LongRangeSet[] {ranges}));
         }
         LongRangeSet union = rangesByActor[index].with(ranges);
         if (union == rangesByActor[index]) {
@@ -112,7 +113,7 @@ public final class CausalContext {
         if (other.covers(this)) {
             return other;
         }
-        var union = new TreeMap<Actor, LongRangeSet>();
+        var union = new TreeMap<ActorId, LongRangeSet>();
         forEach(union::put);
         other.forEach((actor, ranges) -> union.merge(actor, ranges, LongRangeSet::with));
         return of(union);
@@ -132,7 +133,7 @@ public final class CausalContext {
         if (this == other) {
             return EMPTY;
         }
-        var resultActors = new Actor[actors.length];
+        var resultActors = new ActorId[actors.length];
         var resultRanges = new LongRangeSet[actors.length];
         int size = 0;
         int index = 0;

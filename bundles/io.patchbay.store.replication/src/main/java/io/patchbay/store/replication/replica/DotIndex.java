@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 
 /** Maps the dots of current versions to their record keys. */
 final class DotIndex {
-    private final Map<Actor, ActorIndex> byActor = new HashMap<>();
+    private final Map<ActorId, ActorIndex> byActor = new HashMap<>();
 
     /** The dots of one actor in ascending order. Removed entries leave holes until compaction. */
     private static final class ActorIndex {
@@ -82,12 +82,12 @@ final class DotIndex {
         }
     }
 
-    void put(Dot dot, RecordKey recordKey) {
+    void put(VersionDot dot, RecordKey recordKey) {
         byActor.computeIfAbsent(dot.actor(), actor -> new ActorIndex())
                 .put(dot.sequence(), recordKey);
     }
 
-    void remove(Dot dot) {
+    void remove(VersionDot dot) {
         ActorIndex actorIndex = byActor.get(dot.actor());
         if (actorIndex != null) {
             actorIndex.remove(dot.sequence());

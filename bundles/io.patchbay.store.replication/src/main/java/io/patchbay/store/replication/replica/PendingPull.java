@@ -18,14 +18,6 @@ record PendingPull(
         Set<RecordKey> unconfirmed,
         long lastProgressMillis,
         int page) {
-    PendingPull(
-            String node,
-            long id,
-            CausalContext targetContext,
-            Set<RecordKey> unconfirmed,
-            long lastProgressMillis) {
-        this(node, id, targetContext, unconfirmed, lastProgressMillis, 0);
-    }
 
     static BitSet allBuckets() {
         var all = new BitSet(ReplicaDigest.BUCKETS);

@@ -47,13 +47,9 @@ final class PullCursor {
                 bytes += estimateBytes(item);
             }
         }
+        boolean isLast = !recordKeys.hasNext();
         return new ReplicationMessage.Page(
-                id,
-                nextPageNumber++,
-                store.context(),
-                items,
-                coveredContext,
-                !recordKeys.hasNext());
+                id, nextPageNumber++, store.context(), items, coveredContext, isLast);
     }
 
     /** Estimates the encoded size of a record. */

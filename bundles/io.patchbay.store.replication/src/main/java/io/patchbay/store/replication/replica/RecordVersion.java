@@ -10,10 +10,15 @@ import java.util.Comparator;
  * @param timestamp the hybrid logical clock time of the change
  * @param value {@code null} for a tombstone, or if the value is stored in the record's data map
  */
-record RecordVersion(Dot dot, long timestamp, boolean isTombstone, byte @Nullable [] value) {
+record RecordVersion(VersionDot dot, long timestamp, boolean isTombstone, byte @Nullable [] value) {
     /** The last-writer-wins order of concurrent versions, with the latest last. */
     static final Comparator<RecordVersion> BY_TIMESTAMP =
             Comparator.comparingLong(RecordVersion::timestamp).thenComparing(RecordVersion::dot);
+
+    /** Returns whether this is a tombstone or has its value attached. */
+    boolean isComplete() {
+        return isTombstone || value != null;
+    }
 
     RecordVersion withValue(byte @Nullable [] newValue) {
         return new RecordVersion(dot, timestamp, isTombstone, newValue);

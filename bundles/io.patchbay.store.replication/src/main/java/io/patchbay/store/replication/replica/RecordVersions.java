@@ -14,7 +14,7 @@ import java.util.List;
 record RecordVersions(List<RecordVersion> versions, CausalContext extraContext) {
     static final RecordVersions EMPTY = new RecordVersions(List.of(), CausalContext.EMPTY);
 
-    @Nullable RecordVersion find(Dot dot) {
+    @Nullable RecordVersion find(VersionDot dot) {
         for (RecordVersion version : versions) {
             if (version.dot().equals(dot)) {
                 return version;

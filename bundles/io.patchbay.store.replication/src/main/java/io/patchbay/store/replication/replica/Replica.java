@@ -24,13 +24,12 @@ import java.util.random.RandomGenerator;
 public final class Replica {
     private static final int IMPORT_BATCH_SIZE = 1000;
 
-    private final Context context;
+    final Context context;
     private final WriteBatch batch;
-    private final VersionedRecordStore store;
-    private final ReplicaMembership members;
-    private final BootstrapSources bootstrapSources;
+    final VersionedRecordStore store;
+    final ReplicaMembership members;
+    final BootstrapSources bootstrapSources;
     private final AntiEntropyProtocol protocol;
-    private final Set<RecordKey> changedKeys = new LinkedHashSet<>();
     private Iterator<RecordKey> unversionedKeys = Collections.emptyIterator();
     private ReplicaIdentity identity;
 
@@ -68,15 +67,12 @@ public final class Replica {
         this.context = context;
         ReplicaStorage storage = context.storage();
         this.batch = new WriteBatch(storage);
+        var clock = new HybridLogicalClock(context.millis());
         this.store =
-                new VersionedRecordStore(
-                        batch,
-                        new HybridLogicalClock(context.millis()),
-                        context::priorityOf,
-                        context.counters());
+                new VersionedRecordStore(batch, clock, context::priorityOf, context.counters());
         this.members = new ReplicaMembership(storage, batch);
         this.bootstrapSources = new BootstrapSources(batch);
-        this.protocol = new AntiEntropyProtocol(this, context, store, members, bootstrapSources);
+        this.protocol = new AntiEntropyProtocol(this);
         boolean isIntact = store.load(storage);
         ReplicaIdentity previous = ReplicaIdentity.read(storage);
         if (previous == null) {
@@ -138,12 +134,12 @@ public final class Replica {
                 .anyMatch(map -> !storage.isEmpty(map));
     }
 
-    private Actor newActor() {
-        return new Actor(context.node(), context.random().nextLong() >>> 16);
+    private ActorId newActor() {
+        return new ActorId(context.node(), context.random().nextLong() >>> 16);
     }
 
-    ReplicaIdentity identity() {
-        return identity;
+    ActorId actor() {
+        return identity.actor();
     }
 
     /** Joins the replica set with the local records. */
@@ -178,7 +174,7 @@ public final class Replica {
      * Switches to a new actor after a rollback, so that dots that peers have seen are not reused.
      */
     void rotateActor() {
-        context.counters().rollbacks.increment();
+        context.counters().increment(ReplicationAnomaly.ROLLBACK);
         setIdentity(identity.withActor(newActor()));
         write(members.joinChanges(identity.actor()));
     }
@@ -208,19 +204,14 @@ public final class Replica {
         return identity.isBootstrapped();
     }
 
-    /** Returns whether a peer has reported that this node was expelled. */
-    public boolean isExpelled() {
-        return protocol.isExpelled();
-    }
-
     /** Applies local changes. */
     public void write(List<Change> changes) {
-        store.write(identity.actor(), changes, changedKeys);
+        write(changes, WriteOrigin.USER);
     }
 
     /** Applies local changes with an explicit origin. */
     public void write(List<Change> changes, WriteOrigin origin) {
-        store.write(identity.actor(), changes, origin, changedKeys);
+        store.write(identity.actor(), changes, origin);
     }
 
     /**
@@ -269,7 +260,7 @@ public final class Replica {
                 recordKeys.add(recordKey);
             }
         }
-        store.assignNewVersions(identity.actor(), recordKeys, changedKeys);
+        store.assignNewVersions(identity.actor(), recordKeys);
         write(previous.members());
         write(members.joinChanges(identity.actor()));
     }
@@ -313,9 +304,8 @@ public final class Replica {
 
     /** Returns and clears the pending writes and outbound messages. */
     public ReplicaEffects drainEffects() {
-        if (!changedKeys.isEmpty()) {
+        if (!store.changedKeys().isEmpty()) {
             protocol.pushChanges(recordsToPush());
-            changedKeys.clear();
         }
         bootstrapSources.flush();
         List<Change> changes = store.drainChanges();
@@ -330,7 +320,7 @@ public final class Replica {
     private Optional<List<ReplicatedRecord>> recordsToPush() {
         var items = new ArrayList<ReplicatedRecord>();
         int bytes = 0;
-        for (RecordKey recordKey : changedKeys) {
+        for (RecordKey recordKey : store.changedKeys()) {
             ReplicatedRecord item = store.exportRecord(recordKey);
             if (item != null) {
                 items.add(item);
@@ -343,19 +333,15 @@ public final class Replica {
         return Optional.of(items);
     }
 
-    /** Returns the number of live replicated records. */
-    public long size() {
-        return store.size();
-    }
-
-    /** Returns the number of tombstones not yet purged. */
-    public int tombstoneCount() {
-        return store.tombstoneCount();
-    }
-
-    /** Returns the number of records with concurrent versions. */
-    public int conflictCount() {
-        return store.conflictCount();
+    /** Returns a snapshot of the replica's state and statistics. */
+    public ReplicaState state() {
+        return new ReplicaState(
+                isBootstrapped(),
+                protocol.isExpelled(),
+                store.size(),
+                store.tombstoneCount(),
+                store.conflictCount(),
+                protocol.peersAhead());
     }
 
     /**
@@ -363,10 +349,5 @@ public final class Replica {
      */
     public Set<String> unsyncedNodes() {
         return protocol.unsyncedNodes();
-    }
-
-    /** Returns the number of peers known to have changes that are missing locally. */
-    public int peersAhead() {
-        return protocol.peersAhead();
     }
 }

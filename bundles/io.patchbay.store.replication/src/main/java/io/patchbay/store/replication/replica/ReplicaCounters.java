@@ -1,5 +1,6 @@
 package io.patchbay.store.replication.replica;
 
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
 /** The counters of a replica. Updated by the replica and readable from any thread. */
@@ -9,9 +10,6 @@ public final class ReplicaCounters {
 
     /** Remote changes that were merged. */
     public final LongAdder merged = new LongAdder();
-
-    /** Resolutions of concurrent versions. */
-    public final LongAdder conflicts = new LongAdder();
 
     /** Records pushed to peers; {@link #served} counts those sent in response to a pull. */
     public final LongAdder pushed = new LongAdder();
@@ -24,27 +22,17 @@ public final class ReplicaCounters {
     /** Pulls aborted after a timeout or disconnect. */
     public final LongAdder pullsAborted = new LongAdder();
 
-    /** Tombstones purged. */
-    public final LongAdder purged = new LongAdder();
-
-    /** Changes whose timestamp was too far in the future. */
-    public final LongAdder skewed = new LongAdder();
-
-    /** Digest mismatches between replicas with equal causal contexts. */
-    public final LongAdder mismatches = new LongAdder();
-
     /** Records repaired after a mismatch. */
     public final LongAdder repaired = new LongAdder();
 
-    /** Rollbacks detected: a peer had changes from this node that the local store lacked. */
-    public final LongAdder rollbacks = new LongAdder();
+    private final AtomicLongArray anomalies =
+            new AtomicLongArray(ReplicationAnomaly.values().length);
 
-    /** Messages rejected because the sender was expelled. */
-    public final LongAdder rejected = new LongAdder();
+    void increment(ReplicationAnomaly anomaly) {
+        anomalies.incrementAndGet(anomaly.ordinal());
+    }
 
-    /** Records skipped because they are too large for the channel. */
-    public final LongAdder oversized = new LongAdder();
-
-    /** Values that could not be read for sending or merging. */
-    public final LongAdder unreadable = new LongAdder();
+    public long count(ReplicationAnomaly anomaly) {
+        return anomalies.get(anomaly.ordinal());
+    }
 }

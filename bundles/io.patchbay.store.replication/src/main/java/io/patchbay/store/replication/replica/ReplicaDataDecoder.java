@@ -1,50 +1,45 @@
 package io.patchbay.store.replication.replica;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
-/** Decodes the output of {@link ReplicaDataEncoder}. Allocations are bounded by the input size. */
+/**
+ * Decodes the output of {@link ReplicaDataEncoder}. Allocations are bounded by the input size.
+ * Malformed input causes an {@link IllegalArgumentException}.
+ */
 final class ReplicaDataDecoder {
     private static final int MAX_NODE_NAME_LENGTH = 255;
 
-    private final byte[] data;
-    private final int end;
-    private int position;
+    private final ByteBuffer input;
 
-    ReplicaDataDecoder(byte[] data, int offset, int length) {
-        this.data = data;
-        this.position = offset;
-        this.end = offset + length;
+    ReplicaDataDecoder(byte[] data) {
+        this(data, 0, data.length);
     }
 
-    /** Signals that the input is not in the format of {@link ReplicaDataEncoder}. */
-    static final class MalformedDataException extends IllegalArgumentException {
-        private static final long serialVersionUID = 1;
-
-        MalformedDataException(String message) {
-            super(message);
-        }
+    ReplicaDataDecoder(byte[] data, int offset, int length) {
+        input = ByteBuffer.wrap(data, offset, length);
     }
 
     boolean isAtEnd() {
-        return position == end;
+        return !input.hasRemaining();
     }
 
     long readVarLong() {
         long number = 0;
         for (int shift = 0; shift < Long.SIZE; shift += 7) {
-            if (position == end) {
-                throw new MalformedDataException("unexpected end of input");
+            if (isAtEnd()) {
+                throw new IllegalArgumentException("unexpected end of input");
             }
-            byte next = data[position++];
+            byte next = input.get();
             number |= (next & 0x7fL) << shift;
             if (next >= 0) {
                 return number;
             }
         }
-        throw new MalformedDataException("varint exceeds 64 bits");
+        throw new IllegalArgumentException("varint exceeds 64 bits");
     }
 
     boolean readBoolean() {
@@ -54,17 +49,17 @@ final class ReplicaDataDecoder {
     /** Reads an element count, which cannot exceed the remaining bytes. */
     int readCount() {
         long count = readVarLong();
-        if (count < 0 || count > end - position) {
-            throw new MalformedDataException(
+        if (count < 0 || count > input.remaining()) {
+            throw new IllegalArgumentException(
                     "element count " + count + " exceeds the remaining input");
         }
         return (int) count;
     }
 
     byte[] readBytes() {
-        int length = readCount();
-        position += length;
-        return Arrays.copyOfRange(data, position - length, position);
+        var bytes = new byte[readCount()];
+        input.get(bytes);
+        return bytes;
     }
 
     String readString() {
@@ -75,10 +70,11 @@ final class ReplicaDataDecoder {
         return new String(text);
     }
 
-    Actor readActor() {
-        var actor = new Actor(readString(), readVarLong());
+    ActorId readActor() {
+        var actor = new ActorId(readString(), readVarLong());
         if (actor.node().length() > MAX_NODE_NAME_LENGTH || actor.epoch() < 0) {
-            throw new MalformedDataException("invalid actor: node name too long or negative epoch");
+            throw new IllegalArgumentException(
+                    "invalid actor: node name too long or negative epoch");
         }
         return actor;
     }
@@ -89,7 +85,7 @@ final class ReplicaDataDecoder {
             long first = readVarLong();
             long last = first + readVarLong();
             if (first <= ranges.last() || last < first) {
-                throw new MalformedDataException("ranges are not in ascending order");
+                throw new IllegalArgumentException("ranges are not in ascending order");
             }
             ranges = ranges.with(LongRangeSet.of(first, last));
         }
@@ -97,44 +93,40 @@ final class ReplicaDataDecoder {
     }
 
     CausalContext readContext() {
-        var rangesByActor = new TreeMap<Actor, LongRangeSet>();
+        var rangesByActor = new TreeMap<ActorId, LongRangeSet>();
         for (int remaining = readCount(); remaining > 0; remaining--) {
             rangesByActor.merge(readActor(), readRanges(), LongRangeSet::with);
         }
         return CausalContext.of(rangesByActor);
     }
 
-    RecordVersions readVersions() {
-        int count = readCount();
-        var versions = new ArrayList<RecordVersion>(1);
-        for (int remaining = count; remaining > 0; remaining--) {
-            versions.add(readVersion());
+    private <T> List<T> readList(Supplier<T> readElement) {
+        var elements = new ArrayList<T>(1);
+        for (int remaining = readCount(); remaining > 0; remaining--) {
+            elements.add(readElement.get());
         }
-        return new RecordVersions(List.copyOf(versions), readContext());
+        return List.copyOf(elements);
+    }
+
+    RecordVersions readVersions() {
+        return new RecordVersions(readList(this::readVersion), readContext());
     }
 
     private RecordVersion readVersion() {
-        var dot = new Dot(readActor(), readVarLong());
+        var dot = new VersionDot(readActor(), readVarLong());
         long timestamp = readVarLong();
         int kind = (int) readVarLong();
-        return switch (kind) {
-            case ReplicaDataEncoder.TOMBSTONE -> new RecordVersion(dot, timestamp, true, null);
-            case ReplicaDataEncoder.VALUE_EXTERNAL ->
-                    new RecordVersion(dot, timestamp, false, null);
-            case ReplicaDataEncoder.VALUE_INLINE ->
-                    new RecordVersion(dot, timestamp, false, readBytes());
-            default -> throw new MalformedDataException("unknown version type " + kind);
-        };
+        if (kind < ReplicaDataEncoder.TOMBSTONE || kind > ReplicaDataEncoder.VALUE_INLINE) {
+            throw new IllegalArgumentException("unknown version type " + kind);
+        }
+        byte[] value = kind == ReplicaDataEncoder.VALUE_INLINE ? readBytes() : null;
+        return new RecordVersion(dot, timestamp, kind == ReplicaDataEncoder.TOMBSTONE, value);
     }
 
     List<ReplicatedRecord> readRecords() {
-        int count = readCount();
-        var items = new ArrayList<ReplicatedRecord>();
-        for (int remaining = count; remaining > 0; remaining--) {
-            items.add(
-                    new ReplicatedRecord(
-                            new RecordKey(readString(), readString()), readVersions()));
-        }
-        return items;
+        return readList(
+                () ->
+                        new ReplicatedRecord(
+                                new RecordKey(readString(), readString()), readVersions()));
     }
 }

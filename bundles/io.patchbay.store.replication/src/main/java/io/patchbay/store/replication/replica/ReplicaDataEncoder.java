@@ -48,7 +48,7 @@ final class ReplicaDataEncoder {
         return this;
     }
 
-    ReplicaDataEncoder writeActor(Actor actor) {
+    ReplicaDataEncoder writeActor(ActorId actor) {
         return writeString(actor.node()).writeVarLong(actor.epoch());
     }
 

@@ -23,7 +23,7 @@ final class ReplicaDigest {
         }
         long sum = 0;
         for (RecordVersion version : entry.versions()) {
-            Dot dot = version.dot();
+            VersionDot dot = version.dot();
             sum += mix(mix(hash(recordKey) ^ dot.actor().epoch()) + dot.sequence());
         }
         bucketHashes[bucket(recordKey)] ^= sum;

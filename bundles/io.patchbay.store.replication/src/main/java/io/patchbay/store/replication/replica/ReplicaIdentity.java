@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param isImported whether all its records have causal metadata
  */
 record ReplicaIdentity(
-        Actor actor, String incarnation, boolean isBootstrapped, boolean isImported) {
+        ActorId actor, String incarnation, boolean isBootstrapped, boolean isImported) {
     private static final RecordKey KEY =
             new RecordKey(VersionedRecordStore.LOCAL_PREFIX + "replication.node", "self");
 
@@ -22,25 +22,18 @@ record ReplicaIdentity(
         if (packed == null) {
             return null;
         }
-        var unpacker = new ReplicaDataDecoder(packed, 0, packed.length);
+        var in = new ReplicaDataDecoder(packed);
         return new ReplicaIdentity(
-                unpacker.readActor(),
-                unpacker.readString(),
-                unpacker.readVarLong() != 0,
-                unpacker.readVarLong() != 0);
+                in.readActor(), in.readString(), in.readBoolean(), in.readBoolean());
     }
 
     Change toChange() {
+        var out = new ReplicaDataEncoder().writeActor(actor).writeString(incarnation);
         return KEY.toChange(
-                new ReplicaDataEncoder()
-                        .writeActor(actor)
-                        .writeString(incarnation)
-                        .writeVarLong(isBootstrapped ? 1 : 0)
-                        .writeVarLong(isImported ? 1 : 0)
-                        .toByteArray());
+                out.writeBoolean(isBootstrapped).writeBoolean(isImported).toByteArray());
     }
 
-    ReplicaIdentity withActor(Actor newActor) {
+    ReplicaIdentity withActor(ActorId newActor) {
         return new ReplicaIdentity(newActor, incarnation, isBootstrapped, isImported);
     }
 

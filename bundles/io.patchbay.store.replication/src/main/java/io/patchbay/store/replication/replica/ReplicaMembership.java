@@ -23,8 +23,8 @@ final class ReplicaMembership {
 
     private final ReplicaStorage storage;
     private final WriteBatch batch;
-    private final Set<Actor> active = new LinkedHashSet<>();
-    private final Set<Actor> expelled = new LinkedHashSet<>();
+    private final Set<ActorId> active = new LinkedHashSet<>();
+    private final Set<ActorId> expelled = new LinkedHashSet<>();
 
     /** Whether the cached sets match the storage. */
     private boolean isLoaded;
@@ -49,13 +49,13 @@ final class ReplicaMembership {
         return copy;
     }
 
-    Set<Actor> active() {
+    Set<ActorId> active() {
         loadIfStale();
         return active;
     }
 
     /** Returns whether the actor is an active or expelled member. */
-    boolean isKnown(Actor actor) {
+    boolean isKnown(ActorId actor) {
         return active().contains(actor) || expelled.contains(actor);
     }
 
@@ -69,13 +69,13 @@ final class ReplicaMembership {
         if (!isLoaded) {
             active.clear();
             expelled.clear();
-            storage.forEach(
-                    MAP,
-                    (key, value) ->
-                            (priority(value) < 2 ? active : expelled)
-                                    .add(VersionedRecordStore.parseActor(key)));
+            storage.forEach(MAP, this::load);
             isLoaded = true;
         }
+    }
+
+    private void load(String key, byte[] value) {
+        (priority(value) < 2 ? active : expelled).add(VersionedRecordStore.parseActor(key));
     }
 
     /**
@@ -86,12 +86,12 @@ final class ReplicaMembership {
         isLoaded &= changes.stream().noneMatch(change -> change.map().equals(MAP));
     }
 
-    boolean isExpelled(Actor actor) {
+    boolean isExpelled(ActorId actor) {
         return priority(batch.value(keyOf(actor))) == 2;
     }
 
     /** Returns the change that registers an actor, or an empty list if it was ever registered. */
-    List<Change> registrationChanges(Actor actor) {
+    List<Change> registrationChanges(ActorId actor) {
         return batch.value(keyOf(actor)) == null
                 ? List.of(keyOf(actor).toChange(MEMBER))
                 : List.of();
@@ -100,21 +100,21 @@ final class ReplicaMembership {
     /**
      * Returns the changes needed to register the local actor and expel this node's previous actors.
      */
-    List<Change> joinChanges(Actor self) {
+    List<Change> joinChanges(ActorId self) {
         List<Change> changes =
                 expulsionChanges(other -> other.node().equals(self.node()) && !other.equals(self));
         changes.addAll(registrationChanges(self));
         return changes;
     }
 
-    List<Change> expulsionChanges(Predicate<Actor> condition) {
+    List<Change> expulsionChanges(Predicate<ActorId> condition) {
         return active().stream()
                 .filter(condition)
                 .map(actor -> keyOf(actor).toChange(EXPELLED))
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
-    private static RecordKey keyOf(Actor actor) {
+    private static RecordKey keyOf(ActorId actor) {
         return new RecordKey(MAP, actor.toString());
     }
 }

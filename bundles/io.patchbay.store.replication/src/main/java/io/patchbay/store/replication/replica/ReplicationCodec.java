@@ -1,5 +1,14 @@
 package io.patchbay.store.replication.replica;
 
+import io.patchbay.store.replication.replica.ReplicationMessage.BucketDigests;
+import io.patchbay.store.replication.replica.ReplicationMessage.Expelled;
+import io.patchbay.store.replication.replica.ReplicationMessage.NextPage;
+import io.patchbay.store.replication.replica.ReplicationMessage.Page;
+import io.patchbay.store.replication.replica.ReplicationMessage.Pull;
+import io.patchbay.store.replication.replica.ReplicationMessage.Push;
+import io.patchbay.store.replication.replica.ReplicationMessage.Status;
+
+import java.util.Arrays;
 import java.util.BitSet;
 
 /** The binary codec of replication messages. The first byte is the message type. */
@@ -15,70 +24,47 @@ public final class ReplicationCodec {
     private ReplicationCodec() {}
 
     public static byte[] encode(ReplicationMessage message) {
-        var packer = new ReplicaDataEncoder();
+        var out = new ReplicaDataEncoder();
         switch (message) {
-            case ReplicationMessage.Status status -> encode(packer.writeVarLong(STATUS), status);
-            case ReplicationMessage.Push push ->
-                    packer.writeVarLong(PUSH)
-                            .writeContext(push.context())
-                            .writeRecords(push.items());
-            case ReplicationMessage.Pull pull -> encode(packer.writeVarLong(PULL), pull);
-            case ReplicationMessage.NextPage nextPage ->
-                    packer.writeVarLong(NEXT_PAGE)
-                            .writeVarLong(nextPage.id())
-                            .writeVarLong(nextPage.page());
-            case ReplicationMessage.Page page -> encode(packer.writeVarLong(PAGE), page);
-            case ReplicationMessage.BucketDigests digests ->
-                    encode(packer.writeVarLong(BUCKET_DIGESTS), digests);
-            case ReplicationMessage.Expelled expelled ->
-                    packer.writeVarLong(EXPELLED).writeActor(expelled.actor());
+            case Status status -> {
+                out.writeVarLong(STATUS).writeActor(status.actor());
+                out.writeBoolean(status.isBootstrapped()).writeVarLong(status.records());
+                out.writeContext(status.context()).writeVarLong(status.digest());
+                out.writeBoolean(status.replyRequested());
+            }
+            case Push push ->
+                    out.writeVarLong(PUSH).writeContext(push.context()).writeRecords(push.items());
+            case Pull pull -> {
+                out.writeVarLong(PULL).writeVarLong(pull.id()).writeContext(pull.context());
+                out.writeBoolean(pull.buckets() != null);
+                if (pull.buckets() != null) {
+                    out.writeBytes(pull.buckets().toByteArray());
+                }
+            }
+            case NextPage next ->
+                    out.writeVarLong(NEXT_PAGE).writeVarLong(next.id()).writeVarLong(next.page());
+            case Page page -> {
+                out.writeVarLong(PAGE).writeVarLong(page.id()).writeVarLong(page.number());
+                out.writeContext(page.context()).writeRecords(page.items());
+                out.writeContext(page.coveredContext()).writeBoolean(page.isLast());
+            }
+            case BucketDigests digests -> {
+                out.writeVarLong(BUCKET_DIGESTS).writeContext(digests.context());
+                Arrays.stream(digests.hashes()).forEach(out::writeVarLong);
+            }
+            case Expelled expelled -> out.writeVarLong(EXPELLED).writeActor(expelled.actor());
         }
-        return packer.toByteArray();
-    }
-
-    private static void encode(ReplicaDataEncoder packer, ReplicationMessage.Status status) {
-        packer.writeActor(status.actor())
-                .writeBoolean(status.isBootstrapped())
-                .writeVarLong(status.records())
-                .writeContext(status.context())
-                .writeVarLong(status.digest())
-                .writeBoolean(status.replyRequested());
-    }
-
-    private static void encode(ReplicaDataEncoder packer, ReplicationMessage.Pull pull) {
-        packer.writeVarLong(pull.id())
-                .writeContext(pull.context())
-                .writeBoolean(pull.buckets() != null);
-        if (pull.buckets() != null) {
-            packer.writeBytes(pull.buckets().toByteArray());
-        }
-    }
-
-    private static void encode(ReplicaDataEncoder packer, ReplicationMessage.Page page) {
-        packer.writeVarLong(page.id())
-                .writeVarLong(page.number())
-                .writeContext(page.context())
-                .writeRecords(page.items())
-                .writeContext(page.coveredContext())
-                .writeBoolean(page.isLast());
-    }
-
-    private static void encode(
-            ReplicaDataEncoder packer, ReplicationMessage.BucketDigests digests) {
-        packer.writeContext(digests.context());
-        for (long hash : digests.hashes()) {
-            packer.writeVarLong(hash);
-        }
+        return out.toByteArray();
     }
 
     /**
      * @throws IllegalArgumentException if the data is not a valid message
      */
     public static ReplicationMessage decode(byte[] data, int offset, int length) {
-        var unpacker = new ReplicaDataDecoder(data, offset, length);
-        ReplicationMessage message = decode(unpacker);
-        if (!unpacker.isAtEnd()) {
-            throw new ReplicaDataDecoder.MalformedDataException("trailing bytes after the message");
+        var in = new ReplicaDataDecoder(data, offset, length);
+        ReplicationMessage message = decode(in);
+        if (!in.isAtEnd()) {
+            throw new IllegalArgumentException("trailing bytes after the message");
         }
         return message;
     }
@@ -87,43 +73,37 @@ public final class ReplicationCodec {
         int type = (int) in.readVarLong();
         return switch (type) {
             case STATUS ->
-                    new ReplicationMessage.Status(
+                    new Status(
                             in.readActor(),
                             in.readBoolean(),
                             in.readVarLong(),
                             in.readContext(),
                             in.readVarLong(),
                             in.readBoolean());
-            case PUSH -> new ReplicationMessage.Push(in.readContext(), in.readRecords());
+            case PUSH -> new Push(in.readContext(), in.readRecords());
             case PULL ->
-                    new ReplicationMessage.Pull(
+                    new Pull(
                             in.readVarLong(),
                             in.readContext(),
                             in.readBoolean() ? BitSet.valueOf(in.readBytes()) : null);
-            case NEXT_PAGE ->
-                    new ReplicationMessage.NextPage(in.readVarLong(), (int) in.readVarLong());
+            case NEXT_PAGE -> new NextPage(in.readVarLong(), (int) in.readVarLong());
             case PAGE ->
-                    new ReplicationMessage.Page(
+                    new Page(
                             in.readVarLong(),
                             (int) in.readVarLong(),
                             in.readContext(),
                             in.readRecords(),
                             in.readContext(),
                             in.readBoolean());
-            case BUCKET_DIGESTS ->
-                    new ReplicationMessage.BucketDigests(in.readContext(), readBucketHashes(in));
-            case EXPELLED -> new ReplicationMessage.Expelled(in.readActor());
-            default ->
-                    throw new ReplicaDataDecoder.MalformedDataException(
-                            "unknown message type " + type);
+            case BUCKET_DIGESTS -> new BucketDigests(in.readContext(), readBucketHashes(in));
+            case EXPELLED -> new Expelled(in.readActor());
+            default -> throw new IllegalArgumentException("unknown message type " + type);
         };
     }
 
     private static long[] readBucketHashes(ReplicaDataDecoder in) {
         var digests = new long[ReplicaDigest.BUCKETS];
-        for (int i = 0; i < digests.length; i++) {
-            digests[i] = in.readVarLong();
-        }
+        Arrays.setAll(digests, bucket -> in.readVarLong());
         return digests;
     }
 }

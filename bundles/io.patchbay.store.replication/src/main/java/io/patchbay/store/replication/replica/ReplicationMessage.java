@@ -17,7 +17,7 @@ public sealed interface ReplicationMessage {
      * @param replyRequested whether the receiver should reply with its own status
      */
     record Status(
-            Actor actor,
+            ActorId actor,
             boolean isBootstrapped,
             long records,
             CausalContext context,
@@ -76,5 +76,5 @@ public sealed interface ReplicationMessage {
     record BucketDigests(CausalContext context, long[] hashes) implements ReplicationMessage {}
 
     /** Notifies a node that it was expelled and must discard its data before it rejoins. */
-    record Expelled(Actor actor) implements ReplicationMessage {}
+    record Expelled(ActorId actor) implements ReplicationMessage {}
 }

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -37,6 +38,7 @@ final class VersionedRecordStore {
     private final ReplicaDigest digest = new ReplicaDigest();
     private final Set<RecordKey> tombstones = new LinkedHashSet<>();
     private final Set<RecordKey> conflicted = new LinkedHashSet<>();
+    private final Set<RecordKey> changedKeys = new LinkedHashSet<>();
     private long size;
     private CausalContext context = CausalContext.EMPTY;
     private CausalContext persistedContext = CausalContext.EMPTY;
@@ -64,9 +66,7 @@ final class VersionedRecordStore {
      * @return whether all causal metadata is intact
      */
     boolean load(ReplicaStorage storage) {
-        storage.forEach(
-                CONTEXT_MAP,
-                (actor, ranges) -> context = context.with(parseActor(actor), unpackRanges(ranges)));
+        storage.forEach(CONTEXT_MAP, this::loadRanges);
         persistedContext = context;
         boolean isIntact = storage.corruptKeys(CONTEXT_MAP).isEmpty();
         for (String map : storage.maps()) {
@@ -82,8 +82,7 @@ final class VersionedRecordStore {
         }
         byte[] packedContext = batch.value(ASSUMED_CONTEXT_KEY);
         if (packedContext != null) {
-            assumedContext =
-                    new ReplicaDataDecoder(packedContext, 0, packedContext.length).readContext();
+            assumedContext = new ReplicaDataDecoder(packedContext).readContext();
             materializeAssumedContext();
         }
         return isIntact;
@@ -95,13 +94,13 @@ final class VersionedRecordStore {
         updateIndexes(recordKey, RecordVersions.EMPTY, entry);
     }
 
-    static Actor parseActor(String key) {
+    static ActorId parseActor(String key) {
         int end = key.lastIndexOf('#');
-        return new Actor(key.substring(0, end), Long.parseLong(key.substring(end + 1), 16));
+        return new ActorId(key.substring(0, end), Long.parseLong(key.substring(end + 1), 16));
     }
 
-    private static LongRangeSet unpackRanges(byte[] packed) {
-        return new ReplicaDataDecoder(packed, 0, packed.length).readRanges();
+    private void loadRanges(String actor, byte[] packed) {
+        context = context.with(parseActor(actor), new ReplicaDataDecoder(packed).readRanges());
     }
 
     /** Removes the dots of a corrupt value from the context, so that peers send it again. */
@@ -134,20 +133,20 @@ final class VersionedRecordStore {
         return digest;
     }
 
-    /** Applies local changes and assigns versions to the replicated ones. */
-    void write(Actor self, List<Change> changes, Set<RecordKey> changedKeys) {
-        write(self, changes, WriteOrigin.USER, changedKeys);
+    /** Returns the keys that were changed locally since the last {@link #drainChanges}. */
+    Set<RecordKey> changedKeys() {
+        return changedKeys;
     }
 
-    void write(Actor self, List<Change> changes, WriteOrigin origin, Set<RecordKey> changedKeys) {
+    /** Applies local changes and assigns versions to the replicated ones. */
+    void write(ActorId self, List<Change> changes, WriteOrigin origin) {
         for (Change change : changes) {
             RecordKey recordKey = RecordKey.of(change);
             batch.put(recordKey, change.value());
             if (isReplicated(recordKey.map())) {
                 RecordVersions before = batch.entry(recordKey);
                 if (change.value() != null || !before.isDeleted()) {
-                    writeVersion(
-                            self, recordKey, before, stamp(origin, before), change.value() == null);
+                    writeVersion(self, recordKey, before, timestamp(origin, before));
                     changedKeys.add(recordKey);
                 }
             }
@@ -155,7 +154,7 @@ final class VersionedRecordStore {
     }
 
     /** A generated value is no newer than the value it replaces, so concurrent edits win. */
-    private long stamp(WriteOrigin origin, RecordVersions replaced) {
+    private long timestamp(WriteOrigin origin, RecordVersions replaced) {
         return origin == WriteOrigin.GENERATED
                 ? replaced.versions().stream()
                         .mapToLong(RecordVersion::timestamp)
@@ -165,23 +164,18 @@ final class VersionedRecordStore {
     }
 
     private void writeVersion(
-            Actor self,
-            RecordKey recordKey,
-            RecordVersions before,
-            long timestamp,
-            boolean isTombstone) {
-        var dot = new Dot(self, context.of(self).last() + 1);
+            ActorId self, RecordKey recordKey, RecordVersions before, long timestamp) {
+        var dot = new VersionDot(self, context.of(self).last() + 1);
         context = context.with(dot);
-        var version = new RecordVersion(dot, timestamp, isTombstone, null);
+        var version = new RecordVersion(dot, timestamp, batch.value(recordKey) == null, null);
         put(recordKey, before, new RecordVersions(List.of(version), before.extraContext()));
         counters.written.increment();
     }
 
     /** Gives the current values of the records new versions that supersede all known ones. */
-    void assignNewVersions(Actor self, Set<RecordKey> recordKeys, Set<RecordKey> changedKeys) {
+    void assignNewVersions(ActorId self, Set<RecordKey> recordKeys) {
         for (RecordKey recordKey : recordKeys) {
-            boolean isTombstone = batch.value(recordKey) == null;
-            writeVersion(self, recordKey, batch.entry(recordKey), hybridClock.next(), isTombstone);
+            writeVersion(self, recordKey, batch.entry(recordKey), hybridClock.next());
             changedKeys.add(recordKey);
         }
     }
@@ -191,26 +185,20 @@ final class VersionedRecordStore {
         var unversioned = new ArrayList<RecordKey>();
         for (String map : storage.maps()) {
             if (isReplicated(map)) {
-                storage.forEach(
-                        map,
-                        (key, value) -> {
-                            var recordKey = new RecordKey(map, key);
-                            if (batch.entry(recordKey).versions().isEmpty()) {
-                                unversioned.add(recordKey);
-                            }
-                        });
+                storage.forEach(map, (key, value) -> unversioned.add(new RecordKey(map, key)));
             }
         }
+        unversioned.removeIf(recordKey -> !batch.entry(recordKey).versions().isEmpty());
         return unversioned;
     }
 
     /** Versions records that predate replication, with a timestamp older than any regular write. */
-    void importRecords(Actor self, List<RecordKey> recordKeys) {
+    void importRecords(ActorId self, List<RecordKey> recordKeys) {
         long timestamp = hybridClock.importTimestamp();
         for (RecordKey recordKey : recordKeys) {
             RecordVersions before = batch.entry(recordKey);
             if (before.versions().isEmpty() && batch.value(recordKey) != null) {
-                writeVersion(self, recordKey, before, timestamp, false);
+                writeVersion(self, recordKey, before, timestamp);
             }
         }
     }
@@ -227,18 +215,15 @@ final class VersionedRecordStore {
     void assumeContext(CausalContext remoteContext) {
         if (!remoteContext.equals(assumedContext)) {
             assumedContext = remoteContext;
-            batch.put(
-                    ASSUMED_CONTEXT_KEY,
-                    remoteContext.isEmpty()
-                            ? null
-                            : new ReplicaDataEncoder().writeContext(remoteContext).toByteArray());
+            byte[] packed = new ReplicaDataEncoder().writeContext(remoteContext).toByteArray();
+            batch.put(ASSUMED_CONTEXT_KEY, remoteContext.isEmpty() ? null : packed);
         }
     }
 
     /** Stores the assumed context with each record after an interrupted copy. */
     void materializeAssumedContext() {
         if (!assumedContext.isEmpty()) {
-            Set<RecordKey> recordKeys = keysMatching(recordKey -> true);
+            Set<RecordKey> recordKeys = keysIn(PendingPull.allBuckets());
             recordKeys.addAll(tombstones);
             for (RecordKey recordKey : recordKeys) {
                 RecordVersions entry = batch.entry(recordKey);
@@ -260,7 +245,7 @@ final class VersionedRecordStore {
         RecordVersions remote = item.entry();
         var merged = new ArrayList<RecordVersion>();
         for (RecordVersion version : local.versions()) {
-            Dot dot = version.dot();
+            VersionDot dot = version.dot();
             RecordVersion remoteVersion = remote.find(dot);
             if (remoteVersion != null) {
                 merged.add(context.covers(dot) ? version : remoteVersion);
@@ -270,7 +255,7 @@ final class VersionedRecordStore {
         }
         boolean changed = !merged.equals(local.versions());
         for (RecordVersion version : remote.versions()) {
-            Dot dot = version.dot();
+            VersionDot dot = version.dot();
             if (local.find(dot) == null
                     && !context.covers(dot)
                     && !local.extraContext().covers(dot)) {
@@ -283,13 +268,9 @@ final class VersionedRecordStore {
             context = context.with(version.dot());
         }
         if (changed) {
-            CausalContext extraContext =
-                    local.extraContext()
-                            .with(remote.extraContext())
-                            .with(senderContext)
-                            .without(assumedContext)
-                            .without(context);
-            resolve(recordKey, local, merged, extraContext);
+            CausalContext seen =
+                    local.extraContext().with(remote.extraContext()).with(senderContext);
+            resolve(recordKey, local, merged, seen.without(assumedContext).without(context));
         }
         return changed;
     }
@@ -297,7 +278,7 @@ final class VersionedRecordStore {
     private void observe(RecordVersion version) {
         counters.merged.increment();
         if (!hybridClock.observe(version.timestamp())) {
-            counters.skewed.increment();
+            counters.increment(ReplicationAnomaly.CLOCK_SKEW);
         }
     }
 
@@ -312,10 +293,7 @@ final class VersionedRecordStore {
             CausalContext extraContext) {
         byte[] visibleValue = batch.value(recordKey);
         List<RecordVersion> withValues =
-                versions.stream()
-                        .map(version -> attachValue(version, visibleValue))
-                        .filter(this::checkReadable)
-                        .toList();
+                attachValues(versions, visibleValue).stream().filter(this::checkReadable).toList();
         RecordVersion winner = winner(recordKey, withValues);
         byte[] value = winner == null ? null : winner.value();
         if (!Arrays.equals(visibleValue, value)) {
@@ -326,11 +304,9 @@ final class VersionedRecordStore {
         put(recordKey, before, new RecordVersions(stored, extraContext));
     }
 
-    private static RecordVersion attachValue(
-            RecordVersion version, byte @Nullable [] visibleValue) {
-        return version.isTombstone() || version.value() != null
-                ? version
-                : version.withValue(visibleValue);
+    private static List<RecordVersion> attachValues(
+            List<RecordVersion> versions, byte @Nullable [] visibleValue) {
+        return versions.stream().map(v -> v.isComplete() ? v : v.withValue(visibleValue)).toList();
     }
 
     /**
@@ -338,12 +314,11 @@ final class VersionedRecordStore {
      * fetched again.
      */
     private boolean checkReadable(RecordVersion version) {
-        boolean isReadable = version.isTombstone() || version.value() != null;
-        if (!isReadable) {
-            counters.unreadable.increment();
+        if (!version.isComplete()) {
+            counters.increment(ReplicationAnomaly.UNREADABLE);
             context = context.without(CausalContext.EMPTY.with(version.dot()));
         }
-        return isReadable;
+        return version.isComplete();
     }
 
     /** Selects the winners of all conflicts again after the priorities have changed. */
@@ -359,20 +334,12 @@ final class VersionedRecordStore {
     }
 
     private @Nullable RecordVersion winner(RecordKey recordKey, List<RecordVersion> versions) {
-        if (versions.size() < 2) {
-            return versions.isEmpty() ? null : versions.get(0);
-        }
-        counters.conflicts.increment();
+        Comparator<RecordVersion> byPriority =
+                Comparator.comparingInt(
+                        v -> priority.priorityOf(recordKey.map(), recordKey.key(), v.value()));
         return versions.stream()
-                .max(
-                        Comparator.<RecordVersion>comparingInt(
-                                        version -> priorityOf(recordKey, version))
-                                .thenComparing(RecordVersion.BY_TIMESTAMP))
-                .get();
-    }
-
-    private int priorityOf(RecordKey recordKey, RecordVersion version) {
-        return priority.priorityOf(recordKey.map(), recordKey.key(), version.value());
+                .max(byPriority.thenComparing(RecordVersion.BY_TIMESTAMP))
+                .orElse(null);
     }
 
     private void put(RecordKey recordKey, RecordVersions before, RecordVersions after) {
@@ -408,16 +375,10 @@ final class VersionedRecordStore {
      */
     @Nullable ReplicatedRecord exportRecord(RecordKey recordKey) {
         RecordVersions entry = batch.entry(recordKey);
-        byte[] visibleValue = batch.value(recordKey);
-        List<RecordVersion> withValues =
-                entry.versions().stream()
-                        .map(version -> attachValue(version, visibleValue))
-                        .toList();
-        for (RecordVersion version : withValues) {
-            if (!version.isTombstone() && version.value() == null) {
-                counters.unreadable.increment();
-                return null;
-            }
+        List<RecordVersion> withValues = attachValues(entry.versions(), batch.value(recordKey));
+        if (!withValues.stream().allMatch(RecordVersion::isComplete)) {
+            counters.increment(ReplicationAnomaly.UNREADABLE);
+            return null;
         }
         return new ReplicatedRecord(
                 recordKey, new RecordVersions(withValues, entry.extraContext().without(context)));
@@ -430,7 +391,7 @@ final class VersionedRecordStore {
     @Nullable ReplicatedRecord exportRecord(RecordKey recordKey, int maxBytes) {
         ReplicatedRecord item = exportRecord(recordKey);
         if (item != null && PullCursor.estimateBytes(item) > maxBytes) {
-            counters.oversized.increment();
+            counters.increment(ReplicationAnomaly.OVERSIZED);
             return null;
         }
         return item;
@@ -452,11 +413,12 @@ final class VersionedRecordStore {
         return recordKeys;
     }
 
-    Set<RecordKey> keysMatching(Predicate<RecordKey> condition) {
+    /** Returns the keys of the records in the given digest buckets. */
+    Set<RecordKey> keysIn(BitSet buckets) {
         var recordKeys = new HashSet<RecordKey>();
         index.forEach(
                 recordKey -> {
-                    if (condition.test(recordKey)) {
+                    if (buckets.get(ReplicaDigest.bucket(recordKey))) {
                         recordKeys.add(recordKey);
                     }
                 });
@@ -468,33 +430,27 @@ final class VersionedRecordStore {
      *
      * @param isMember tests whether an actor can still deliver unseen changes
      */
-    void purgeTombstones(Predicate<CausalContext> isSeenByAll, Predicate<Actor> isMember) {
-        var obsolete = new ArrayList<RecordKey>();
-        for (RecordKey recordKey : tombstones) {
+    void purgeTombstones(Predicate<CausalContext> isSeenByAll, Predicate<ActorId> isMember) {
+        for (RecordKey recordKey : List.copyOf(tombstones)) {
             RecordVersions entry = batch.entry(recordKey);
             if (entry.extraContext().without(context).actors().stream().noneMatch(isMember)
                     && isSeenByAll.test(dots(recordKey))) {
-                obsolete.add(recordKey);
+                put(recordKey, entry, RecordVersions.EMPTY);
+                tombstones.remove(recordKey);
             }
-        }
-        for (RecordKey recordKey : obsolete) {
-            put(recordKey, batch.entry(recordKey), RecordVersions.EMPTY);
-            tombstones.remove(recordKey);
-            counters.purged.increment();
         }
     }
 
     /** Returns and clears the pending changes, which must be durable before any message is sent. */
     List<Change> drainChanges() {
-        context.changedSince(persistedContext)
-                .forEach(
-                        (actor, ranges) ->
-                                batch.put(
-                                        new RecordKey(CONTEXT_MAP, actor.toString()),
-                                        new ReplicaDataEncoder()
-                                                .writeRanges(ranges)
-                                                .toByteArray()));
+        context.changedSince(persistedContext).forEach(this::putRanges);
         persistedContext = context;
+        changedKeys.clear();
         return batch.drain();
+    }
+
+    private void putRanges(ActorId actor, LongRangeSet ranges) {
+        byte[] packed = new ReplicaDataEncoder().writeRanges(ranges).toByteArray();
+        batch.put(new RecordKey(CONTEXT_MAP, actor.toString()), packed);
     }
 }

@@ -54,7 +54,7 @@ final class WriteBatch {
     }
 
     static RecordVersions unpack(byte[] packed) {
-        return new ReplicaDataDecoder(packed, 0, packed.length).readVersions();
+        return new ReplicaDataDecoder(packed).readVersions();
     }
 
     /** Stores a record's metadata, or removes it if it is empty. */
@@ -63,10 +63,6 @@ final class WriteBatch {
         put(
                 metadataKey(recordKey),
                 isEmpty ? null : new ReplicaDataEncoder().writeVersions(entry).toByteArray());
-    }
-
-    boolean hasChanges() {
-        return !changes.isEmpty();
     }
 
     /**

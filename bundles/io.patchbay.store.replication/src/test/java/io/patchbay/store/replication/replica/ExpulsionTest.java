@@ -120,7 +120,7 @@ class ExpulsionTest {
         expelled.deliver(expelled.step());
         runUntilQuiescent();
 
-        assertThat(expelled.replica.isExpelled()).isTrue();
+        assertThat(expelled.replica.state().isExpelled()).isTrue();
         assertThat(a.has("late")).isFalse();
     }
 

@@ -23,12 +23,12 @@ final class HistoryOracle {
             RecordKey recordKey,
             RecordVersion version,
             byte @Nullable [] value,
-            Set<Dot> predecessors) {}
+            Set<VersionDot> predecessors) {}
 
     private final ConflictPriority priority;
-    private final Map<Dot, Write> writes = new HashMap<>();
+    private final Map<VersionDot, Write> writes = new HashMap<>();
     private final Map<RecordKey, List<Write>> byKey = new HashMap<>();
-    private final Set<Dot> possiblyLost = new HashSet<>();
+    private final Set<VersionDot> possiblyLost = new HashSet<>();
 
     HistoryOracle(ConflictPriority priority) {
         this.priority = priority;
@@ -43,9 +43,9 @@ final class HistoryOracle {
             byte @Nullable [] value,
             CausalContext context,
             CausalContext extraContext) {
-        var predecessors = new HashSet<Dot>();
+        var predecessors = new HashSet<VersionDot>();
         for (Write other : byKey.getOrDefault(recordKey, List.of())) {
-            Dot dot = other.version().dot();
+            VersionDot dot = other.version().dot();
             if (!dot.equals(version.dot()) && (context.covers(dot) || extraContext.covers(dot))) {
                 predecessors.add(dot);
                 predecessors.addAll(other.predecessors());
@@ -62,7 +62,7 @@ final class HistoryOracle {
         byKey.computeIfAbsent(recordKey, key -> new ArrayList<>()).add(change);
     }
 
-    boolean contains(Dot dot) {
+    boolean contains(VersionDot dot) {
         return writes.containsKey(dot);
     }
 
@@ -77,7 +77,7 @@ final class HistoryOracle {
     /** Verifies the final state of a storage. */
     void check(SimulatedStorage storage) {
         CausalContext context = storage.context();
-        for (Dot dot : writes.keySet()) {
+        for (VersionDot dot : writes.keySet()) {
             check(context.covers(dot) || possiblyLost.contains(dot), "%s is lost", writes.get(dot));
         }
         byKey.forEach(

@@ -3,6 +3,7 @@ package io.patchbay.store.replication.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.store.Change;
+import io.patchbay.api.store.WriteOrigin;
 
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -11,7 +12,6 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -29,9 +29,9 @@ class MergeLawsTest {
     private static final class SingleRecordReplica {
         private final SimulatedStorage storage;
         private final VersionedRecordStore store;
-        private final Actor actor;
+        private final ActorId actor;
 
-        SingleRecordReplica(Actor actor, SimulatedStorage storage) {
+        SingleRecordReplica(ActorId actor, SimulatedStorage storage) {
             this.actor = actor;
             this.storage = storage;
             this.store =
@@ -45,7 +45,7 @@ class MergeLawsTest {
 
         void write(boolean isRemoval) {
             Change change = KEY.toChange(isRemoval ? null : actor.node().getBytes());
-            store.write(actor, List.of(change), new HashSet<>());
+            store.write(actor, List.of(change), WriteOrigin.USER);
             storage.commit(store.drainChanges());
         }
 
@@ -60,7 +60,7 @@ class MergeLawsTest {
             return new SingleRecordReplica(actor, storage.copy());
         }
 
-        Set<Dot> dots() {
+        Set<VersionDot> dots() {
             return storage.entry(KEY).versions().stream()
                     .map(RecordVersion::dot)
                     .collect(Collectors.toSet());
@@ -82,7 +82,7 @@ class MergeLawsTest {
                         .mapToObj(
                                 i ->
                                         new SingleRecordReplica(
-                                                new Actor("n" + i, i), new SimulatedStorage()))
+                                                new ActorId("n" + i, i), new SimulatedStorage()))
                         .toList();
         for (Operation operation : operations) {
             if (operation.node() == operation.other()) {
@@ -117,7 +117,7 @@ class MergeLawsTest {
     void mergeIsIdempotent(@ForAll("operations") List<Operation> operations) {
         List<SingleRecordReplica> replicas = replay(operations);
         SingleRecordReplica once = replicas.get(0).copy().mergeFrom(replicas.get(1));
-        Set<Dot> dots = once.dots();
+        Set<VersionDot> dots = once.dots();
 
         assertThat(once.mergeFrom(replicas.get(1)).dots()).isEqualTo(dots);
         assertThat(once.mergeFrom(replicas.get(0)).dots()).isEqualTo(dots);

@@ -11,19 +11,22 @@ import java.util.List;
 import java.util.Random;
 
 class ReplicationCodecTest {
-    private static final Actor ACTOR = new Actor("n1", 77);
+    private static final ActorId ACTOR = new ActorId("n1", 77);
     private static final CausalContext CONTEXT =
             CausalContext.EMPTY
                     .with(ACTOR, LongRangeSet.of(1, 900))
-                    .with(new Dot(new Actor("n2", 5), 3));
+                    .with(new VersionDot(new ActorId("n2", 5), 3));
     private static final ReplicatedRecord RECORD =
             new ReplicatedRecord(
                     new RecordKey("users", "\0\ud800/ü\u20ac\ud83d\ude00"),
                     new RecordVersions(
                             List.of(
                                     new RecordVersion(
-                                            new Dot(ACTOR, 7), 1L << 60, false, new byte[300]),
-                                    new RecordVersion(new Dot(ACTOR, 8), 0, true, null)),
+                                            new VersionDot(ACTOR, 7),
+                                            1L << 60,
+                                            false,
+                                            new byte[300]),
+                                    new RecordVersion(new VersionDot(ACTOR, 8), 0, true, null)),
                             CONTEXT));
     private static final List<ReplicationMessage> MESSAGES =
             List.of(
@@ -56,12 +59,15 @@ class ReplicationCodecTest {
     @Test
     void preservesWireFormat() {
         var context =
-                CausalContext.EMPTY.with(ACTOR, LongRangeSet.of(1, 900)).with(new Dot(ACTOR, 903));
+                CausalContext.EMPTY
+                        .with(ACTOR, LongRangeSet.of(1, 900))
+                        .with(new VersionDot(ACTOR, 903));
         var versions =
                 List.of(
-                        new RecordVersion(new Dot(ACTOR, 7), 1L << 40, false, new byte[] {1, 2}),
-                        new RecordVersion(new Dot(ACTOR, 8), 5, true, null));
-        var extraContext = CausalContext.EMPTY.with(new Dot(new Actor("n2", 5), 3));
+                        new RecordVersion(
+                                new VersionDot(ACTOR, 7), 1L << 40, false, new byte[] {1, 2}),
+                        new RecordVersion(new VersionDot(ACTOR, 8), 5, true, null));
+        var extraContext = CausalContext.EMPTY.with(new VersionDot(new ActorId("n2", 5), 3));
         var items =
                 List.of(
                         new ReplicatedRecord(
@@ -106,7 +112,7 @@ class ReplicationCodecTest {
     /** Actors are used as store keys. */
     @Test
     void rejectsInvalidActor() {
-        for (Actor actor : List.of(new Actor("n".repeat(256), 1), new Actor("n1", -1))) {
+        for (ActorId actor : List.of(new ActorId("n".repeat(256), 1), new ActorId("n1", -1))) {
             byte[] packed = ReplicationCodec.encode(new ReplicationMessage.Expelled(actor));
 
             assertThatThrownBy(() -> ReplicationCodec.decode(packed, 0, packed.length))

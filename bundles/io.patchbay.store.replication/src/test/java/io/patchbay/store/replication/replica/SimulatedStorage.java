@@ -81,7 +81,7 @@ final class SimulatedStorage implements ReplicaStorage {
 
     /** Returns the persisted causal context. */
     CausalContext context() {
-        var rangesByActor = new TreeMap<Actor, LongRangeSet>();
+        var rangesByActor = new TreeMap<ActorId, LongRangeSet>();
         forEach(
                 "local.replication.clock",
                 (actor, ranges) ->

@@ -140,7 +140,7 @@ final class Simulation {
                     () -> {
                         if (startedGeneration == generation
                                 && replica != null
-                                && replica.isExpelled()) {
+                                && replica.state().isExpelled()) {
                             replaceStorage(this, new SimulatedStorage());
                         } else if (startedGeneration == generation && replica != null) {
                             submit(Replica::tick);
@@ -153,7 +153,7 @@ final class Simulation {
         }
 
         boolean hasTombstones() {
-            return replica != null && replica.tombstoneCount() > 0;
+            return replica != null && replica.state().tombstones() > 0;
         }
 
         /** Returns whether this node holds the data. Guarantees apply only while some node does. */
@@ -507,7 +507,7 @@ final class Simulation {
         for (Node node : nodes) {
             Replica replica = Objects.requireNonNull(node.replica);
             HistoryOracle.check(replica.isBootstrapped(), "%s is not bootstrapped", node.name);
-            HistoryOracle.check(!replica.isExpelled(), "%s was expelled", node.name);
+            HistoryOracle.check(!replica.state().isExpelled(), "%s was expelled", node.name);
             history.check(node.storage);
             CausalContext context = node.storage.context();
             HistoryOracle.check(
@@ -517,7 +517,7 @@ final class Simulation {
                     context,
                     first);
             HistoryOracle.check(
-                    replica.tombstoneCount() == 0, "%s still has tombstones", node.name);
+                    replica.state().tombstones() == 0, "%s still has tombstones", node.name);
         }
     }
 

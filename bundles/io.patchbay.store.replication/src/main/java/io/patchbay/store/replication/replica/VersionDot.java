@@ -7,12 +7,12 @@ import java.util.Comparator;
  *
  * @param sequence the actor's sequence number, starting at 1
  */
-record Dot(Actor actor, long sequence) implements Comparable<Dot> {
-    private static final Comparator<Dot> ORDER =
-            Comparator.comparing(Dot::actor).thenComparingLong(Dot::sequence);
+record VersionDot(ActorId actor, long sequence) implements Comparable<VersionDot> {
+    private static final Comparator<VersionDot> ORDER =
+            Comparator.comparing(VersionDot::actor).thenComparingLong(VersionDot::sequence);
 
     @Override
-    public int compareTo(Dot other) {
+    public int compareTo(VersionDot other) {
         return ORDER.compare(this, other);
     }
 

@@ -6,9 +6,9 @@ package io.patchbay.store.replication.replica;
  * @param epoch a random value, replaced whenever the store may have lost changes, so that sequence
  *     numbers are never reused
  */
-public record Actor(String node, long epoch) implements Comparable<Actor> {
+public record ActorId(String node, long epoch) implements Comparable<ActorId> {
     @Override
-    public int compareTo(Actor other) {
+    public int compareTo(ActorId other) {
         int order = node.compareTo(other.node);
         return order != 0 ? order : Long.compare(epoch, other.epoch);
     }
