@@ -11,15 +11,15 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.metrics.MetricSource;
+import io.patchbay.cluster.config.ClusterSettings;
 import io.patchbay.cluster.config.HostName;
-import io.patchbay.cluster.link.KnownNodes;
-import io.patchbay.cluster.link.Link;
-import io.patchbay.cluster.membership.ClusterSettings;
+import io.patchbay.cluster.config.NodeContext;
+import io.patchbay.cluster.link.KnownNodesFile;
+import io.patchbay.cluster.link.NodeLink;
 import io.patchbay.cluster.membership.MembershipListeners;
 import io.patchbay.cluster.membership.MembershipListeners.View;
 import io.patchbay.cluster.membership.MembershipRuntime;
 import io.patchbay.net.EventLoops;
-import io.patchbay.net.ListenerSettings;
 import io.patchbay.net.NettyLoop;
 
 import org.jspecify.annotations.Nullable;
@@ -135,8 +135,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
         String tls_client_ca_file() default "";
     }
 
-    private final EventLoops loops;
-    private final NettyLoop timerLoop;
+    private final NodeContext context;
     private final Path base;
     private final Node self;
     private final MembershipListeners listeners;
@@ -168,11 +167,12 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     ClusterComponent(
             EventLoops loops, Path base, Map<String, Object> properties, Runnable shutdownAction) {
         this.shutdownAction = shutdownAction;
-        this.loops = loops;
-        this.timerLoop = loops.next();
         this.base = base;
         this.self = new Node(nodeName(properties), new SecureRandom().nextLong(Long.MAX_VALUE));
+        NettyLoop timerLoop = loops.next();
         this.listeners = new MembershipListeners(timerLoop, new View(Set.of(self), true, true));
+        Path nodesFile = base.resolve("data").resolve("cluster").resolve("nodes");
+        this.context = new NodeContext(self, loops, timerLoop, nodesFile, this::identity);
         modified(properties);
     }
 
@@ -199,7 +199,8 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
 
     private void reportConfigError(ConfigException e) {
         boolean isRunning = membership != null || isStandalone;
-        LOG.error("{}{}", e.getMessage(), isRunning ? "; keeping the previous configuration" : "");
+        String effect = isRunning ? "keeping the previous one" : "the node stays unready";
+        LOG.error("Invalid cluster configuration: {}; {}", e.getMessage(), effect);
         if (!isRunning) {
             currentError = e.getMessage();
         }
@@ -211,7 +212,8 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
         MembershipRuntime running = membership;
         if (running == null || previous == null) {
             start(next, true);
-        } else if (next.differsInSeedsOnly(previous)) {
+        } else if (next.equals(previous.withSeeds(next.seeds()))) {
+            // Only the seeds differ, so the links can stay open.
             settings = next;
             running.updateSeeds(next.seeds().plus(joinedSeeds));
         } else {
@@ -227,36 +229,31 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     }
 
     private void start(ClusterSettings next, boolean allowStandalone) {
-        next.listener()
-                .ifPresentOrElse(
-                        listener -> open(next.withSeeds(joinedSeeds), listener, allowStandalone),
-                        this::runStandalone);
+        if (next.listener().isPresent()) {
+            open(next.withSeeds(next.seeds().plus(joinedSeeds)), allowStandalone);
+        } else {
+            runStandalone();
+        }
         isStandalone = membership == null;
         settings = next;
         currentError = "";
     }
 
-    private void open(
-            ClusterSettings settings, ListenerSettings listener, boolean allowStandalone) {
+    private void open(ClusterSettings settings, boolean allowStandalone) {
         try {
             membership =
                     new MembershipRuntime(
-                            loops,
-                            timerLoop,
-                            self,
+                            context,
                             settings,
-                            listener,
-                            dataDirectory(),
                             protocols,
                             listeners,
-                            this::identity,
                             this::onNameConflict,
                             this::evict);
         } catch (ConfigException e) {
             boolean expectsPeers =
                     !settings.seeds().entries().isEmpty()
                             || settings.quorum().nodes() > 1
-                            || !new KnownNodes(dataDirectory().resolve("nodes")).read().isEmpty();
+                            || !new KnownNodesFile(context.nodesFile()).read().isEmpty();
             if (expectsPeers || !allowStandalone) {
                 throw e;
             }
@@ -270,10 +267,6 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     private void runStandalone() {
         isStandalone = true;
         listeners.update(new View(Set.of(self), false, false));
-    }
-
-    private Path dataDirectory() {
-        return base.resolve("data").resolve("cluster");
     }
 
     /**
@@ -292,16 +285,15 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     }
 
     private static void stopFramework(BundleContext bundle) {
-        Thread.ofPlatform()
-                .name("patchbay-cluster-stop")
-                .start(
-                        () -> {
-                            try {
-                                bundle.getBundle(Constants.SYSTEM_BUNDLE_LOCATION).stop();
-                            } catch (BundleException e) {
-                                LOG.error("Failed to stop the OSGi framework", e);
-                            }
-                        });
+        Runnable stop =
+                () -> {
+                    try {
+                        bundle.getBundle(Constants.SYSTEM_BUNDLE_LOCATION).stop();
+                    } catch (BundleException e) {
+                        LOG.error("Failed to stop the OSGi framework", e);
+                    }
+                };
+        Thread.ofPlatform().name("patchbay-cluster-stop").start(stop);
     }
 
     /** Adds a seed address until the router stops. */
@@ -331,18 +323,9 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     }
 
     private void evict(String name) {
-        Thread.ofVirtual()
-                .name("patchbay-cluster-forget")
-                .start(
-                        () -> {
-                            if (removeNode(name)) {
-                                LOG.warn(
-                                        "Cluster: evicted node {}, which was"
-                                                + " unreachable for longer than the eviction"
-                                                + " timeout",
-                                        name);
-                            }
-                        });
+        if (removeNode(name)) {
+            LOG.warn("Cluster: evicted node {} because it exceeded the eviction timeout", name);
+        }
     }
 
     /**
@@ -402,7 +385,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     }
 
     /** Returns all links, including those to unreachable nodes. */
-    synchronized List<Link> links() {
+    synchronized List<NodeLink> links() {
         return membership == null ? List.of() : membership.links().all();
     }
 

@@ -11,7 +11,7 @@ import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.realm.RealmDirectory;
 import io.patchbay.cluster.config.HostPortFormat;
-import io.patchbay.cluster.link.Link;
+import io.patchbay.cluster.link.NodeLink;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
@@ -25,13 +25,13 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
  * Implements the {@code bondy.cluster.*} procedures and publishes the connection up and down
@@ -89,12 +89,8 @@ public final class ClusterProcedures implements ManagementProcedures {
         info.put("boot_id", Long.toString(cluster.self().bootId()));
         info.put(ADDRESS, cluster.address().orElse(""));
         info.put("nodes", cluster.reachableNodes().size());
-        info.put(
-                "unreachable",
-                cluster.links().stream()
-                        .filter(link -> link.node() == null)
-                        .map(Link::name)
-                        .toList());
+        Stream<NodeLink> unreachable = cluster.links().stream().filter(link -> link.node() == null);
+        info.put("unreachable", unreachable.map(NodeLink::name).toList());
         info.put("discovering", cluster.isDiscovering());
         return completed(info);
     }
@@ -103,7 +99,7 @@ public final class ClusterProcedures implements ManagementProcedures {
         return completed(cluster.links().stream().map(ClusterProcedures::describe).toList());
     }
 
-    private static Map<String, Object> describe(Link link) {
+    private static Map<String, Object> describe(NodeLink link) {
         var connection = new LinkedHashMap<String, Object>();
         connection.put("node", link.name());
         connection.put(ADDRESS, link.address());
@@ -152,24 +148,17 @@ public final class ClusterProcedures implements ManagementProcedures {
     private void onMembershipChanged(Set<Node> reachable) {
         Set<Node> previous = lastReachable;
         lastReachable = reachable;
-        publishEvents("up", difference(reachable, previous));
-        publishEvents("down", difference(previous, reachable));
+        publishEvents("up", reachable, previous);
+        publishEvents("down", previous, reachable);
     }
 
-    private static Set<Node> difference(Set<Node> all, Set<Node> excluded) {
-        var remaining = new HashSet<>(all);
-        remaining.removeAll(excluded);
-        return remaining;
-    }
-
-    private void publishEvents(String event, Set<Node> nodes) {
+    /** Publishes an event for each of the nodes that is not excluded. */
+    private void publishEvents(String event, Set<Node> nodes, Set<Node> excluded) {
         ManagementEvents publisher = events;
+        Uri topic = Uri.of("bondy.cluster.connection." + event);
         for (Node node : nodes) {
-            if (publisher != null && !node.equals(cluster.self())) {
-                publisher.publish(
-                        RealmDirectory.MASTER,
-                        Uri.of("bondy.cluster.connection." + event),
-                        Payload.of(node.name()));
+            if (publisher != null && !excluded.contains(node) && !node.equals(cluster.self())) {
+                publisher.publish(RealmDirectory.MASTER, topic, Payload.of(node.name()));
             }
         }
     }

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.cluster.ClusterIdentity.Claim;
 import io.patchbay.api.cluster.ClusterIdentity.State;
-import io.patchbay.cluster.config.Seeds;
+import io.patchbay.cluster.config.SeedList;
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
 import io.patchbay.cluster.link.SeedTracker;
 
@@ -99,7 +99,7 @@ class ClusterBootstrapPolicyTest {
 
     @Test
     void hostNeedsAnswersFromAllAddressesOfOneFamily() {
-        var tracker = new SeedTracker(new Seeds(List.of(), 1, folder));
+        var tracker = new SeedTracker(new SeedList(List.of(), 1, folder));
         tracker.resolved(
                 Map.of(
                         "all:1",

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.cluster.membership.ClusterSettings;
+import io.patchbay.cluster.config.ClusterSettings;
 
 import org.junit.jupiter.api.Test;
 

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.cluster.Node;
 import io.patchbay.cluster.RecordingProtocol.RecordedChannel;
-import io.patchbay.cluster.link.Link;
+import io.patchbay.cluster.link.NodeLink;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -277,7 +277,7 @@ class ClusterTest {
         c.crash();
 
         await().atMost(ClusterNodeFixture.TIMEOUT).until(() -> removed.contains("c"));
-        assertThat(a.cluster().links()).extracting(Link::name).containsExactly("b");
+        assertThat(a.cluster().links()).extracting(NodeLink::name).containsExactly("b");
     }
 
     @Test

@@ -67,7 +67,7 @@ class UntrustedPeerTest {
     /** Sends the request with the correct nonce and returns the response. */
     private ControlMessage handshake(RawLinkClient client, HandshakeRequest request)
             throws IOException {
-        return client.send(request.toAttributes(client.receive().get("nonce"))).receive();
+        return client.send(request.toMessage(client.receive().get("nonce"))).receive();
     }
 
     @Test
@@ -108,8 +108,7 @@ class UntrustedPeerTest {
         ControlMessage captured;
         try (RawLinkClient first = RawLinkClient.connect(a.address())) {
             captured =
-                    request("patchbay", new Node("Z", 1))
-                            .toAttributes(first.receive().get("nonce"));
+                    request("patchbay", new Node("Z", 1)).toMessage(first.receive().get("nonce"));
             assertThat(first.send(captured).receive().has("refused")).isFalse();
         }
         try (RawLinkClient second = RawLinkClient.connect(a.address())) {
@@ -126,7 +125,7 @@ class UntrustedPeerTest {
             var attributes =
                     new java.util.TreeMap<>(
                             request("patchbay", new Node("c", 1))
-                                    .toAttributes(client.receive().get("nonce"))
+                                    .toMessage(client.receive().get("nonce"))
                                     .entries());
             attributes.put("oldest", "7");
             attributes.put("newest", "9");
@@ -174,14 +173,14 @@ class UntrustedPeerTest {
             var attributes =
                     new java.util.TreeMap<>(
                             request("patchbay", new Node("Newer", 1))
-                                    .toAttributes(newer.receive().get("nonce"))
+                                    .toMessage(newer.receive().get("nonce"))
                                     .entries());
             attributes.put("newest", Integer.toString(HandshakeRequest.MAX_VERSION + 1));
             attributes.put("unheard-of", "x");
 
             assertThat(newer.send(new ControlMessage(attributes)).receive().getLong("version"))
                     .isEqualTo(HandshakeRequest.MAX_VERSION);
-            newer.send(ControlMessage.of("unheard-of", "x", "users", ""));
+            newer.send(ControlMessage.of("unheard-of", "x").with("users", ""));
             await().atMost(ClusterNodeFixture.TIMEOUT)
                     .until(() -> a.reachableNames().contains("Newer"));
         }

@@ -48,9 +48,7 @@ public final class HostPortFormat {
             return NetworkInterface.networkInterfaces()
                     .flatMap(NetworkInterface::inetAddresses)
                     .filter(Inet4Address.class::isInstance)
-                    .filter(
-                            address ->
-                                    !address.isLoopbackAddress() && !address.isLinkLocalAddress())
+                    .filter(ip -> !ip.isLoopbackAddress() && !ip.isLinkLocalAddress())
                     .map(InetAddress::getHostAddress)
                     .toList();
         } catch (SocketException e) {

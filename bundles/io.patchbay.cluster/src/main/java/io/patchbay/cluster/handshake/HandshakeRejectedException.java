@@ -1,6 +1,7 @@
 package io.patchbay.cluster.handshake;
 
 import java.util.Locale;
+import java.util.Objects;
 
 /** Signals that a link handshake was rejected or failed. The message is intended for operators. */
 public final class HandshakeRejectedException extends Exception {
@@ -33,6 +34,10 @@ public final class HandshakeRejectedException extends Exception {
             return this != SELF && this != NOT_NOW;
         }
 
+        public HandshakeRejectedException exception(String message) {
+            return new HandshakeRejectedException(this, message, "");
+        }
+
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
@@ -50,10 +55,6 @@ public final class HandshakeRejectedException extends Exception {
     private final Reason reason;
     private final String responder;
 
-    public HandshakeRejectedException(Reason reason, String message) {
-        this(reason, message, "");
-    }
-
     HandshakeRejectedException(Reason reason, String message, String responder) {
         super(message, null, false, false);
         this.reason = reason;
@@ -62,11 +63,8 @@ public final class HandshakeRejectedException extends Exception {
 
     /** Creates the exception for a failed TLS handshake. */
     public static HandshakeRejectedException tlsFailure(Throwable cause) {
-        String detail = cause.getMessage();
-        return new HandshakeRejectedException(
-                Reason.CERTIFICATE,
-                "TLS handshake failed: "
-                        + (detail == null ? "the peer closed the connection" : detail));
+        String detail = Objects.toString(cause.getMessage(), "the peer closed the connection");
+        return Reason.CERTIFICATE.exception("TLS handshake failed: " + detail);
     }
 
     public Reason reason() {

@@ -34,45 +34,29 @@ public record HandshakeRequest(
      *
      * @param nonce the nonce sent by the accepting node, which prevents replay
      */
-    public ControlMessage toAttributes(String nonce) {
-        return ControlMessage.of(
-                "oldest",
-                Integer.toString(MIN_VERSION),
-                "newest",
-                Integer.toString(MAX_VERSION),
-                "nonce",
-                nonce,
-                "cluster",
-                cluster,
-                "name",
-                node.name(),
-                "run",
-                Long.toString(node.bootId()),
-                "address",
-                address,
-                "user",
-                protocol,
-                "identity",
-                claim.encode(),
-                "index",
-                Integer.toString(index));
+    public ControlMessage toMessage(String nonce) {
+        return withVersionRange(describeNode())
+                .with("nonce", nonce)
+                .with("user", protocol)
+                .with("index", index);
     }
 
     /** Encodes this node's identity as the response to an accepted request. */
     ControlMessage toResponse(int version) {
-        return ControlMessage.of(
-                "version",
-                Integer.toString(version),
-                "cluster",
-                cluster,
-                "name",
-                node.name(),
-                "run",
-                Long.toString(node.bootId()),
-                "identity",
-                claim.encode(),
-                "address",
-                address);
+        return describeNode().with("version", version);
+    }
+
+    private ControlMessage describeNode() {
+        return ControlMessage.of("cluster", cluster)
+                .with("name", node.name())
+                .with("run", node.bootId())
+                .with("address", address)
+                .with("identity", claim.encode());
+    }
+
+    /** Adds the link protocol versions that this node supports. */
+    static ControlMessage withVersionRange(ControlMessage message) {
+        return message.with("oldest", MIN_VERSION).with("newest", MAX_VERSION);
     }
 
     /**
@@ -80,34 +64,32 @@ public record HandshakeRequest(
      *
      * @throws HandshakeRejectedException if a required attribute is missing or invalid
      */
-    static HandshakeRequest parse(ControlMessage attributes) throws HandshakeRejectedException {
-        String name = attributes.get("name");
-        String address = attributes.get("address");
-        long bootId = attributes.getLong("run");
+    static HandshakeRequest parse(ControlMessage message) throws HandshakeRejectedException {
+        String name = message.get("name");
+        String address = message.get("address");
+        long bootId = message.getLong("run");
         if (name.isEmpty()
                 || name.length() > MAX_STRING_LENGTH
                 || address.length() > MAX_STRING_LENGTH
                 || bootId < 0) {
-            throw new HandshakeRejectedException(
-                    Reason.MALFORMED, "the handshake has an invalid node name, address or boot ID");
+            throw Reason.MALFORMED.exception(
+                    "the handshake has an invalid node name, address or boot ID");
         }
         return new HandshakeRequest(
-                attributes.get("cluster"),
+                message.get("cluster"),
                 new Node(name, bootId),
                 address,
-                attributes.get("user"),
-                Math.clamp(attributes.getLong("index"), 0, Integer.MAX_VALUE),
-                claimOf(attributes));
+                message.get("user"),
+                Math.clamp(message.getLong("index"), 0, Integer.MAX_VALUE),
+                claimOf(message));
     }
 
     /** Reads a peer's cluster identity. Versions that predate cluster IDs send none. */
-    public static Claim claimOf(ControlMessage attributes) throws HandshakeRejectedException {
+    public static Claim claimOf(ControlMessage message) throws HandshakeRejectedException {
         try {
-            return attributes.has("identity")
-                    ? Claim.decode(attributes.get("identity"))
-                    : Claim.LEGACY;
+            return message.has("identity") ? Claim.decode(message.get("identity")) : Claim.LEGACY;
         } catch (IllegalArgumentException e) {
-            throw new HandshakeRejectedException(Reason.MALFORMED, "malformed cluster identity");
+            throw Reason.MALFORMED.exception("malformed cluster identity");
         }
     }
 
@@ -116,12 +98,11 @@ public record HandshakeRequest(
      *
      * @throws HandshakeRejectedException if there is none
      */
-    static int negotiateVersion(ControlMessage attributes) throws HandshakeRejectedException {
-        long peerMin = attributes.getLong("oldest");
-        long peerMax = attributes.getLong("newest");
+    static int negotiateVersion(ControlMessage message) throws HandshakeRejectedException {
+        long peerMin = message.getLong("oldest");
+        long peerMax = message.getLong("newest");
         if (peerMax < MIN_VERSION || peerMin > MAX_VERSION) {
-            throw new HandshakeRejectedException(
-                    Reason.VERSION,
+            throw Reason.VERSION.exception(
                     ("incompatible link protocol: the peer supports versions %d to %d,"
                                     + " this node %d to %d")
                             .formatted(peerMin, peerMax, MIN_VERSION, MAX_VERSION));

@@ -38,52 +38,39 @@ public final class InboundHandshake extends LinkHandshake {
         super(connection);
         this.acceptor = acceptor;
         this.rejections = rejections;
-        connection.send(
-                ControlMessage.of(
-                        "patchbay",
-                        "cluster",
-                        "oldest",
-                        Integer.toString(HandshakeRequest.MIN_VERSION),
-                        "newest",
-                        Integer.toString(HandshakeRequest.MAX_VERSION),
-                        "nonce",
-                        nonce));
+        var greeting = ControlMessage.of("patchbay", "cluster").with("nonce", nonce);
+        connection.send(HandshakeRequest.withVersionRange(greeting));
     }
 
     @Override
-    void onMessage(ControlMessage attributes) throws HandshakeRejectedException {
-        int version = HandshakeRequest.negotiateVersion(attributes);
-        HandshakeRequest request = HandshakeRequest.parse(attributes);
-        if (!attributes.get("nonce").equals(nonce)) {
-            throw new HandshakeRejectedException(
-                    Reason.REPLAYED,
+    void onMessage(ControlMessage message) throws HandshakeRejectedException {
+        int version = HandshakeRequest.negotiateVersion(message);
+        HandshakeRequest request = HandshakeRequest.parse(message);
+        if (!message.get("nonce").equals(nonce)) {
+            throw Reason.REPLAYED.exception(
                     "nonce mismatch in the handshake of " + request.node() + "; possible replay");
         }
         String localCluster = acceptor.self().cluster();
         if (!request.cluster().equals(localCluster)) {
-            throw new HandshakeRejectedException(
-                    Reason.CLUSTER,
+            throw Reason.CLUSTER.exception(
                     "%s belongs to cluster '%s', but this node belongs to '%s'"
                             .formatted(request.node(), request.cluster(), localCluster));
         }
         authenticatePeer(request);
-        Supplier<ConnectionHandler> handler = acceptor.accept(request, connection());
+        Supplier<ConnectionHandler> handler = acceptor.accept(request, connection);
         finish();
-        connection().send(acceptor.self().toResponse(version));
-        connection().attach(handler.get());
+        connection.send(acceptor.self().toResponse(version));
+        connection.attach(handler.get());
     }
 
     @Override
     void onFailure(HandshakeRejectedException rejection) {
-        rejections.report(connection().info().remote(), rejection);
-        connection()
-                .send(
-                        ControlMessage.of(
-                                "refused",
-                                rejection.reason().label(),
+        rejections.report(connection.info().remote(), rejection);
+        connection.send(
+                ControlMessage.of("refused", rejection.reason().label())
+                        .with(
                                 "name",
-                                rejection.reason().isError() ? "" : acceptor.self().node().name(),
-                                "because",
-                                String.valueOf(rejection.getMessage())));
+                                rejection.reason().isError() ? "" : acceptor.self().node().name())
+                        .with("because", String.valueOf(rejection.getMessage())));
     }
 }

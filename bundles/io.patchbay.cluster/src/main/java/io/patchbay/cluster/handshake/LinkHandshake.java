@@ -17,32 +17,21 @@ import java.io.IOException;
  * node accepts or rejects the request. Confined to the connection's event loop.
  */
 public abstract class LinkHandshake implements HandshakeHandler {
-    private final LinkConnection connection;
+    final LinkConnection connection;
     private final Timer timer;
     private boolean finished;
 
     LinkHandshake(LinkConnection connection) {
         this.connection = connection;
-        this.timer =
-                connection
-                        .loop()
-                        .schedule(
-                                () ->
-                                        reject(
-                                                new HandshakeRejectedException(
-                                                        Reason.TIMEOUT, "the handshake timed out")),
-                                LinkSettings.HANDSHAKE_TIMEOUT);
+        Runnable onTimeout = () -> reject(Reason.TIMEOUT.exception("the handshake timed out"));
+        this.timer = connection.loop().schedule(onTimeout, LinkSettings.HANDSHAKE_TIMEOUT);
     }
 
     /** Handles a handshake message from the peer. */
-    abstract void onMessage(ControlMessage attributes) throws HandshakeRejectedException;
+    abstract void onMessage(ControlMessage message) throws HandshakeRejectedException;
 
     /** Handles a failed handshake. Called at most once. */
     abstract void onFailure(HandshakeRejectedException rejection);
-
-    final LinkConnection connection() {
-        return connection;
-    }
 
     /** Verifies the peer's certificate or, without TLS, its OS user. */
     final void authenticatePeer(HandshakeRequest peer) throws HandshakeRejectedException {
@@ -67,7 +56,7 @@ public abstract class LinkHandshake implements HandshakeHandler {
         try {
             onMessage(ControlMessage.decode(data, offset, length));
         } catch (IOException e) {
-            reject(new HandshakeRejectedException(Reason.MALFORMED, "malformed handshake message"));
+            reject(Reason.MALFORMED.exception("malformed handshake message"));
         } catch (HandshakeRejectedException e) {
             reject(e);
         }
@@ -75,9 +64,7 @@ public abstract class LinkHandshake implements HandshakeHandler {
 
     @Override
     public final void onProtocolViolation(String message) {
-        reject(
-                new HandshakeRejectedException(
-                        Reason.MALFORMED, "malformed handshake: received " + message));
+        reject(Reason.MALFORMED.exception("malformed handshake: received " + message));
     }
 
     @Override
@@ -90,7 +77,7 @@ public abstract class LinkHandshake implements HandshakeHandler {
 
     @Override
     public final void closed() {
-        reject(new HandshakeRejectedException(Reason.NOT_NOW, "the peer closed the connection"));
+        reject(Reason.NOT_NOW.exception("the peer closed the connection"));
     }
 
     public final void reject(HandshakeRejectedException rejection) {

@@ -5,6 +5,7 @@ import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
 
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
@@ -27,48 +28,33 @@ final class NodeCertificateVerifier {
      * only.
      */
     static void verify(ConnectionInfo info, String name) throws HandshakeRejectedException {
-        if (info.secure()
-                && (info.peerCertificates().isEmpty()
-                        || !matches(info.peerCertificates().getFirst(), name))) {
-            throw new HandshakeRejectedException(
-                    Reason.CERTIFICATE,
+        List<X509Certificate> chain = info.peerCertificates();
+        List<Object> names = chain.isEmpty() ? List.of() : namesOf(chain.getFirst());
+        if (info.secure() && !names.contains(name) && !names.contains("*")) {
+            throw Reason.CERTIFICATE.exception(
                     "the peer certificate does not match the node name " + name);
         }
     }
 
-    private static boolean matches(X509Certificate certificate, String name) {
-        return hasCommonName(certificate, name) || hasDnsName(certificate, name);
-    }
-
-    private static boolean hasCommonName(X509Certificate certificate, String name) {
+    /** Returns the common names and DNS names of a certificate. */
+    private static List<Object> namesOf(X509Certificate certificate) {
+        var names = new ArrayList<Object>();
         try {
-            var subject = new LdapName(certificate.getSubjectX500Principal().getName());
-            for (Rdn rdn : subject.getRdns()) {
-                if (rdn.getType().equalsIgnoreCase("CN") && matches(rdn.getValue(), name)) {
-                    return true;
+            for (Rdn rdn :
+                    new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
+                if (rdn.getType().equalsIgnoreCase("CN")) {
+                    names.add(rdn.getValue());
                 }
             }
-            return false;
-        } catch (InvalidNameException e) {
-            return false;
+            Collection<List<?>> alternatives = certificate.getSubjectAlternativeNames();
+            if (alternatives != null) {
+                alternatives.stream()
+                        .filter(entry -> entry.get(0).equals(SAN_DNS_NAME))
+                        .forEach(entry -> names.add(entry.get(1)));
+            }
+        } catch (InvalidNameException | CertificateParsingException e) {
+            // An unreadable name matches no node.
         }
-    }
-
-    private static boolean hasDnsName(X509Certificate certificate, String name) {
-        try {
-            Collection<List<?>> names = certificate.getSubjectAlternativeNames();
-            return names != null
-                    && names.stream()
-                            .anyMatch(
-                                    entry ->
-                                            entry.get(0).equals(SAN_DNS_NAME)
-                                                    && matches(entry.get(1), name));
-        } catch (CertificateParsingException e) {
-            return false;
-        }
-    }
-
-    private static boolean matches(Object certificateName, String name) {
-        return certificateName.equals(name) || certificateName.equals("*");
+        return names;
     }
 }

@@ -1,17 +1,22 @@
 package io.patchbay.cluster.handshake;
 
 import io.netty.channel.Channel;
+import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.cluster.config.HostPortFormat;
 import io.patchbay.cluster.config.LinkSettings;
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
+import io.patchbay.cluster.handshake.OutboundHandshake.Attempt;
 import io.patchbay.cluster.wire.LinkConnection;
 import io.patchbay.cluster.wire.LinkInitializer;
 import io.patchbay.net.Dialer;
 import io.patchbay.net.EventLoops;
+import io.patchbay.net.ListenerSettings;
 import io.patchbay.net.NettyLoop;
+import io.patchbay.net.TlsContext;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Opens connections to other nodes. Thread-safe and non-blocking. */
@@ -24,10 +29,12 @@ public final class NodeDialer {
     private final LinkSettings settings;
     private volatile boolean closed;
 
-    public NodeDialer(EventLoops loops, Dialer dialer, boolean secure, LinkSettings settings) {
+    public NodeDialer(EventLoops loops, ListenerSettings listener, LinkSettings settings) {
+        Optional<TlsContext> tls =
+                listener.tls().map(keys -> TlsContext.forClient(listener.source(), keys));
         this.loops = loops;
-        this.dialer = dialer;
-        this.secure = secure;
+        this.dialer = new Dialer(loops, listener.name(), tls);
+        this.secure = tls.isPresent();
         this.settings = settings;
     }
 
@@ -43,10 +50,9 @@ public final class NodeDialer {
             OutboundHandshake.Callback callback,
             Consumer<HandshakeRejectedException> onFailure) {
         NettyLoop loop = loops.next();
+        var attempt = new Attempt(request, callback, onFailure);
         // DNS resolution may block.
-        Thread.ofVirtual()
-                .name("patchbay-cluster-dial")
-                .start(() -> dial(loop, address, request, callback, onFailure));
+        Thread.ofVirtual().name("patchbay-cluster-dial").start(() -> dial(loop, address, attempt));
     }
 
     /** Makes all further connection attempts fail. */
@@ -54,67 +60,36 @@ public final class NodeDialer {
         closed = true;
     }
 
-    private void dial(
-            NettyLoop loop,
-            String address,
-            HandshakeRequest request,
-            OutboundHandshake.Callback callback,
-            Consumer<HandshakeRejectedException> onFailure) {
+    private void dial(NettyLoop loop, String address, Attempt attempt) {
         InetSocketAddress resolved = HostPortFormat.resolve(address);
         if (closed) {
-            onFailure.accept(
-                    new HandshakeRejectedException(Reason.NOT_NOW, "this node is shutting down"));
+            attempt.fail(Reason.NOT_NOW.exception("this node is shutting down"));
         } else if (resolved.isUnresolved()) {
-            onFailure.accept(
-                    new HandshakeRejectedException(
-                            Reason.NOT_NOW, "the host name cannot be resolved"));
+            attempt.fail(Reason.NOT_NOW.exception("the host name cannot be resolved"));
         } else if (!secure && !resolved.getAddress().isLoopbackAddress()) {
-            onFailure.accept(
-                    new HandshakeRejectedException(
-                            Reason.CERTIFICATE,
+            attempt.fail(
+                    Reason.CERTIFICATE.exception(
                             "cluster connections to other machines require TLS certificates;"
                                     + " create them with `bin/patchbay cluster`"));
         } else {
+            Consumer<Throwable> onFailure =
+                    e -> attempt.fail(Reason.NOT_NOW.exception(String.valueOf(e.getMessage())));
             dialer.dial(
-                    loop,
-                    resolved,
-                    TIMEOUT,
-                    channel -> initChannel(channel, request, callback, onFailure),
-                    cause -> onFailure.accept(unreachable(cause)));
+                    loop, resolved, TIMEOUT, channel -> initChannel(channel, attempt), onFailure);
         }
     }
 
-    private void initChannel(
-            Channel channel,
-            HandshakeRequest request,
-            OutboundHandshake.Callback callback,
-            Consumer<HandshakeRejectedException> onFailure) {
-        channel.pipeline()
-                .addLast(
-                        new LinkInitializer(
-                                secure,
-                                open -> startHandshake(open, request, callback, onFailure),
-                                cause ->
-                                        onFailure.accept(
-                                                HandshakeRejectedException.tlsFailure(cause))));
+    private void initChannel(Channel channel, Attempt attempt) {
+        Consumer<Throwable> onFailure = e -> attempt.fail(HandshakeRejectedException.tlsFailure(e));
+        var initializer =
+                new LinkInitializer(secure, open -> startHandshake(open, attempt), onFailure);
+        channel.pipeline().addLast(initializer);
     }
 
-    private LinkConnection startHandshake(
-            Channel channel,
-            HandshakeRequest request,
-            OutboundHandshake.Callback callback,
-            Consumer<HandshakeRejectedException> onFailure) {
-        var connection =
-                new LinkConnection(
-                        channel,
-                        loops.loop(channel.eventLoop()),
-                        dialer.connectionInfo(channel, "cluster"),
-                        settings);
-        connection.attach(new OutboundHandshake(connection, request, callback, onFailure));
+    private LinkConnection startHandshake(Channel channel, Attempt attempt) {
+        ConnectionInfo info = dialer.connectionInfo(channel, "cluster");
+        var connection = new LinkConnection(channel, loops, info, settings);
+        connection.attach(new OutboundHandshake(connection, attempt));
         return connection;
-    }
-
-    private static HandshakeRejectedException unreachable(Throwable cause) {
-        return new HandshakeRejectedException(Reason.NOT_NOW, String.valueOf(cause.getMessage()));
     }
 }

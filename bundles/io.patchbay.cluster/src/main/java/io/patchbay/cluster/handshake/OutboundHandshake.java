@@ -22,53 +22,55 @@ public final class OutboundHandshake extends LinkHandshake {
                 throws HandshakeRejectedException;
     }
 
-    private final HandshakeRequest request;
-    private final Callback callback;
-    private final Consumer<HandshakeRejectedException> failureHandler;
-    private boolean requestSent;
-
-    OutboundHandshake(
-            LinkConnection connection,
+    /**
+     * A connection attempt.
+     *
+     * @param onFailure called on an arbitrary thread if connecting or the handshake fails
+     */
+    record Attempt(
             HandshakeRequest request,
             Callback callback,
-            Consumer<HandshakeRejectedException> failureHandler) {
+            Consumer<HandshakeRejectedException> onFailure) {
+        void fail(HandshakeRejectedException rejection) {
+            onFailure.accept(rejection);
+        }
+    }
+
+    private final Attempt attempt;
+    private boolean requestSent;
+
+    OutboundHandshake(LinkConnection connection, Attempt attempt) {
         super(connection);
-        this.request = request;
-        this.callback = callback;
-        this.failureHandler = failureHandler;
+        this.attempt = attempt;
     }
 
     @Override
-    void onMessage(ControlMessage attributes) throws HandshakeRejectedException {
-        if (attributes.has("refused")) {
+    void onMessage(ControlMessage message) throws HandshakeRejectedException {
+        if (message.has("refused")) {
             throw new HandshakeRejectedException(
-                    Reason.of(attributes.get("refused")),
-                    attributes.get("because"),
-                    attributes.get("name"));
+                    Reason.of(message.get("refused")), message.get("because"), message.get("name"));
         }
         if (!requestSent) {
-            if (!attributes.get("patchbay").equals("cluster")) {
-                throw new HandshakeRejectedException(
-                        Reason.MALFORMED, "the peer is not a Patchbay cluster node");
+            if (!message.get("patchbay").equals("cluster")) {
+                throw Reason.MALFORMED.exception("the peer is not a Patchbay cluster node");
             }
             requestSent = true;
-            connection().send(request.toAttributes(attributes.get("nonce")));
+            connection.send(attempt.request.toMessage(message.get("nonce")));
             return;
         }
-        HandshakeRequest remote = HandshakeRequest.parse(attributes);
-        if (!remote.cluster().equals(request.cluster())) {
-            throw new HandshakeRejectedException(
-                    Reason.CLUSTER,
+        HandshakeRequest remote = HandshakeRequest.parse(message);
+        if (!remote.cluster().equals(attempt.request.cluster())) {
+            throw Reason.CLUSTER.exception(
                     "the peer belongs to a different cluster, '" + remote.cluster() + "'");
         }
         authenticatePeer(remote);
-        ConnectionHandler handler = callback.onAccepted(remote, connection());
+        ConnectionHandler handler = attempt.callback.onAccepted(remote, connection);
         finish();
-        connection().attach(handler);
+        connection.attach(handler);
     }
 
     @Override
     void onFailure(HandshakeRejectedException rejection) {
-        failureHandler.accept(rejection);
+        attempt.fail(rejection);
     }
 }

@@ -50,14 +50,11 @@ final class PeerUidCheck {
         try {
             String processUid = Files.getAttribute(Path.of("/proc/self"), "unix:uid").toString();
             for (Path table : SOCKET_TABLES) {
-                Optional<String> peerUid = Optional.empty();
-                if (Files.isReadable(table)) {
-                    try (Stream<String> lines = Files.lines(table)) {
-                        peerUid = findPeerUid(lines, localInet, remoteInet);
+                try (Stream<String> lines =
+                        Files.isReadable(table) ? Files.lines(table) : Stream.empty()) {
+                    if (findPeerUid(lines, localInet, remoteInet).equals(Optional.of(processUid))) {
+                        return;
                     }
-                }
-                if (peerUid.isPresent() && peerUid.get().equals(processUid)) {
-                    return;
                 }
             }
         } catch (IOException e) {
@@ -66,8 +63,7 @@ final class PeerUidCheck {
                     remote,
                     e);
         }
-        throw new HandshakeRejectedException(
-                Reason.CERTIFICATE,
+        throw Reason.CERTIFICATE.exception(
                 "the peer runs as a different OS user; nodes of different users"
                         + " require TLS certificates");
     }
@@ -88,7 +84,7 @@ final class PeerUidCheck {
     }
 
     private static boolean matches(String field, InetSocketAddress address) {
-        String text = formatAddress(address.getAddress()) + ':' + hex((short) address.getPort());
+        String text = "%s:%04X".formatted(formatAddress(address.getAddress()), address.getPort());
         return field.equals(text) || field.equals(IPV4_MAPPED_PREFIX + text);
     }
 
@@ -100,9 +96,5 @@ final class PeerUidCheck {
             text.append(HexFormat.of().withUpperCase().toHexDigits(bytes.getInt()));
         }
         return text.toString();
-    }
-
-    private static String hex(short port) {
-        return HexFormat.of().withUpperCase().toHexDigits(port);
     }
 }

@@ -44,13 +44,10 @@ public final class RejectionReporter {
     }
 
     public void collect(Sink sink) {
+        String name = "patchbay_cluster_handshakes_rejected_total";
+        String help = "Inbound cluster connections that were rejected";
         counts.forEach(
                 (reason, count) ->
-                        sink.counter(
-                                "patchbay_cluster_handshakes_rejected_total",
-                                "Inbound cluster connections that were rejected",
-                                (double) count.sum(),
-                                "reason",
-                                reason.label()));
+                        sink.counter(name, help, count.doubleValue(), "reason", reason.label()));
     }
 }

@@ -4,7 +4,7 @@ import io.patchbay.api.cluster.ClusterIdentity;
 import io.patchbay.api.cluster.ClusterIdentity.Claim;
 import io.patchbay.api.cluster.ClusterIdentity.State;
 import io.patchbay.api.cluster.ClusterIdentity.Verdict;
-import io.patchbay.cluster.config.Seeds;
+import io.patchbay.cluster.config.ClusterSettings;
 import io.patchbay.cluster.handshake.HandshakeRequest;
 
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  * is unreachable, from this node or from any of its peers. Guarded by the lock of {@link
  * ClusterLinkManager}, except for {@link #claim}.
  */
-public final class ClusterBootstrapPolicy {
+final class ClusterBootstrapPolicy {
     private final Supplier<Optional<ClusterIdentity>> identity;
     private final SeedTracker seeds;
     private final boolean isForced;
@@ -30,15 +30,11 @@ public final class ClusterBootstrapPolicy {
     /**
      * @param identity empty while the store is not loaded
      */
-    public ClusterBootstrapPolicy(
-            Seeds seeds,
-            boolean isForced,
-            int minimumNodes,
-            Supplier<Optional<ClusterIdentity>> identity) {
+    ClusterBootstrapPolicy(ClusterSettings settings, Supplier<Optional<ClusterIdentity>> identity) {
         this.identity = identity;
-        this.seeds = new SeedTracker(seeds);
-        this.isForced = isForced;
-        this.minimumNodes = minimumNodes;
+        this.seeds = new SeedTracker(settings.seeds());
+        this.isForced = settings.forceBootstrap();
+        this.minimumNodes = settings.quorum().nodes();
     }
 
     SeedTracker seeds() {
@@ -60,7 +56,7 @@ public final class ClusterBootstrapPolicy {
         return identity.get().map(loaded -> loaded.negotiate(peer)).orElse(Verdict.RETRY);
     }
 
-    BootstrapVote vote(HandshakeRequest self, Collection<Link> links) {
+    BootstrapVote vote(HandshakeRequest self, Collection<NodeLink> links) {
         if (claim().state() != State.EMPTY) {
             return BootstrapVote.WAIT;
         }
@@ -72,29 +68,26 @@ public final class ClusterBootstrapPolicy {
 
     /** See {@link io.patchbay.api.cluster.Cluster#bootstrapBlocker}. */
     Optional<String> blocker(
-            HandshakeRequest self, Collection<Link> links, Set<String> emptyNodes) {
-        List<Link> linked = links.stream().filter(link -> link.node() != null).toList();
-        Optional<String> unconfirmed =
-                describe(
-                        "waiting for the replication status of ",
-                        names(linked, link -> !emptyNodes.contains(link.name())));
+            HandshakeRequest self, Collection<NodeLink> links, Set<String> emptyNodes) {
+        List<NodeLink> linked = links.stream().filter(link -> link.node() != null).toList();
+        List<String> silent = names(linked, link -> !emptyNodes.contains(link.name()));
+        Optional<String> unconfirmed = describe("waiting for the replication status of ", silent);
         if (isForced || linked.stream().anyMatch(link -> link.vote() == BootstrapVote.FORCE)) {
             return unconfirmed;
         }
         List<String> waiting = names(linked, link -> link.vote() == BootstrapVote.WAIT);
+        String advice =
+                "; start the missing nodes, or set bootstrap.force = true if none of them holds data";
         return localBlocker(self, links)
-                .map(
-                        reason ->
-                                reason
-                                        + "; start the missing nodes, or set bootstrap.force = true if none of them holds data")
+                .map(reason -> reason + advice)
                 .or(() -> unconfirmed)
                 .or(() -> describe("peers are still waiting for other nodes: ", waiting));
     }
 
-    private Optional<String> localBlocker(HandshakeRequest self, Collection<Link> links) {
+    private Optional<String> localBlocker(HandshakeRequest self, Collection<NodeLink> links) {
         var linked = new HashMap<String, String>();
         linked.put(self.node().name(), self.address());
-        for (Link link : links) {
+        for (NodeLink link : links) {
             if (link.node() != null) {
                 linked.put(link.name(), link.address());
             }
@@ -107,8 +100,8 @@ public final class ClusterBootstrapPolicy {
         return describe("no link with ", missing);
     }
 
-    private static List<String> names(Collection<Link> links, Predicate<Link> filter) {
-        return links.stream().filter(filter).map(Link::name).toList();
+    private static List<String> names(Collection<NodeLink> links, Predicate<NodeLink> filter) {
+        return links.stream().filter(filter).map(NodeLink::name).toList();
     }
 
     private static Optional<String> describe(String prefix, List<String> names) {

@@ -5,18 +5,17 @@ import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.cluster.Node;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.cluster.config.ClusterSettings;
 import io.patchbay.cluster.config.HostPortFormat;
-import io.patchbay.cluster.config.LinkSettings;
+import io.patchbay.cluster.config.NodeContext;
 import io.patchbay.cluster.handshake.HandshakeRejectedException;
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
 import io.patchbay.cluster.handshake.HandshakeRequest;
 import io.patchbay.cluster.handshake.InboundHandshake;
 import io.patchbay.cluster.handshake.NodeDialer;
-import io.patchbay.cluster.link.Link.ChannelKey;
+import io.patchbay.cluster.link.NodeLink.ChannelKey;
 import io.patchbay.cluster.wire.ControlMessage;
 import io.patchbay.cluster.wire.LinkConnection;
-import io.patchbay.net.EventLoops;
-import io.patchbay.net.NettyLoop;
 import io.patchbay.net.TrafficCounters;
 import io.patchbay.support.retry.Backoff;
 
@@ -54,16 +53,14 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
             new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
     private static final int CONNECT_TIMEOUT_S = 3;
 
-    private final EventLoops loops;
-    private final NettyLoop timerLoop;
+    private final NodeContext context;
     private final NodeDialer dialer;
-    private final LinkSettings settings;
     private final ReachabilityTracker reachability;
-    private final KnownNodes knownNodes;
+    private final KnownNodesFile knownNodes;
     private final ClusterBootstrapPolicy bootstrap;
     private final ProtocolChannels channels;
     private final Function<ClusterLinkManager, MembershipProtocol> swimFactory;
-    private final Map<String, Link> links = new TreeMap<>();
+    private final Map<String, NodeLink> links = new TreeMap<>();
     private final Map<String, CompletableFuture<LinkConnection>> pendingConnections =
             new HashMap<>();
     private final Set<Long> departedBootIds = new HashSet<>();
@@ -82,25 +79,23 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
     private boolean closed;
 
     public ClusterLinkManager(
-            HandshakeRequest self,
-            EventLoops loops,
-            NettyLoop timerLoop,
-            NodeDialer dialer,
-            LinkSettings settings,
+            NodeContext context,
+            ClusterSettings settings,
             ReachabilityTracker reachability,
-            KnownNodes knownNodes,
-            ClusterBootstrapPolicy bootstrap,
+            KnownNodesFile knownNodes,
             Function<ClusterLinkManager, MembershipProtocol> swimFactory) {
-        this.self = self;
-        this.loops = loops;
-        this.timerLoop = timerLoop;
-        this.dialer = dialer;
-        this.settings = settings;
+        this.self =
+                new HandshakeRequest(
+                        settings.cluster(), context.self(), settings.address(), "", 0, Claim.EMPTY);
+        this.context = context;
+        this.dialer =
+                new NodeDialer(
+                        context.loops(), settings.listener().orElseThrow(), settings.links());
         this.reachability = reachability;
         this.knownNodes = knownNodes;
-        this.bootstrap = bootstrap;
+        this.bootstrap = new ClusterBootstrapPolicy(settings, context.identity());
         this.swimFactory = swimFactory;
-        this.channels = new ProtocolChannels(this, dialer, settings);
+        this.channels = new ProtocolChannels(this, dialer);
     }
 
     @Override
@@ -121,7 +116,7 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
     /** Tries to open a control connection to an address where a node may be listening. */
     public void probe(String address, Consumer<HandshakeRejectedException> onFailure) {
         if (!bootstrap.isIdentityLoaded()) {
-            return; // the finder retries
+            return; // discovery retries
         }
         dialer.connect(
                 address,
@@ -167,23 +162,20 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
     void checkIdentity(String name, String address, Claim claim) throws HandshakeRejectedException {
         switch (bootstrap.negotiate(claim)) {
             case ACCEPT -> announceBootstrapState();
-            case RETRY ->
-                    throw new HandshakeRejectedException(
-                            Reason.NOT_NOW, "the store is not available yet");
+            case RETRY -> throw Reason.NOT_NOW.exception("the store is not available yet");
             case PEER_MUST_RESET -> {
                 // A refusal is not authenticated, so present the claim in a new handshake.
                 if (HostPortFormat.isValid(address)) {
                     scheduleRetry(() -> probe(address, rejection -> {}), 1);
                 }
-                throw new HandshakeRejectedException(
-                        Reason.NOT_NOW, name + " must discard its defaults first");
+                throw Reason.NOT_NOW.exception(name + " must first discard its generated records");
             }
-            case MISMATCH ->
-                    throw new HandshakeRejectedException(
-                            Reason.CLUSTER,
-                            "cluster ID mismatch: %s has %s, %s has %s; see docs/replication.md"
-                                    .formatted(
-                                            name, claim.id(), self.node(), bootstrap.claim().id()));
+            case MISMATCH -> {
+                String format =
+                        "cluster ID mismatch: %s has %s, %s has %s; see docs/replication.md";
+                throw Reason.CLUSTER.exception(
+                        format.formatted(name, claim.id(), self.node(), bootstrap.claim().id()));
+            }
         }
     }
 
@@ -197,7 +189,7 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
     /** Adds a node and, unless it is connected, updates its address and starts dialing. */
     public synchronized void addNode(String name, String address) {
         if (!closed && !name.equals(self.node().name())) {
-            Link link = getOrCreateLink(name, address);
+            NodeLink link = getOrCreateLink(name, address);
             if (link.node() == null) {
                 link.setAddress(address);
                 dial(link);
@@ -213,9 +205,9 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
 
     /** Removes a node and stops dialing it. Returns whether it was known. */
     public synchronized boolean removeNode(String name) {
-        Link link = links.remove(name);
-        if (link != null && link.control() != null) {
-            Link.abort(link.control());
+        NodeLink link = links.remove(name);
+        if (link != null) {
+            link.withControl(LinkConnection::abort);
         }
         boolean isKnown = departedAddresses.remove(name) != null || link != null;
         saveKnownNodes();
@@ -227,18 +219,18 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
      * this node reaches a majority, because it may itself be partitioned.
      */
     public synchronized List<String> evictionCandidates(Duration timeout) {
-        long reachable = links.values().stream().filter(link -> link.node() != null).count() + 1;
+        long reachable = connected().size() + 1L;
         return 2 * reachable <= links.size() + 1
                 ? List.of()
                 : links.values().stream()
                         .filter(link -> link.isUnreachableFor(timeout))
-                        .map(Link::name)
+                        .map(NodeLink::name)
                         .toList();
     }
 
     /** Handles the graceful departure of a node. */
     public synchronized void onNodeLeft(String name, long bootId) {
-        Link link = links.get(name);
+        NodeLink link = links.get(name);
         departedBootIds.add(bootId);
         if (link != null && (link.node() == null || link.node().bootId() == bootId)) {
             links.remove(name);
@@ -276,16 +268,18 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
 
     /** Returns a random matching control connection, or {@code null} if there is none. */
     private @Nullable LinkConnection findControlConnection(String address) {
-        boolean any = address.equals(ANY_NODE);
-        var candidates = new ArrayList<LinkConnection>();
-        for (Link link : links.values()) {
-            if (link.control() != null && (any || address.equals(link.address()))) {
-                candidates.add(link.control());
-            }
-        }
+        List<NodeLink> candidates = connected();
+        candidates.removeIf(link -> !address.equals(ANY_NODE) && !address.equals(link.address()));
         return candidates.isEmpty()
                 ? null
-                : candidates.get(ThreadLocalRandom.current().nextInt(candidates.size()));
+                : candidates.get(ThreadLocalRandom.current().nextInt(candidates.size())).control();
+    }
+
+    /** Returns the links that are up, in a new list. */
+    private List<NodeLink> connected() {
+        var connected = new ArrayList<>(links.values());
+        connected.removeIf(link -> link.node() == null);
+        return connected;
     }
 
     private synchronized void removePendingConnection(String address) {
@@ -314,7 +308,7 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
     }
 
     /** Returns all links, including those to unreachable nodes. */
-    public synchronized List<Link> all() {
+    public synchronized List<NodeLink> all() {
         return List.copyOf(links.values());
     }
 
@@ -325,12 +319,7 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
             swim.close();
         }
         dialer.close();
-        for (Link link : links.values()) {
-            LinkConnection control = link.control();
-            if (control != null) {
-                control.loop().execute(() -> leave(control));
-            }
-        }
+        links.values().forEach(link -> link.withControl(ClusterLinkManager::leave));
         reachability.stop(self.node());
     }
 
@@ -343,10 +332,10 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
     public synchronized Supplier<ConnectionHandler> accept(
             HandshakeRequest request, LinkConnection connection) throws HandshakeRejectedException {
         if (closed) {
-            throw new HandshakeRejectedException(Reason.NOT_NOW, self.node() + " is shutting down");
+            throw Reason.NOT_NOW.exception(self.node() + " is shutting down");
         }
         if (request.node().equals(self.node())) {
-            throw new HandshakeRejectedException(Reason.SELF, "the node connected to itself");
+            throw Reason.SELF.exception("the node connected to itself");
         }
         if (request.node().name().equals(self.node().name())) {
             throw rejectLocalNameConflict(request);
@@ -363,26 +352,23 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
      */
     private HandshakeRejectedException rejectLocalNameConflict(HandshakeRequest request) {
         return reachability.isDiscovering() && request.node().bootId() > self.node().bootId()
-                ? new HandshakeRejectedException(
-                        Reason.NOT_NOW, "a node name conflict is not resolved yet")
+                ? Reason.NOT_NOW.exception("a node name conflict is not resolved yet")
                 : nameTaken(self.node(), self.address());
     }
 
     private static HandshakeRejectedException nameTaken(Node existing, String address) {
-        return new HandshakeRejectedException(
-                Reason.NAME_TAKEN,
+        return Reason.NAME_TAKEN.exception(
                 "node name '%s' is already in use at %s".formatted(existing.name(), address));
     }
 
     private Supplier<ConnectionHandler> acceptControl(
             HandshakeRequest request, LinkConnection connection) throws HandshakeRejectedException {
-        Link link = getOrCreateLink(request.node().name(), request.address());
+        NodeLink link = getOrCreateLink(request.node().name(), request.address());
         rejectIfConnected(link, request.node());
         if (isDialingSide(link)) {
             link.setAddress(request.address());
             dial(link);
-            throw new HandshakeRejectedException(
-                    Reason.NOT_NOW, "the accepting node will dial back");
+            throw Reason.NOT_NOW.exception("the accepting node will dial back");
         }
         onLinkUp(link, request, connection);
         return () -> {
@@ -392,11 +378,11 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
     }
 
     /** Rejects a second connection under the name of a connected node. */
-    private static void rejectIfConnected(Link link, Node remote)
+    private static void rejectIfConnected(NodeLink link, Node remote)
             throws HandshakeRejectedException {
         Node existing = link.node();
         if (remote.equals(existing)) {
-            throw new HandshakeRejectedException(Reason.NOT_NOW, "the node is already connected");
+            throw Reason.NOT_NOW.exception("the node is already connected");
         }
         if (existing != null) {
             throw nameTaken(existing, link.address());
@@ -407,25 +393,24 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
     private synchronized ConnectionHandler onAccepted(
             HandshakeRequest remote, LinkConnection connection) throws HandshakeRejectedException {
         checkIdentity(remote.node().name(), remote.address(), remote.claim());
-        Link link = getOrCreateLink(remote.node().name(), remote.address());
+        NodeLink link = getOrCreateLink(remote.node().name(), remote.address());
         rejectIfConnected(link, remote.node());
         if (closed) {
-            throw new HandshakeRejectedException(Reason.NOT_NOW, "this node is shutting down");
+            throw Reason.NOT_NOW.exception("this node is shutting down");
         }
         onLinkUp(link, remote, connection);
         connection.send(status());
         return new ControlConnectionHandler(this, link, connection);
     }
 
-    private void onLinkUp(Link link, HandshakeRequest remote, LinkConnection connection) {
+    private void onLinkUp(NodeLink link, HandshakeRequest remote, LinkConnection connection) {
         if (!connection.info().secure() && !plaintextWarningLogged) {
             plaintextWarningLogged = true;
             LOG.warn(
                     "Cluster: TLS is not configured, so local processes can connect to"
                             + " this node without a certificate; see docs/clustering.md");
         }
-        connection.establish(
-                link.traffic(), settings.heartbeatInterval(), settings.heartbeatTimeout());
+        connection.establish(link.traffic(), 1);
         link.markUp(remote, connection);
         LOG.info("Cluster: linked with {} at {}", remote.node(), remote.address());
         publishMembership();
@@ -437,7 +422,7 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
     }
 
     /** Handles the loss of a control connection and starts reconnecting. */
-    synchronized void onLinkDown(Link link, LinkConnection connection) {
+    synchronized void onLinkDown(NodeLink link, LinkConnection connection) {
         if (link.control() == connection) {
             LOG.info("Cluster: the link with node {} is down", link.name());
             link.markDown();
@@ -447,39 +432,39 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
     }
 
     /** Handles a status or departure message. */
-    synchronized void onControlMessage(Link link, ControlMessage attributes)
+    synchronized void onControlMessage(NodeLink link, ControlMessage message)
             throws HandshakeRejectedException {
-        if (attributes.has("identity") && bootstrap.isIdentityLoaded()) {
-            checkIdentity(link.name(), link.address(), HandshakeRequest.claimOf(attributes));
+        if (message.has("identity") && bootstrap.isIdentityLoaded()) {
+            checkIdentity(link.name(), link.address(), HandshakeRequest.claimOf(message));
         }
-        if (attributes.has("leaving") && link.node() != null) {
+        if (message.has("leaving") && link.node() != null) {
             onNodeLeft(link.name(), link.node().bootId());
         }
-        if (attributes.has("users")) {
-            link.vote(BootstrapVote.parse(attributes.get("bootstrap")));
-            link.offers(Set.copyOf(List.of(attributes.get("users").split(","))));
+        if (message.has("users")) {
+            link.vote(BootstrapVote.parse(message.get("bootstrap")));
+            link.offers(Set.copyOf(List.of(message.get("users").split(","))));
             channels.openMissing(link);
         }
-        for (String node : attributes.get("nodes").split(",")) {
+        for (String node : message.get("nodes").split(",")) {
             int separator = node.indexOf('=');
-            Link known = separator > 0 ? links.get(node.substring(0, separator)) : null;
+            NodeLink known = separator > 0 ? links.get(node.substring(0, separator)) : null;
             if (known != null) {
                 known.markSeen();
             } else if (separator > 0) {
                 addNode(node.substring(0, separator), node.substring(separator + 1));
             }
         }
-        if (attributes.getLong("time") > 0) {
-            link.updateClockSkew(attributes.getLong("time") - System.currentTimeMillis());
+        if (message.getLong("time") > 0) {
+            link.updateClockSkew(message.getLong("time") - System.currentTimeMillis());
         }
     }
 
     /** Returns whether this node opens the connections of the link. */
-    boolean isDialingSide(Link link) {
+    boolean isDialingSide(NodeLink link) {
         return self.node().name().compareTo(link.name()) < 0;
     }
 
-    private void dial(Link link) {
+    private void dial(NodeLink link) {
         if (!closed
                 && links.get(link.name()) == link
                 && link.node() == null
@@ -497,11 +482,11 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
         }
     }
 
-    private synchronized void onDialSucceeded(Link link) {
+    private synchronized void onDialSucceeded(NodeLink link) {
         link.release(CONTROL);
     }
 
-    private synchronized void onDialFailed(Link link, HandshakeRejectedException rejection) {
+    private synchronized void onDialFailed(NodeLink link, HandshakeRejectedException rejection) {
         link.release(CONTROL);
         LOG.debug(
                 "Cluster: failed to connect to node {}: {}; will retry",
@@ -512,37 +497,31 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
 
     /** Runs a task on the timer loop, preserving the submission order of each thread. */
     public void executeSerially(Runnable task) {
-        timerLoop.execute(task);
+        context.timerLoop().execute(task);
     }
 
     /** Runs a task under the lock after the backoff delay of the given attempt, unless closed. */
     void scheduleRetry(Runnable task, int attempt) {
-        timerLoop.schedule(
-                () -> {
-                    synchronized (this) {
-                        if (!closed) {
-                            task.run();
-                        }
-                    }
-                },
-                Duration.ofNanos(BACKOFF.delayNanos(attempt)));
+        Duration delay = Duration.ofNanos(BACKOFF.delayNanos(attempt));
+        context.timerLoop().schedule(() -> runUnlessClosed(task), delay);
     }
 
-    private Link getOrCreateLink(String name, String address) {
+    private synchronized void runUnlessClosed(Runnable task) {
+        if (!closed) {
+            task.run();
+        }
+    }
+
+    private NodeLink getOrCreateLink(String name, String address) {
         departedAddresses.remove(name);
         return links.computeIfAbsent(
-                name, absent -> new Link(name, address, new TrafficCounters(loops)));
+                name, absent -> new NodeLink(name, address, new TrafficCounters(context.loops())));
     }
 
     /** Sends the local protocols, connected nodes and current time to all connected nodes. */
     public synchronized void broadcastStatus() {
         ControlMessage status = status();
-        for (Link link : links.values()) {
-            LinkConnection control = link.control();
-            if (control != null) {
-                control.loop().execute(() -> control.send(status));
-            }
-        }
+        links.values().forEach(link -> link.withControl(control -> control.send(status)));
     }
 
     /**
@@ -550,31 +529,18 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
      * SWIM.
      */
     private synchronized ControlMessage status() {
-        var nodes =
-                links.values().stream()
-                        .filter(link -> link.node() != null)
-                        .map(link -> link.name() + "=" + link.address());
-        return ControlMessage.of(
-                "users",
-                channels.names(),
-                "identity",
-                bootstrap.claim().encode(),
-                "bootstrap",
-                announcedVote.name(),
-                "nodes",
-                String.join(",", nodes.toList()),
-                "time",
-                Long.toString(System.currentTimeMillis()));
+        var nodes = connected().stream().map(link -> link.name() + "=" + link.address());
+        return ControlMessage.of("users", channels.names())
+                .with("identity", bootstrap.claim().encode())
+                .with("bootstrap", announcedVote.name())
+                .with("nodes", String.join(",", nodes.toList()))
+                .with("time", System.currentTimeMillis());
     }
 
     private void publishMembership() {
         var reachable = new HashSet<Node>();
         reachable.add(self.node());
-        for (Link link : links.values()) {
-            if (link.node() != null) {
-                reachable.add(link.node());
-            }
-        }
+        connected().forEach(link -> reachable.add(link.node()));
         reachability.onMembershipChanged(Set.copyOf(reachable), links.size() + 1);
         saveKnownNodes();
         announceBootstrapState();

@@ -15,18 +15,9 @@ import java.io.IOException;
  * Handles status and SWIM messages on the control connection of a link. Confined to the
  * connection's event loop.
  */
-final class ControlConnectionHandler implements ConnectionHandler {
+record ControlConnectionHandler(ClusterLinkManager links, NodeLink link, LinkConnection connection)
+        implements ConnectionHandler {
     private static final Logger LOG = LoggerFactory.getLogger(ControlConnectionHandler.class);
-
-    private final ClusterLinkManager links;
-    private final Link link;
-    private final LinkConnection connection;
-
-    ControlConnectionHandler(ClusterLinkManager links, Link link, LinkConnection connection) {
-        this.links = links;
-        this.link = link;
-        this.connection = connection;
-    }
 
     @Override
     public void receive(byte[] data, int offset, int length) {
@@ -38,7 +29,7 @@ final class ControlConnectionHandler implements ConnectionHandler {
             }
         } catch (IOException | HandshakeRejectedException e) {
             LOG.warn(
-                    "Cluster: malformed control message from node {}: {}; closing the connection",
+                    "Cluster: invalid control message from node {}: {}; closing the connection",
                     link.name(),
                     e.toString());
             connection.abort();

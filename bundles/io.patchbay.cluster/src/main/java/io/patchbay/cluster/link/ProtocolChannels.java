@@ -7,7 +7,7 @@ import io.patchbay.cluster.handshake.HandshakeRejectedException;
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
 import io.patchbay.cluster.handshake.HandshakeRequest;
 import io.patchbay.cluster.handshake.NodeDialer;
-import io.patchbay.cluster.link.Link.ChannelKey;
+import io.patchbay.cluster.link.NodeLink.ChannelKey;
 import io.patchbay.cluster.wire.LinkConnection;
 
 import org.jspecify.annotations.Nullable;
@@ -28,13 +28,11 @@ final class ProtocolChannels {
 
     private final ClusterLinkManager links;
     private final NodeDialer dialer;
-    private final LinkSettings settings;
     private final Map<String, ClusterProtocol> protocols = new TreeMap<>();
 
-    ProtocolChannels(ClusterLinkManager links, NodeDialer dialer, LinkSettings settings) {
+    ProtocolChannels(ClusterLinkManager links, NodeDialer dialer) {
         this.links = links;
         this.dialer = dialer;
-        this.settings = settings;
     }
 
     void add(ClusterProtocol protocol) {
@@ -53,7 +51,7 @@ final class ProtocolChannels {
 
     /** Accepts a channel opened by the remote node. */
     Supplier<ConnectionHandler> accept(
-            @Nullable Link link, HandshakeRequest request, LinkConnection connection)
+            @Nullable NodeLink link, HandshakeRequest request, LinkConnection connection)
             throws HandshakeRejectedException {
         ClusterProtocol protocol = protocols.get(request.protocol());
         var key = new ChannelKey(request.protocol(), request.index());
@@ -62,15 +60,14 @@ final class ProtocolChannels {
                 || protocol == null
                 || request.index() >= protocol.channels()
                 || link.hasChannel(key)) {
-            throw new HandshakeRejectedException(
-                    Reason.NOT_NOW, "the requested channel is not available");
+            throw Reason.NOT_NOW.exception("the requested channel is not available");
         }
         register(link, key, connection);
         return () -> protocol.open(connection, request.node(), key.index());
     }
 
     /** Opens the missing channels of a link if this node is the dialing side. */
-    void openMissing(Link link) {
+    void openMissing(NodeLink link) {
         if (link.node() == null || !links.isDialingSide(link)) {
             return;
         }
@@ -84,7 +81,7 @@ final class ProtocolChannels {
         }
     }
 
-    private void dial(Link link, ClusterProtocol protocol, ChannelKey key) {
+    private void dial(NodeLink link, ClusterProtocol protocol, ChannelKey key) {
         dialer.connect(
                 link.address(),
                 links.handshakeRequest(key.protocol(), key.index()),
@@ -96,7 +93,7 @@ final class ProtocolChannels {
     }
 
     private void onAccepted(
-            Link link,
+            NodeLink link,
             ClusterProtocol protocol,
             ChannelKey key,
             HandshakeRequest remote,
@@ -104,15 +101,14 @@ final class ProtocolChannels {
             throws HandshakeRejectedException {
         synchronized (links) {
             if (!remote.node().equals(link.node()) || protocols.get(protocol.name()) != protocol) {
-                throw new HandshakeRejectedException(
-                        Reason.NOT_NOW, "the channel is no longer needed");
+                throw Reason.NOT_NOW.exception("the channel is no longer needed");
             }
             links.checkIdentity(link.name(), remote.address(), remote.claim());
             register(link, key, connection);
         }
     }
 
-    private void onDialFailed(Link link, ChannelKey key, HandshakeRejectedException rejection) {
+    private void onDialFailed(NodeLink link, ChannelKey key, HandshakeRejectedException rejection) {
         synchronized (links) {
             LOG.debug(
                     "Failed to open {} to node {}: {}; will retry",
@@ -124,16 +120,13 @@ final class ProtocolChannels {
         }
     }
 
-    private void register(Link link, ChannelKey key, LinkConnection connection) {
-        connection.establish(
-                link.traffic(),
-                settings.heartbeatInterval().multipliedBy(LinkSettings.CHANNEL_HEARTBEAT_FACTOR),
-                settings.heartbeatTimeout().multipliedBy(LinkSettings.CHANNEL_HEARTBEAT_FACTOR));
+    private void register(NodeLink link, ChannelKey key, LinkConnection connection) {
+        connection.establish(link.traffic(), LinkSettings.CHANNEL_HEARTBEAT_FACTOR);
         link.addChannel(key, connection);
         connection.channel().closeFuture().addListener(future -> onClosed(link, key, connection));
     }
 
-    private void onClosed(Link link, ChannelKey key, LinkConnection connection) {
+    private void onClosed(NodeLink link, ChannelKey key, LinkConnection connection) {
         synchronized (links) {
             link.removeChannel(key, connection);
             links.scheduleRetry(() -> openMissing(link), 1);

@@ -1,13 +1,14 @@
 package io.patchbay.cluster.link;
 
 import io.patchbay.cluster.config.HostPortFormat;
-import io.patchbay.cluster.config.Seeds;
+import io.patchbay.cluster.config.SeedList;
 
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -20,7 +21,7 @@ public final class SeedTracker {
     private final Map<String, String> nodeByAddress = new HashMap<>();
 
     /** Starts with all seeds unresolved. */
-    public SeedTracker(Seeds seeds) {
+    public SeedTracker(SeedList seeds) {
         seeds.entries().forEach(entry -> addressesByHost.put(entry, List.of()));
     }
 
@@ -65,12 +66,9 @@ public final class SeedTracker {
 
     /** Each address may be another node, but dual-stack hosts often listen on one IP family. */
     private static boolean isOneFamilyReached(List<String> addresses, Predicate<String> isReached) {
-        return addresses.stream()
-                .collect(
-                        Collectors.groupingBy(
-                                address -> HostPortFormat.host(address).contains(":")))
-                .values()
-                .stream()
-                .anyMatch(family -> family.stream().allMatch(isReached));
+        Function<String, Boolean> isIpv6 = address -> HostPortFormat.host(address).contains(":");
+        Map<Boolean, List<String>> families =
+                addresses.stream().collect(Collectors.groupingBy(isIpv6));
+        return families.values().stream().anyMatch(family -> family.stream().allMatch(isReached));
     }
 }

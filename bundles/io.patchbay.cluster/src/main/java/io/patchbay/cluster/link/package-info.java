@@ -1,6 +1,6 @@
 /**
- * Links to other nodes. A link consists of a control connection and the channels of
- * the cluster protocols.
+ * Links to other nodes. A link consists of a control connection and the channels of the cluster
+ * protocols.
  */
 @NullMarked
 package io.patchbay.cluster.link;

@@ -69,7 +69,7 @@ public final class MembershipListeners {
                 try {
                     listener.changed(current.reachableNodes());
                 } catch (RuntimeException e) {
-                    LOG.error("Membership listener {} failed", listener, e);
+                    LOG.error("Cluster membership listener {} threw an exception", listener, e);
                 }
             }
         }

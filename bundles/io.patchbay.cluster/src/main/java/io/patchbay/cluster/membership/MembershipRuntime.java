@@ -1,46 +1,37 @@
 package io.patchbay.cluster.membership;
 
+import static io.patchbay.cluster.handshake.HandshakeRejectedException.tlsFailure;
+
 import io.netty.channel.Channel;
-import io.patchbay.api.cluster.ClusterIdentity;
-import io.patchbay.api.cluster.ClusterIdentity.Claim;
 import io.patchbay.api.cluster.ClusterProtocol;
-import io.patchbay.api.cluster.Node;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.metrics.MetricSource.Sink;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.cluster.config.ClusterSettings;
 import io.patchbay.cluster.config.HostPortFormat;
-import io.patchbay.cluster.config.Seeds;
-import io.patchbay.cluster.handshake.HandshakeRejectedException;
+import io.patchbay.cluster.config.NodeContext;
+import io.patchbay.cluster.config.SeedList;
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
-import io.patchbay.cluster.handshake.HandshakeRequest;
 import io.patchbay.cluster.handshake.InboundHandshake;
-import io.patchbay.cluster.handshake.NodeDialer;
 import io.patchbay.cluster.handshake.RejectionReporter;
-import io.patchbay.cluster.link.ClusterBootstrapPolicy;
 import io.patchbay.cluster.link.ClusterLinkManager;
-import io.patchbay.cluster.link.KnownNodes;
-import io.patchbay.cluster.link.Link;
-import io.patchbay.cluster.swim.Swim;
+import io.patchbay.cluster.link.KnownNodesFile;
+import io.patchbay.cluster.swim.SwimProtocol;
 import io.patchbay.cluster.wire.LinkConnection;
 import io.patchbay.cluster.wire.LinkInitializer;
-import io.patchbay.net.Dialer;
-import io.patchbay.net.EventLoops;
 import io.patchbay.net.ListenerSettings;
 import io.patchbay.net.NettyLoop;
 import io.patchbay.net.SocketListener;
-import io.patchbay.net.TlsContext;
 import io.patchbay.wamp.WampError;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** Runs the cluster listener, links and discovery for one configuration. Thread-safe. */
 public final class MembershipRuntime {
@@ -52,7 +43,7 @@ public final class MembershipRuntime {
      */
     private static final Duration NAME_CONFLICT_TIMEOUT = Duration.ofSeconds(10);
 
-    private final EventLoops loops;
+    private final NodeContext context;
     private final NettyLoop timerLoop;
     private final ClusterSettings settings;
     private final PartitionMonitor partitionMonitor;
@@ -61,8 +52,6 @@ public final class MembershipRuntime {
     private final ClusterLinkManager links;
     private final NodeDiscovery discovery;
     private final Consumer<String> onConflict;
-    private final Supplier<Optional<ClusterIdentity>> identity;
-    private final boolean secure;
     private long conflictStartNanos;
     private boolean isConflictLogged;
     private volatile boolean closed;
@@ -70,76 +59,55 @@ public final class MembershipRuntime {
     /**
      * Binds the listener and starts discovery.
      *
-     * @param dataDirectory the directory in which node addresses are persisted
      * @param onConflict called, possibly repeatedly, if another node has this node's name
-     * @param onEviction called, possibly repeatedly, for a node that exceeds the eviction timeout
+     * @param onEviction called on a new thread, possibly repeatedly, for a node that exceeds the
+     *     eviction timeout
      * @throws ConfigException if a setting cannot be applied, for example a port that is in use
      */
     public MembershipRuntime(
-            EventLoops loops,
-            NettyLoop timerLoop,
-            Node self,
+            NodeContext context,
             ClusterSettings settings,
-            ListenerSettings listenerSettings,
-            Path dataDirectory,
             Collection<ClusterProtocol> protocols,
             MembershipListeners listeners,
-            Supplier<Optional<ClusterIdentity>> identity,
             Consumer<String> onConflict,
             Consumer<String> onEviction) {
-        this.loops = loops;
-        this.timerLoop = timerLoop;
+        this.context = context;
+        this.timerLoop = context.timerLoop();
         this.settings = settings;
         this.partitionMonitor = new PartitionMonitor(listeners, timerLoop, settings.quorum());
         this.onConflict = onConflict;
-        Optional<TlsContext> tls =
-                listenerSettings
-                        .tls()
-                        .map(keys -> TlsContext.forClient(listenerSettings.source(), keys));
-        var dialer = new Dialer(loops, listenerSettings.name(), tls);
-        var nodeDialer = new NodeDialer(loops, dialer, tls.isPresent(), settings.links());
-        var knownNodes = new KnownNodes(dataDirectory.resolve("nodes"));
-        var hello =
-                new HandshakeRequest(
-                        settings.cluster(), self, settings.address(), "", 0, Claim.EMPTY);
-        var bootstrap =
-                new ClusterBootstrapPolicy(
-                        settings.seeds(),
-                        settings.forceBootstrap(),
-                        settings.quorum().nodes(),
-                        identity);
+        var knownNodes = new KnownNodesFile(context.nodesFile());
         this.links =
                 new ClusterLinkManager(
-                        hello,
-                        loops,
-                        timerLoop,
-                        nodeDialer,
-                        settings.links(),
-                        partitionMonitor,
-                        knownNodes,
-                        bootstrap,
-                        Swim::new);
-        this.listener = SocketListener.open(loops, listenerSettings, this::accept);
-        this.secure = tls.isPresent();
-        links.setAdvertisedAddress(advertisedAddress());
+                        context, settings, partitionMonitor, knownNodes, SwimProtocol::new);
+        this.listener =
+                SocketListener.open(
+                        context.loops(), settings.listener().orElseThrow(), this::accept);
+        int port = ((InetSocketAddress) listener.addresses().getFirst()).getPort();
+        String address = settings.address();
+        links.setAdvertisedAddress(
+                HostPortFormat.isValid(address) ? address : HostPortFormat.format(address, port));
         protocols.forEach(links::add);
         this.discovery = new NodeDiscovery(links, settings.seeds(), timerLoop, this::onNameTaken);
         Map<String, String> previousNodes = knownNodes.read();
-        partitionMonitor.start(
-                self, !previousNodes.isEmpty() || !settings.seeds().entries().isEmpty());
-        this.identity = identity;
-        startSearchTimeout();
+        boolean expectsPeers = !previousNodes.isEmpty() || !settings.seeds().entries().isEmpty();
+        partitionMonitor.start(context.self(), expectsPeers);
+        startDiscoveryTimeout();
         previousNodes.forEach(links::addNode);
         discovery.start();
         if (settings.evictionTimeout().isPositive()) {
-            checkEvictions(timerLoop, onEviction);
+            checkEvictions(onEviction);
         }
     }
 
-    private void checkEvictions(NettyLoop timerLoop, Consumer<String> onEviction) {
+    private void checkEvictions(Consumer<String> onEviction) {
         if (!closed) {
-            links.evictionCandidates(settings.evictionTimeout()).forEach(onEviction);
-            timerLoop.schedule(() -> checkEvictions(timerLoop, onEviction), GRACE);
+            for (String node : links.evictionCandidates(settings.evictionTimeout())) {
+                Thread.ofVirtual()
+                        .name("patchbay-cluster-evict")
+                        .start(() -> onEviction.accept(node));
+            }
+            timerLoop.schedule(() -> checkEvictions(onEviction), GRACE);
         }
     }
 
@@ -148,7 +116,7 @@ public final class MembershipRuntime {
     }
 
     /** Replaces the seeds without closing existing links. */
-    public void updateSeeds(Seeds seeds) {
+    public void updateSeeds(SeedList seeds) {
         discovery.updateSeeds(seeds);
     }
 
@@ -163,26 +131,15 @@ public final class MembershipRuntime {
     public void collect(Sink sink) {
         rejections.collect(sink);
         partitionMonitor.collect(sink);
-        for (Link link : links.all()) {
-            link.collect(sink);
-        }
-    }
-
-    /** Returns the configured address, with the bound port if it has none. */
-    private String advertisedAddress() {
-        int port = ((InetSocketAddress) listener.addresses().getFirst()).getPort();
-        String configured = links.self().address();
-        return HostPortFormat.isValid(configured)
-                ? configured
-                : HostPortFormat.format(configured, port);
+        links.all().forEach(link -> link.collect(sink));
     }
 
     /** No link is possible before the store is loaded, so that time does not count. */
-    private void startSearchTimeout() {
-        if (identity.get().isPresent()) {
+    private void startDiscoveryTimeout() {
+        if (context.identity().get().isPresent()) {
             timerLoop.schedule(this::onDiscoveryTimeout, settings.discoveryTimeout());
         } else if (!closed) {
-            timerLoop.schedule(this::startSearchTimeout, GRACE);
+            timerLoop.schedule(this::startDiscoveryTimeout, GRACE);
         }
     }
 
@@ -230,30 +187,23 @@ public final class MembershipRuntime {
     }
 
     private void accept(SocketListener source, Channel channel, boolean overLimit) {
-        channel.pipeline()
-                .addLast(
-                        new LinkInitializer(
-                                secure,
-                                open -> startHandshake(source, open, overLimit),
-                                cause ->
-                                        rejections.report(
-                                                channel.remoteAddress(),
-                                                HandshakeRejectedException.tlsFailure(cause))));
+        boolean secure = settings.listener().flatMap(ListenerSettings::tls).isPresent();
+        Consumer<Throwable> onFailure =
+                cause -> rejections.report(channel.remoteAddress(), tlsFailure(cause));
+        var initializer =
+                new LinkInitializer(
+                        secure, open -> startHandshake(source, open, overLimit), onFailure);
+        channel.pipeline().addLast(initializer);
     }
 
     private LinkConnection startHandshake(
             SocketListener source, Channel channel, boolean overLimit) {
-        var connection =
-                new LinkConnection(
-                        channel,
-                        loops.loop(channel.eventLoop()),
-                        source.connectionInfo(channel, "cluster"),
-                        settings.links());
+        ConnectionInfo info = source.connectionInfo(channel, "cluster");
+        var connection = new LinkConnection(channel, context.loops(), info, settings.links());
         var handshake = new InboundHandshake(connection, links, rejections);
         connection.attach(handshake);
         if (overLimit) {
-            handshake.reject(
-                    new HandshakeRejectedException(Reason.TOO_MANY, "too many connections"));
+            handshake.reject(Reason.TOO_MANY.exception("too many connections"));
         }
         return connection;
     }

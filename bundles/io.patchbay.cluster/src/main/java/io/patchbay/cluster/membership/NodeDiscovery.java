@@ -1,11 +1,11 @@
 package io.patchbay.cluster.membership;
 
 import io.patchbay.api.transport.EventLoopExecutor;
-import io.patchbay.cluster.config.Seeds;
+import io.patchbay.cluster.config.SeedList;
 import io.patchbay.cluster.handshake.HandshakeRejectedException;
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
 import io.patchbay.cluster.link.ClusterLinkManager;
-import io.patchbay.cluster.link.Link;
+import io.patchbay.cluster.link.NodeLink;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +30,7 @@ final class NodeDiscovery {
     private static final int STATUS_ROUNDS = 12;
 
     private final ClusterLinkManager links;
-    private volatile Seeds seeds;
+    private volatile SeedList seeds;
     private final EventLoopExecutor loop;
     private final Consumer<String> onNameConflict;
     private final Set<String> selfAddresses = ConcurrentHashMap.newKeySet();
@@ -44,7 +44,7 @@ final class NodeDiscovery {
      */
     NodeDiscovery(
             ClusterLinkManager links,
-            Seeds seeds,
+            SeedList seeds,
             EventLoopExecutor loop,
             Consumer<String> onNameConflict) {
         this.links = links;
@@ -58,7 +58,7 @@ final class NodeDiscovery {
     }
 
     /** Replaces the seeds and dials them immediately. */
-    void updateSeeds(Seeds newSeeds) {
+    void updateSeeds(SeedList newSeeds) {
         seeds = newSeeds;
         loop.execute(this::startProbe);
     }
@@ -100,7 +100,7 @@ final class NodeDiscovery {
         hosts.values().forEach(unconnected::addAll);
         selfAddresses.retainAll(unconnected);
         var connected = new LinkedHashSet<String>();
-        for (Link link : links.all()) {
+        for (NodeLink link : links.all()) {
             (link.node() == null ? unconnected : connected).add(link.address());
         }
         unconnected.removeAll(connected);

@@ -3,6 +3,7 @@ package io.patchbay.cluster.membership;
 import io.patchbay.api.cluster.Node;
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.cluster.config.ClusterSettings.Quorum;
 import io.patchbay.cluster.link.ReachabilityTracker;
 import io.patchbay.cluster.membership.MembershipListeners.View;
 
@@ -21,14 +22,6 @@ public final class PartitionMonitor implements ReachabilityTracker {
 
     /** Gives a starting node time to connect to all others. */
     private static final Duration PARTITION_CHECK_DELAY = Duration.ofSeconds(10);
-
-    /**
-     * The condition for serving clients.
-     *
-     * @param nodes the minimum number of reachable nodes, including this one
-     * @param gracePeriod how long the count may stay below the minimum
-     */
-    public record Quorum(int nodes, Duration gracePeriod) {}
 
     private final MembershipListeners listeners;
     private final EventLoopExecutor timerLoop;

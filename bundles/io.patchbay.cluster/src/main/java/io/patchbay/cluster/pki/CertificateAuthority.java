@@ -34,53 +34,35 @@ final class CertificateAuthority {
 
     /** Generates the CA key and its self-signed certificate. */
     void create() throws IOException {
-        withTemporaryKeyStore(
-                store -> {
-                    generateKeyPair(
-                            store,
-                            ALIAS,
-                            "Patchbay cluster authority",
-                            CA_VALIDITY_DAYS,
-                            List.of("bc:critical=ca:true", "ku:critical=keyCertSign,cRLSign"));
-                    export(store, ALIAS, files);
-                });
+        var extensions =
+                List.of("-ext", "bc:critical=ca:true", "-ext", "ku:critical=keyCertSign,cRLSign");
+        generate(ALIAS, "Patchbay cluster authority", CA_VALIDITY_DAYS, extensions, files);
     }
 
     /** Issues a certificate for the named node. */
     void issue(String name, KeyPairFiles target) throws IOException {
-        withTemporaryKeyStore(
-                store -> {
-                    var keys = KeyStore.getInstance("PKCS12");
-                    keys.load(null, null);
-                    keys.setKeyEntry(
-                            ALIAS,
-                            files.readKey(),
-                            password.toCharArray(),
-                            new Certificate[] {files.readCertificate()});
-                    try (OutputStream out = Files.newOutputStream(store)) {
-                        keys.store(out, password.toCharArray());
-                    }
-                    generateKeyPair(
-                            store,
-                            "node",
-                            name,
-                            NODE_VALIDITY_DAYS,
-                            List.of("ku:critical=digitalSignature", "eku=serverAuth,clientAuth"),
-                            "-signer",
-                            ALIAS);
-                    export(store, "node", target);
-                });
+        var options = new ArrayList<>(List.of("-signer", ALIAS));
+        options.addAll(
+                List.of(
+                        "-ext",
+                        "ku:critical=digitalSignature",
+                        "-ext",
+                        "eku=serverAuth,clientAuth"));
+        generate("node", name, NODE_VALIDITY_DAYS, options, target);
     }
 
-    private interface KeyStoreAction {
-        void run(Path store) throws IOException, GeneralSecurityException;
-    }
-
-    private static void withTemporaryKeyStore(KeyStoreAction action) throws IOException {
+    /** Generates a key pair in a temporary key store and exports it. */
+    private void generate(
+            String alias, String name, String days, List<String> options, KeyPairFiles target)
+            throws IOException {
         Path directory = Files.createTempDirectory("patchbay");
         Path store = directory.resolve("keys.p12");
         try {
-            action.run(store);
+            if (!alias.equals(ALIAS)) {
+                importAuthority(store);
+            }
+            runKeytool(store, alias, name, days, options);
+            export(store, alias, target);
         } catch (GeneralSecurityException e) {
             throw new IOException("failed to generate the certificate: " + e.getMessage(), e);
         } finally {
@@ -89,13 +71,19 @@ final class CertificateAuthority {
         }
     }
 
-    private void generateKeyPair(
-            Path store,
-            String alias,
-            String name,
-            String days,
-            List<String> extensions,
-            String... extraArguments)
+    /** Writes a key store with the CA key, which signs a node certificate. */
+    private void importAuthority(Path store) throws IOException, GeneralSecurityException {
+        var keys = KeyStore.getInstance("PKCS12");
+        keys.load(null, null);
+        Certificate[] chain = {files.readCertificate()};
+        keys.setKeyEntry(ALIAS, files.readKey(), password.toCharArray(), chain);
+        try (OutputStream out = Files.newOutputStream(store)) {
+            keys.store(out, password.toCharArray());
+        }
+    }
+
+    private void runKeytool(
+            Path store, String alias, String name, String days, List<String> options)
             throws IOException {
         var command = new ArrayList<String>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
@@ -103,8 +91,7 @@ final class CertificateAuthority {
         command.addAll(List.of("-keyalg", "EC", "-groupname", "secp256r1", "-validity", days));
         command.addAll(List.of("-storetype", "PKCS12", "-keystore", store.toString()));
         command.addAll(List.of("-storepass:env", PASSWORD_VARIABLE));
-        extensions.forEach(extension -> command.addAll(List.of("-ext", extension)));
-        command.addAll(List.of(extraArguments));
+        command.addAll(options);
         var builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put(PASSWORD_VARIABLE, password);
         Process keytool = builder.start();
@@ -115,16 +102,13 @@ final class CertificateAuthority {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
+            throw new IOException("interrupted while waiting for keytool", e);
         }
     }
 
     private void export(Path store, String alias, KeyPairFiles target)
             throws IOException, GeneralSecurityException {
-        var keys = KeyStore.getInstance("PKCS12");
-        try (InputStream in = Files.newInputStream(store)) {
-            keys.load(in, password.toCharArray());
-        }
+        var keys = KeyStore.getInstance(store.toFile(), password.toCharArray());
         target.write(
                 (X509Certificate) keys.getCertificate(alias),
                 (PrivateKey) keys.getKey(alias, password.toCharArray()));

@@ -73,10 +73,8 @@ public final class CertificateTool {
         new CertificateAuthority(target).create();
         out.println(
                 "Created the CA certificate " + target.certificate() + "; copy it to every node.");
-        out.println(
-                "Keep "
-                        + target.key()
-                        + " secret: it can issue node certificates for this cluster.");
+        out.printf(
+                "Keep %s secret: it can issue node certificates for this cluster.%n", target.key());
         return 0;
     }
 

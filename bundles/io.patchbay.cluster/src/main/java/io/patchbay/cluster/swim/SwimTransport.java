@@ -1,6 +1,7 @@
 package io.patchbay.cluster.swim;
 
 import io.patchbay.cluster.link.ClusterLinkManager;
+import io.patchbay.cluster.wire.LinkConnection;
 import io.scalecube.cluster.transport.api.Message;
 import io.scalecube.cluster.transport.api.Transport;
 
@@ -11,10 +12,12 @@ import reactor.core.publisher.BufferOverflowStrategy;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Hooks;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.MonoSink;
 import reactor.core.publisher.Sinks;
 
 import java.io.IOException;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -32,13 +35,12 @@ final class SwimTransport implements Transport {
     }
 
     private final ClusterLinkManager links;
-    private final SwimCodec codec;
+    private final SwimCodec codec = new SwimCodec();
     private final Sinks.Many<Message> received = Sinks.many().multicast().directBestEffort();
     private volatile boolean stopped;
 
-    SwimTransport(ClusterLinkManager links, SwimCodec codec) {
+    SwimTransport(ClusterLinkManager links) {
         this.links = links;
-        this.codec = codec;
     }
 
     /** Decodes and emits a message. Emissions from all links are serialized. */
@@ -73,23 +75,24 @@ final class SwimTransport implements Transport {
 
     @Override
     public Mono<Void> send(String address, Message message) {
-        return Mono.create(
-                sink -> {
-                    var disposed = new AtomicBoolean();
-                    sink.onDispose(() -> disposed.set(true));
-                    links.controlConnection(address)
-                            .whenComplete(
-                                    (control, failure) -> {
-                                        if (disposed.get()) {
-                                            return; // the subscriber has cancelled
-                                        }
-                                        if (failure != null) {
-                                            sink.error(failure);
-                                        } else {
-                                            control.sendSwim(codec.encode(message));
-                                            sink.success();
-                                        }
-                                    });
+        return Mono.create(sink -> send(address, message, sink));
+    }
+
+    private void send(String address, Message message, MonoSink<Void> sink) {
+        var disposed = new AtomicBoolean();
+        sink.onDispose(() -> disposed.set(true));
+        CompletableFuture<LinkConnection> connected = links.controlConnection(address);
+        connected.whenComplete(
+                (control, failure) -> {
+                    if (disposed.get()) {
+                        return; // the subscriber has cancelled
+                    }
+                    if (failure != null) {
+                        sink.error(failure);
+                    } else {
+                        control.sendSwim(codec.encode(message));
+                        sink.success();
+                    }
                 });
     }
 

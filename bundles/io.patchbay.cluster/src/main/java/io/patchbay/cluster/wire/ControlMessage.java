@@ -19,13 +19,16 @@ public record ControlMessage(Map<String, String> entries) {
 
     private static final int MAX_COUNT = 32;
 
-    /** Creates attributes from alternating keys and values. */
-    public static ControlMessage of(String... pairs) {
-        var entries = new TreeMap<String, String>();
-        for (int i = 0; i < pairs.length; i += 2) {
-            entries.put(pairs[i], pairs[i + 1]);
-        }
-        return new ControlMessage(entries);
+    /** Creates a message with one entry. */
+    public static ControlMessage of(String name, Object value) {
+        return new ControlMessage(Map.of(name, value.toString()));
+    }
+
+    /** Returns a copy with an additional entry. */
+    public ControlMessage with(String name, Object value) {
+        var copy = new TreeMap<>(entries);
+        copy.put(name, value.toString());
+        return new ControlMessage(copy);
     }
 
     /**
@@ -35,7 +38,7 @@ public record ControlMessage(Map<String, String> entries) {
         var in = new DataInputStream(new ByteArrayInputStream(data, offset, length));
         int count = in.readUnsignedByte();
         if (count > MAX_COUNT) {
-            throw new IOException("too many attributes: " + count);
+            throw new IOException("too many entries in a control message: " + count);
         }
         var entries = new TreeMap<String, String>();
         for (int i = 0; i < count; i++) {

@@ -5,8 +5,8 @@ import io.netty.channel.Channel;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor.Timer;
 import io.patchbay.cluster.config.LinkSettings;
+import io.patchbay.net.EventLoops;
 import io.patchbay.net.NettyConnection;
-import io.patchbay.net.NettyLoop;
 import io.patchbay.net.TrafficCounters;
 
 import org.jspecify.annotations.Nullable;
@@ -38,8 +38,8 @@ public final class LinkConnection extends NettyConnection {
     private @Nullable Timer keepAlive;
 
     public LinkConnection(
-            Channel channel, NettyLoop loop, ConnectionInfo info, LinkSettings settings) {
-        super(channel, loop, info, settings.messageLimitBytes());
+            Channel channel, EventLoops loops, ConnectionInfo info, LinkSettings settings) {
+        super(channel, loops.loop(channel.eventLoop()), info, settings.messageLimitBytes());
         this.settings = settings;
         this.reader = new LinkReader(this);
     }
@@ -51,9 +51,11 @@ public final class LinkConnection extends NettyConnection {
     /**
      * Lifts the handshake size limit and starts traffic counting and heartbeats.
      *
-     * @param interval the idle time before a ping is sent
+     * @param heartbeatFactor the multiplier for the configured heartbeat times
      */
-    public void establish(TrafficCounters counters, Duration interval, Duration timeout) {
+    public void establish(TrafficCounters counters, int heartbeatFactor) {
+        Duration interval = settings.heartbeatInterval().multipliedBy(heartbeatFactor);
+        Duration timeout = settings.heartbeatTimeout().multipliedBy(heartbeatFactor);
         markAuthenticated();
         receiveLimit = settings.messageLimitBytes();
         traffic = counters.forLoop(loop());
@@ -68,15 +70,14 @@ public final class LinkConnection extends NettyConnection {
      * reading may be paused; neither means that this node is dead.
      */
     private void scheduleKeepAlive(Duration interval) {
-        keepAlive =
-                loop().schedule(
-                                () -> {
-                                    if (!isClosing()) {
-                                        sendHeartbeat(PONG);
-                                        scheduleKeepAlive(interval);
-                                    }
-                                },
-                                interval);
+        keepAlive = loop().schedule(() -> sendKeepAlive(interval), interval);
+    }
+
+    private void sendKeepAlive(Duration interval) {
+        if (!isClosing()) {
+            sendHeartbeat(PONG);
+            scheduleKeepAlive(interval);
+        }
     }
 
     private void onHeartbeatTimeout() {
@@ -84,12 +85,12 @@ public final class LinkConnection extends NettyConnection {
         abort();
     }
 
-    public void send(ControlMessage attributes) {
-        byte[] bytes = attributes.encode();
+    public void send(ControlMessage message) {
+        byte[] bytes = message.encode();
         send(bytes, bytes.length, EMPTY, 0, 0);
     }
 
-    /** Sends a SWIM message, prefixed to distinguish it from an attribute map. Thread-safe. */
+    /** Sends a SWIM message, prefixed to distinguish it from a control message. Thread-safe. */
     public void sendSwim(byte[] message) {
         loop().execute(() -> send(SWIM_PREFIX, SWIM_PREFIX.length, message, 0, message.length));
     }

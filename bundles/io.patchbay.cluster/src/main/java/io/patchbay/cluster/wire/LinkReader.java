@@ -44,7 +44,7 @@ final class LinkReader extends LengthPrefixedFrameHandler {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (cause instanceof IOException || cause instanceof DecoderException) {
-            LOG.debug("{}: {}", connection.info().remote(), cause.toString());
+            LOG.debug("Cluster: I/O error with {}; closing", connection.info().remote(), cause);
         } else {
             LOG.error(
                     "Cluster: unexpected error on the connection with {}; closing it",

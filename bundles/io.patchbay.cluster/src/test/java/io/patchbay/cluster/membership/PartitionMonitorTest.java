@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.cluster.Node;
 import io.patchbay.api.metrics.MetricSource.Sink;
+import io.patchbay.cluster.config.ClusterSettings;
 import io.patchbay.cluster.membership.MembershipListeners.View;
 import io.patchbay.testkit.ManualLoop;
 
@@ -24,7 +25,7 @@ class PartitionMonitorTest {
             new MembershipListeners(loop, new View(Set.of(A), true, true));
     private final PartitionMonitor monitor =
             new PartitionMonitor(
-                    listeners, loop, new PartitionMonitor.Quorum(2, Duration.ofSeconds(5)));
+                    listeners, loop, new ClusterSettings.Quorum(2, Duration.ofSeconds(5)));
 
     private void advanceSeconds(int seconds) {
         loop.advance(Duration.ofSeconds(seconds));

@@ -2,7 +2,6 @@ package io.patchbay.cluster.swim;
 
 import io.patchbay.cluster.link.ClusterLinkManager;
 import io.patchbay.cluster.link.MembershipProtocol;
-import io.scalecube.cluster.Cluster;
 import io.scalecube.cluster.ClusterConfig;
 import io.scalecube.cluster.ClusterImpl;
 import io.scalecube.cluster.ClusterMessageHandler;
@@ -20,8 +19,8 @@ import java.nio.ByteBuffer;
  * Runs ScaleCube's SWIM membership protocol, through which a node connected to one member discovers
  * all others and their departures. Started lazily with the first link. Thread-safe.
  */
-public final class Swim implements MembershipProtocol {
-    private static final Logger LOG = LoggerFactory.getLogger(Swim.class);
+public final class SwimProtocol implements MembershipProtocol, ClusterMessageHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(SwimProtocol.class);
     private static final int SYNC_MS = 30_000;
 
     /**
@@ -42,7 +41,7 @@ public final class Swim implements MembershipProtocol {
     private volatile @Nullable SwimTransport transport;
     private boolean closed;
 
-    public Swim(ClusterLinkManager links) {
+    public SwimProtocol(ClusterLinkManager links) {
         this.links = links;
     }
 
@@ -50,7 +49,7 @@ public final class Swim implements MembershipProtocol {
     @Override
     public synchronized void start() {
         if (transport == null && !closed) {
-            var swimTransport = new SwimTransport(links, new SwimCodec());
+            var swimTransport = new SwimTransport(links);
             transport = swimTransport;
             Thread.ofPlatform()
                     .name("patchbay-cluster-swim")
@@ -78,7 +77,7 @@ public final class Swim implements MembershipProtocol {
 
     private void run(SwimTransport swimTransport) {
         // ScaleCube loads services through the context class loader.
-        Thread.currentThread().setContextClassLoader(Swim.class.getClassLoader());
+        Thread.currentThread().setContextClassLoader(SwimProtocol.class.getClassLoader());
         try {
             ClusterImpl created = createProtocol(swimTransport);
             synchronized (this) {
@@ -87,18 +86,14 @@ public final class Swim implements MembershipProtocol {
                 }
                 protocol = created;
             }
-            created.start().subscribe(started -> {}, Swim::logStartFailure);
+            created.start().subscribe(started -> {}, SwimProtocol::logStartFailure);
         } catch (RuntimeException e) {
             logStartFailure(e);
         }
     }
 
     private static void logStartFailure(Throwable cause) {
-        LOG.error(
-                "Cluster: failed to start SWIM; nodes other than the seeds may not be"
-                        + " discovered: {}",
-                cause.toString(),
-                cause);
+        LOG.error("Cluster: failed to start SWIM; only the seed nodes may be discovered", cause);
     }
 
     private ClusterImpl createProtocol(SwimTransport swimTransport) {
@@ -109,37 +104,23 @@ public final class Swim implements MembershipProtocol {
                         .metadataCodec(new NoMetadata());
         return new ClusterImpl(config)
                 .transport(
-                        options ->
-                                options.transportFactory(any -> swimTransport)
-                                        .messageCodec(new SwimCodec()))
-                .membership(
-                        options ->
-                                options.seedMembers(ClusterLinkManager.ANY_NODE)
-                                        .syncInterval(SYNC_MS)
-                                        .namespace("patchbay"))
-                .failureDetector(
-                        options -> options.pingInterval(PING_MS).pingTimeout(PING_TIMEOUT_MS))
-                .gossip(
-                        options ->
-                                options.gossipInterval(GOSSIP_MS)
-                                        .gossipFanout(2)
-                                        .gossipRepeatMult(1))
-                .handler(this::handler);
+                        c -> c.transportFactory(any -> swimTransport).messageCodec(new SwimCodec()))
+                .membership(c -> c.seedMembers(ClusterLinkManager.ANY_NODE))
+                .membership(c -> c.syncInterval(SYNC_MS).namespace("patchbay"))
+                .failureDetector(c -> c.pingInterval(PING_MS).pingTimeout(PING_TIMEOUT_MS))
+                .gossip(c -> c.gossipInterval(GOSSIP_MS).gossipFanout(2).gossipRepeatMult(1))
+                .handler(cluster -> this);
     }
 
-    private ClusterMessageHandler handler(Cluster cluster) {
-        return new ClusterMessageHandler() {
-            @Override
-            public void onMembershipEvent(MembershipEvent event) {
-                String name = event.member().alias();
-                long bootId = Long.parseLong(event.member().id(), HEXADECIMAL);
-                if (event.isAdded()) {
-                    links.addNode(name, bootId, event.member().address());
-                } else if (event.isLeaving()) {
-                    links.onNodeLeft(name, bootId);
-                }
-            }
-        };
+    @Override
+    public void onMembershipEvent(MembershipEvent event) {
+        String name = event.member().alias();
+        long bootId = Long.parseLong(event.member().id(), HEXADECIMAL);
+        if (event.isAdded()) {
+            links.addNode(name, bootId, event.member().address());
+        } else if (event.isLeaving()) {
+            links.onNodeLeft(name, bootId);
+        }
     }
 
     /** A no-op metadata codec; the member alias and ID identify a node. */

@@ -19,17 +19,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * The connections to one other node: a control connection, which tracks reachability, and the
  * channels of the protocols that both nodes support. Guarded by the {@link ClusterLinkManager}
  * lock.
  */
-public final class Link {
+public final class NodeLink {
     /** Identifies one channel of a protocol. */
     record ChannelKey(String protocol, int index) {}
 
-    private static final Logger LOG = LoggerFactory.getLogger(Link.class);
+    private static final Logger LOG = LoggerFactory.getLogger(NodeLink.class);
     private static final long SKEW_MAX_MS = 5_000;
 
     private final String name;
@@ -47,7 +48,7 @@ public final class Link {
     /** The {@link System#nanoTime} at which any node last reported a link to the remote node. */
     private long lastSeenNanos = System.nanoTime();
 
-    Link(String name, String address, TrafficCounters traffic) {
+    NodeLink(String name, String address, TrafficCounters traffic) {
         this.name = name;
         this.address = address;
         this.traffic = traffic;
@@ -104,7 +105,7 @@ public final class Link {
         node = null;
         protocols = Set.of();
         vote = BootstrapVote.WAIT;
-        List.copyOf(channels.values()).forEach(Link::abort);
+        List.copyOf(channels.values()).forEach(channel -> channel.loop().execute(channel::abort));
     }
 
     BootstrapVote vote() {
@@ -226,7 +227,11 @@ public final class Link {
                 labels);
     }
 
-    static void abort(LinkConnection connection) {
-        connection.loop().execute(connection::abort);
+    /** Runs an action on the loop of the control connection if the link is up. */
+    void withControl(Consumer<LinkConnection> action) {
+        LinkConnection current = control;
+        if (current != null) {
+            current.loop().execute(() -> action.accept(current));
+        }
     }
 }

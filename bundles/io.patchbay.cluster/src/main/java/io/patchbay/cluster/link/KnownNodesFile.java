@@ -18,14 +18,14 @@ import java.util.TreeMap;
  * Persists the names and addresses of previously connected nodes, so that nodes find each other
  * after a restart or partition regardless of the seeds. Thread-safe.
  */
-public final class KnownNodes {
-    private static final Logger LOG = LoggerFactory.getLogger(KnownNodes.class);
+public final class KnownNodesFile {
+    private static final Logger LOG = LoggerFactory.getLogger(KnownNodesFile.class);
 
     private final Path file;
     private Map<String, String> written = Map.of();
     private volatile Map<String, String> latest = Map.of();
 
-    public KnownNodes(Path file) {
+    public KnownNodesFile(Path file) {
         this.file = file;
     }
 
@@ -41,7 +41,8 @@ public final class KnownNodes {
                 }
             }
         } catch (IOException e) {
-            LOG.warn("Failed to read known nodes from {}: {}", file, e.toString());
+            LOG.warn(
+                    "Failed to read known nodes from {}: {}; using only seeds", file, e.toString());
         }
         written = nodes;
         latest = nodes;

@@ -3,7 +3,7 @@ package io.patchbay.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.cluster.config.HostPortFormat;
-import io.patchbay.cluster.config.Seeds;
+import io.patchbay.cluster.config.SeedList;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,15 +15,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-class SeedsTest {
+class SeedListTest {
     @TempDir Path directory;
     private final List<String> errors = new ArrayList<>();
 
-    private Seeds seeds(String... entries) {
-        return new Seeds(List.of(entries), 18_086, directory);
+    private SeedList seeds(String... entries) {
+        return new SeedList(List.of(entries), 18_086, directory);
     }
 
-    private List<String> resolve(Seeds seeds) {
+    private List<String> resolve(SeedList seeds) {
         return seeds.addresses(errors::add).values().stream().flatMap(List::stream).toList();
     }
 
@@ -49,7 +49,7 @@ class SeedsTest {
         "http://n1:18086, false"
     })
     void validatesEntrySyntax(String entry, boolean isValid) {
-        assertThat(Seeds.isValid(entry)).isEqualTo(isValid);
+        assertThat(SeedList.isValid(entry)).isEqualTo(isValid);
     }
 
     @Test
@@ -63,7 +63,7 @@ class SeedsTest {
     @Test
     void rereadsSeedFileOnEveryLookup() throws Exception {
         Path file = directory.resolve("seeds");
-        Seeds seeds = seeds("file:seeds");
+        SeedList seeds = seeds("file:seeds");
         assertThat(resolve(seeds)).isEmpty();
 
         Files.writeString(file, "# two\n127.0.0.1:1\n\n127.0.0.1:2 # the second\n");

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
@@ -20,17 +21,16 @@ import javax.naming.directory.InitialDirContext;
  * {@code srv:NAME@SERVER} for DNS SRV records, or {@code file:PATH} for a file with one such entry
  * per line. Entries are resolved again on every lookup. Immutable.
  */
-public record Seeds(List<String> entries, int defaultPort, Path base) {
+public record SeedList(List<String> entries, int defaultPort, Path base) {
     private static final String SRV_PREFIX = "srv:";
     private static final String FILE_PREFIX = "file:";
     private static final int PORT_FIELD = 2;
     private static final int HOST_FIELD = 3;
 
     /** Returns a copy with additional entries. */
-    public Seeds plus(List<String> additional) {
-        var all = new ArrayList<>(entries);
-        all.addAll(additional);
-        return new Seeds(List.copyOf(all), defaultPort, base);
+    public SeedList plus(List<String> additional) {
+        List<String> all = Stream.concat(entries.stream(), additional.stream()).toList();
+        return new SeedList(all, defaultPort, base);
     }
 
     /** Returns whether the entry is syntactically valid. */

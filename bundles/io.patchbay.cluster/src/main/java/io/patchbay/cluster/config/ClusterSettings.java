@@ -1,11 +1,8 @@
-package io.patchbay.cluster.membership;
+package io.patchbay.cluster.config;
 
 import io.netty.handler.ssl.ClientAuth;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.cluster.config.HostPortFormat;
-import io.patchbay.cluster.config.LinkSettings;
-import io.patchbay.cluster.config.Seeds;
 import io.patchbay.net.ListenerSettings;
 import io.patchbay.net.TlsSettings;
 import io.patchbay.net.TrustedProxies;
@@ -33,12 +30,20 @@ public record ClusterSettings(
         String cluster,
         Optional<ListenerSettings> listener,
         String address,
-        Seeds seeds,
+        SeedList seeds,
         LinkSettings links,
-        PartitionMonitor.Quorum quorum,
+        Quorum quorum,
         Duration evictionTimeout,
         Duration discoveryTimeout,
         boolean forceBootstrap) {
+
+    /**
+     * The condition for serving clients.
+     *
+     * @param nodes the minimum number of reachable nodes, including this one
+     * @param gracePeriod how long the count may stay below the minimum
+     */
+    public record Quorum(int nodes, Duration gracePeriod) {}
 
     public static final int DEFAULT_PORT = 18_086;
 
@@ -69,7 +74,7 @@ public record ClusterSettings(
                         settings.getLong("queue.limit.bytes", MIN_MESSAGE, Long.MAX_VALUE),
                         millis(settings, "heartbeat.interval.ms"),
                         millis(settings, "heartbeat.timeout.ms")),
-                new PartitionMonitor.Quorum(
+                new Quorum(
                         settings.getInt("nodes.min", 0, MAX_NODES),
                         millis(settings, "nodes.min.timeout.ms")),
                 Duration.ofSeconds(
@@ -78,13 +83,13 @@ public record ClusterSettings(
                 settings.getBoolean("bootstrap.force"));
     }
 
-    /** Returns a copy with additional seeds. */
-    public ClusterSettings withSeeds(List<String> additional) {
+    /** Returns a copy with other seeds. */
+    public ClusterSettings withSeeds(SeedList newSeeds) {
         return new ClusterSettings(
                 cluster,
                 listener,
                 address,
-                seeds.plus(additional),
+                newSeeds,
                 links,
                 quorum,
                 evictionTimeout,
@@ -92,30 +97,13 @@ public record ClusterSettings(
                 forceBootstrap);
     }
 
-    /**
-     * Returns whether all settings but the seeds are equal, so that existing links can stay open.
-     */
-    public boolean differsInSeedsOnly(ClusterSettings other) {
-        return equals(
-                new ClusterSettings(
-                        other.cluster,
-                        other.listener,
-                        other.address,
-                        seeds,
-                        other.links,
-                        other.quorum,
-                        other.evictionTimeout,
-                        other.discoveryTimeout,
-                        other.forceBootstrap));
-    }
-
-    private static Seeds seeds(ConfigReader settings, Path base) {
+    private static SeedList seeds(ConfigReader settings, Path base) {
         List<String> entries = settings.getStringList("seeds");
-        if (!entries.stream().allMatch(Seeds::isValid)) {
+        if (!entries.stream().allMatch(SeedList::isValid)) {
             throw settings.invalid(
                     "seeds", "a comma-separated list of host, host:port, srv:NAME or file:PATH");
         }
-        return new Seeds(entries, DEFAULT_PORT, base);
+        return new SeedList(entries, DEFAULT_PORT, base);
     }
 
     /**
@@ -137,10 +125,8 @@ public record ClusterSettings(
         }
         throw settings.invalid(
                 "advertised.address",
-                "one of "
-                        + localAddresses
-                        + " to advertise to other nodes, because host is "
-                        + host);
+                "one of %s to advertise to other nodes, because host is %s"
+                        .formatted(localAddresses, host));
     }
 
     private static Duration millis(ConfigReader settings, String key) {
@@ -150,7 +136,7 @@ public record ClusterSettings(
     private static ListenerSettings listener(ConfigReader settings, int port, Path base) {
         Optional<TlsSettings> tls = tls(settings, base);
         String host = settings.getString("host");
-        if (tls.isEmpty() && !isLoopback(settings, host)) {
+        if (tls.isEmpty() && !resolve(settings, host).isLoopbackAddress()) {
             throw settings.invalid(
                     "host",
                     "a loopback address, because tls.certificate.file is not set;"
@@ -170,10 +156,6 @@ public record ClusterSettings(
                 tls,
                 TrustedProxies.NONE,
                 false);
-    }
-
-    private static boolean isLoopback(ConfigReader settings, String host) {
-        return resolve(settings, host).isLoopbackAddress();
     }
 
     private static InetAddress resolve(ConfigReader settings, String host) {
@@ -200,10 +182,7 @@ public record ClusterSettings(
     }
 
     private static Path required(ConfigReader settings, String key) {
-        return settings.getPath(key)
-                .orElseThrow(
-                        () ->
-                                settings.invalid(
-                                        key, "a PEM file, because tls.certificate.file is set"));
+        String expected = "a PEM file, because tls.certificate.file is set";
+        return settings.getPath(key).orElseThrow(() -> settings.invalid(key, expected));
     }
 }

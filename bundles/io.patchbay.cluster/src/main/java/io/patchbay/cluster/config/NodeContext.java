@@ -1,0 +1,23 @@
+package io.patchbay.cluster.config;
+
+import io.patchbay.api.cluster.ClusterIdentity;
+import io.patchbay.api.cluster.Node;
+import io.patchbay.net.EventLoops;
+import io.patchbay.net.NettyLoop;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The parts of the local node that outlive a configuration.
+ *
+ * @param nodesFile the file in which the addresses of known nodes are persisted
+ * @param identity supplies the cluster identity, which is empty while the store is not loaded
+ */
+public record NodeContext(
+        Node self,
+        EventLoops loops,
+        NettyLoop timerLoop,
+        Path nodesFile,
+        Supplier<Optional<ClusterIdentity>> identity) {}
