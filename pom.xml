@@ -134,6 +134,7 @@
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.bridge.webhook</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.store.replication</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.testkit</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.deployer</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.launcher</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.bridge.kafka</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.bridge.mqtt</artifactId><version>${project.version}</version></dependency>
@@ -148,6 +149,7 @@
       <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.framework</artifactId><version>1.10.0</version></dependency>
       <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.resource</artifactId><version>1.0.0</version></dependency>
       <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.component</artifactId><version>${osgi.service.component.version}</version></dependency>
+      <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.log</artifactId><version>1.5.0</version></dependency>
       <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.util.promise</artifactId><version>${osgi.promise.version}</version></dependency>
       <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.util.function</artifactId><version>${osgi.function.version}</version></dependency>
       <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.util.converter</artifactId><version>${osgi.converter.version}</version></dependency>

@@ -62,6 +62,7 @@
     <module>io.patchbay.bridge.mqtt</module>
     <module>io.patchbay.store.replication</module>
     <module>io.patchbay.relay</module>
+    <module>io.patchbay.deployer</module>
     <module>io.patchbay.launcher</module>
   </modules>
 

@@ -18,6 +18,7 @@
     <!-- lib/: the class path of the launcher -->
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.launcher</artifactId></dependency>
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.framework</artifactId></dependency>
+    <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.log</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
@@ -56,6 +57,7 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.json</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.support</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.expression</artifactId></dependency>
+    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.deployer</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.core</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.security</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.net</artifactId></dependency>
@@ -65,8 +67,6 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.store</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.cluster</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.store.replication</artifactId></dependency>
-
-    <!-- deploy/: the plug-ins -->
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.serializer.json</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.serializer.msgpack</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.serializer.cbor</artifactId></dependency>

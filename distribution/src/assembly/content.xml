@@ -35,6 +35,13 @@
     <!-- Empty directories -->
     <fileSet>
       <directory>src/main/etc</directory>
+      <outputDirectory>deploy</outputDirectory>
+      <excludes>
+        <exclude>**/*</exclude>
+      </excludes>
+    </fileSet>
+    <fileSet>
+      <directory>src/main/etc</directory>
       <outputDirectory>data</outputDirectory>
       <excludes>
         <exclude>**/*</exclude>
@@ -57,48 +64,25 @@
       <includes>
         <include>io.patchbay:io.patchbay.launcher</include>
         <include>org.apache.felix:org.apache.felix.framework</include>
+        <include>org.osgi:org.osgi.service.log</include>
         <include>org.slf4j:*</include>
         <include>ch.qos.logback:*</include>
       </includes>
     </dependencySet>
     <dependencySet>
-      <!-- The launcher has its own JSON parser and configuration reader, so that those in system/ can be replaced. -->
+      <!-- The launcher reads configuration and features before the framework exists. -->
       <outputDirectory>lib</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
       <includes>
         <include>com.fasterxml.jackson.core:jackson-core</include>
         <include>io.patchbay:io.patchbay.api</include>
         <include>io.patchbay:io.patchbay.wamp</include>
+        <include>io.patchbay:io.patchbay.json</include>
+        <include>io.patchbay:io.patchbay.deployer</include>
       </includes>
     </dependencySet>
     <dependencySet>
-      <outputDirectory>deploy</outputDirectory>
-      <outputFileNameMapping>${artifact.artifactId}.${artifact.extension}</outputFileNameMapping>
-      <useTransitiveDependencies>false</useTransitiveDependencies>
-      <useProjectArtifact>false</useProjectArtifact>
-      <includes>
-        <include>io.patchbay:io.patchbay.serializer.*</include>
-        <include>io.patchbay:io.patchbay.transport.rawsocket</include>
-        <include>io.patchbay:io.patchbay.transport.websocket</include>
-        <include>io.patchbay:io.patchbay.transport.longpoll</include>
-        <include>io.patchbay:io.patchbay.transport.sse</include>
-        <include>io.patchbay:io.patchbay.auth.*</include>
-        <include>io.patchbay:io.patchbay.identity.*</include>
-        <include>io.patchbay:io.patchbay.gateway.outbound</include>
-        <include>io.patchbay:io.patchbay.relay</include>
-        <include>io.patchbay:io.patchbay.management.wamp</include>
-        <include>io.patchbay:io.patchbay.management.rest</include>
-        <include>io.patchbay:io.patchbay.gateway.rest</include>
-        <include>io.patchbay:io.patchbay.metrics</include>
-        <include>io.patchbay:io.patchbay.bridge.*</include>
-      </includes>
-      <excludes>
-        <exclude>io.patchbay:io.patchbay.bridge.kafka</exclude>
-        <exclude>io.patchbay:io.patchbay.bridge.mqtt</exclude>
-      </excludes>
-    </dependencySet>
-    <dependencySet>
-      <!-- Large and optional: operators copy the connectors they need to deploy/. -->
+      <!-- Operators enable their features or copy them to deploy/. -->
       <outputDirectory>connectors</outputDirectory>
       <outputFileNameMapping>${artifact.artifactId}.${artifact.extension}</outputFileNameMapping>
       <useTransitiveDependencies>false</useTransitiveDependencies>
@@ -118,19 +102,9 @@
         <exclude>org.apache.felix:org.apache.felix.framework</exclude>
         <exclude>org.slf4j:*</exclude>
         <exclude>ch.qos.logback:*</exclude>
-        <exclude>io.patchbay:io.patchbay.serializer.*</exclude>
-        <exclude>io.patchbay:io.patchbay.transport.rawsocket</exclude>
-        <exclude>io.patchbay:io.patchbay.transport.websocket</exclude>
-        <exclude>io.patchbay:io.patchbay.transport.longpoll</exclude>
-        <exclude>io.patchbay:io.patchbay.transport.sse</exclude>
-        <exclude>io.patchbay:io.patchbay.auth.*</exclude>
-        <exclude>io.patchbay:io.patchbay.identity.*</exclude>
-        <exclude>io.patchbay:io.patchbay.gateway.outbound</exclude>
-        <exclude>io.patchbay:io.patchbay.relay</exclude>
-        <exclude>io.patchbay:io.patchbay.management.rest</exclude>
-        <exclude>io.patchbay:io.patchbay.gateway.rest</exclude>
-        <exclude>io.patchbay:io.patchbay.metrics</exclude>
-        <exclude>io.patchbay:io.patchbay.bridge.*</exclude>
+        <exclude>org.osgi:org.osgi.service.log</exclude>
+        <exclude>io.patchbay:io.patchbay.bridge.kafka</exclude>
+        <exclude>io.patchbay:io.patchbay.bridge.mqtt</exclude>
       </excludes>
     </dependencySet>
   </dependencySets>

@@ -9,12 +9,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +34,7 @@ final class ConfigFiles {
                     "bridge",
                     "cluster",
                     "core",
+                    "deployer",
                     "gateway.outbound",
                     "gateway.rest",
                     "net",
@@ -73,6 +77,14 @@ final class ConfigFiles {
         if (!errors.isEmpty()) {
             throw new StartupException(String.join("\n", errors));
         }
+    }
+
+    /** Calls {@link #refresh} periodically, until the process exits. */
+    void watch(Duration interval) {
+        Executors.newSingleThreadScheduledExecutor(
+                        Thread.ofPlatform().daemon().name("patchbay-watch").factory())
+                .scheduleWithFixedDelay(
+                        this::refresh, 0, interval.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Logs the errors that have appeared since the last call. */

@@ -25,14 +25,6 @@ record DirectoryLayout(Path home, Path base, Path data) {
         return new DirectoryLayout(home, base, newData);
     }
 
-    Path features() {
-        return home.resolve("features");
-    }
-
-    Path system() {
-        return home.resolve("system");
-    }
-
     Path etc() {
         return base.resolve("etc");
     }

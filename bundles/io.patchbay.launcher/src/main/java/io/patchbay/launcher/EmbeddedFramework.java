@@ -2,6 +2,10 @@ package io.patchbay.launcher;
 
 import static java.util.Map.entry;
 
+import io.patchbay.deployer.feature.Feature;
+import io.patchbay.deployer.feature.FeatureCatalog;
+import io.patchbay.deployer.feature.FeatureSelection;
+
 import org.apache.felix.framework.FrameworkFactory;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -17,45 +21,41 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.logging.LogRecord;
 
 /**
- * The OSGi framework with the bundles listed in the features. Jars in {@code deploy/} are installed
- * by the FileInstall bundle instead, both at startup and later.
+ * The OSGi framework with the bundles of the platform feature. One of them, the deployer, installs
+ * the other features and the jars in {@code deploy/}.
  */
 final class EmbeddedFramework {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedFramework.class);
-    private static final java.util.logging.Logger FILE_INSTALL =
-            java.util.logging.Logger.getLogger("fileinstall");
     private static final long STOP_TIMEOUT_MS = 10_000;
     private static final Duration NOT_READY_WARNING_DELAY = Duration.ofSeconds(3);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final Duration SLOW_POLL_INTERVAL = Duration.ofMillis(100);
 
     private final Framework framework;
-    private final BundleMonitor monitor;
 
-    private EmbeddedFramework(Framework framework, DirectoryLayout layout, Duration watchInterval) {
+    private EmbeddedFramework(Framework framework) {
         this.framework = framework;
-        this.monitor = new BundleMonitor(framework.getBundleContext(), layout, watchInterval);
     }
 
     /** Creates the framework and installs the bundles without running them. */
     static EmbeddedFramework install(DirectoryLayout layout, LauncherSettings settings) {
         new ConfigFiles(layout.etc(), layout.deploy()).validate();
-        Map<Path, Integer> bundles = featureBundles(layout, settings);
+        var catalog = new FeatureCatalog(layout.home());
+        new FeatureSelection(catalog, layout.base()).read(); // fails early if it is invalid
         try {
             var properties = new HashMap<>(properties(layout, settings));
             properties.putAll(settings.framework());
             Framework framework = newFramework(properties);
             framework.init(EmbeddedFramework::logFrameworkEvent);
-            FILE_INSTALL.setFilter(EmbeddedFramework::shouldLog);
-            var kernel = new EmbeddedFramework(framework, layout, settings.watchInterval());
-            for (var bundle : bundles.entrySet()) {
-                kernel.install(bundle.getKey(), bundle.getValue());
+            ComponentLog.register(framework.getBundleContext());
+            var kernel = new EmbeddedFramework(framework);
+            for (var bundle :
+                    catalog.bundles(catalog.withDependencies(List.of(FeatureCatalog.PLATFORM)))) {
+                kernel.install(bundle.jar(), bundle.startLevel());
             }
             return kernel;
         } catch (BundleException e) {
@@ -71,36 +71,6 @@ final class EmbeddedFramework {
         return new FrameworkFactory().newFramework((Map) all);
     }
 
-    private static Map<Path, Integer> featureBundles(
-            DirectoryLayout layout, LauncherSettings settings) {
-        var versions = new HashMap<String, String>();
-        var bundles = new LinkedHashMap<Path, Integer>();
-        for (String name : settings.features()) {
-            Path file = layout.features().resolve(name + ".json");
-            for (BundleFeature.Entry entry : FeatureFile.read(file).bundles()) {
-                BundleCoordinates id = entry.id();
-                String previousVersion = versions.putIfAbsent(id.withoutVersion(), id.version());
-                if (previousVersion != null && !previousVersion.equals(id.version())) {
-                    throw StartupException.invalid(
-                            file,
-                            "bundle",
-                            id,
-                            "version " + previousVersion + ", as in an earlier feature");
-                }
-                bundles.putIfAbsent(jar(file, id, layout), entry.startLevel());
-            }
-        }
-        return bundles;
-    }
-
-    private static Path jar(Path feature, BundleCoordinates id, DirectoryLayout layout) {
-        Path jar = id.pathIn(layout.system());
-        if (!Files.isReadable(jar)) {
-            throw StartupException.invalid(feature, "bundle", id, "a readable file " + jar);
-        }
-        return jar;
-    }
-
     private static Map<String, String> properties(
             DirectoryLayout layout, LauncherSettings settings) {
         return Map.ofEntries(
@@ -111,24 +81,29 @@ final class EmbeddedFramework {
                         Constants.FRAMEWORK_STORAGE_CLEAN_ONFIRSTINIT),
                 entry(
                         Constants.FRAMEWORK_BEGINNING_STARTLEVEL,
-                        Integer.toString(FeatureFile.HIGHEST_START_LEVEL)),
+                        Integer.toString(Feature.MAX_START_LEVEL)),
+                // The deployer resolves a new version of a bundle beside the running one.
+                entry(Constants.FRAMEWORK_BSNVERSION, Constants.FRAMEWORK_BSNVERSION_MULTIPLE),
+                entry("patchbay.home", layout.home().toString()),
+                entry("patchbay.base", layout.base().toString()),
                 entry(Constants.FRAMEWORK_SYSTEMPACKAGES_EXTRA, LoggingPackages.exports()),
                 // Activation can be slow on a busy machine; dependent components must not time out
                 // waiting for it.
                 entry("ds.lock.timeout.milliseconds", "300000"),
                 entry("felix.fileinstall.dir", layout.etc() + "," + layout.deploy()),
-                entry("felix.fileinstall.filter", ".*\\.(jar|cfg|config)"),
+                entry("felix.fileinstall.filter", ".*\\.(cfg|config)|features\\.properties"),
                 entry("felix.fileinstall.poll", Long.toString(settings.watchInterval().toMillis())),
                 entry("felix.fileinstall.noInitialDelay", "true"),
                 entry("felix.fileinstall.enableConfigSave", "false"),
                 entry("felix.fileinstall.tmpdir", layout.data().resolve("tmp").toString()),
                 entry("felix.fileinstall.log.default", "jul"),
-                entry("felix.fileinstall.log.level", "2"),
-                // A new bundle must not restart bundles that import its packages optionally.
-                entry("felix.fileinstall.optionalImportRefreshScope", "none"));
+                entry("felix.fileinstall.log.level", "2"));
     }
 
     private void install(Path jar, int startLevel) throws BundleException {
+        if (!Files.isReadable(jar)) {
+            throw new StartupException(jar + " is missing or unreadable");
+        }
         Bundle bundle = context().installBundle("reference:" + jar.toUri(), null);
         bundle.adapt(BundleStartLevel.class).setStartLevel(startLevel);
         if (bundle.getHeaders("").get(Constants.FRAGMENT_HOST) == null) {
@@ -136,33 +111,13 @@ final class EmbeddedFramework {
         }
     }
 
-    /**
-     * Starts the framework and blocks until all bundles, including those in {@code deploy/}, have
-     * started.
-     */
+    /** Starts the platform. The deployer then starts the other bundles in the background. */
     void start() {
         try {
             framework.start();
         } catch (BundleException e) {
             throw new StartupException("failed to start the OSGi framework: " + e.getMessage(), e);
         }
-        monitor.start();
-    }
-
-    /**
-     * Installs the given jars without starting anything and returns the number of unresolved
-     * bundles.
-     */
-    int check(List<Path> plugins) {
-        for (Path plugin : plugins) {
-            try {
-                context().installBundle(plugin.toUri().toString());
-            } catch (BundleException e) {
-                throw new StartupException(
-                        "%s: not a valid bundle: %s".formatted(plugin, e.getMessage()), e);
-            }
-        }
-        return new ResolveReport(context()).refresh();
     }
 
     int bundleCount() {
@@ -176,12 +131,11 @@ final class EmbeddedFramework {
         }
     }
 
-    private BundleContext context() {
+    BundleContext context() {
         return framework.getBundleContext();
     }
 
     void stop() throws InterruptedException {
-        monitor.stop();
         try {
             framework.stop();
         } catch (BundleException e) {
@@ -232,12 +186,6 @@ final class EmbeddedFramework {
 
     private boolean hasStopped(Duration timeout) throws InterruptedException {
         return framework.waitForStop(timeout.toMillis()).getType() != FrameworkEvent.WAIT_TIMEDOUT;
-    }
-
-    /** Filters out resolution errors, which {@link ResolveReport} logs more concisely. */
-    private static boolean shouldLog(LogRecord entry) {
-        return !(entry.getThrown() instanceof BundleException e
-                && e.getType() == BundleException.RESOLVE_ERROR);
     }
 
     private static void logFrameworkEvent(FrameworkEvent event) {

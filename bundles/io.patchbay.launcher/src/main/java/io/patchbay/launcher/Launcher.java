@@ -34,6 +34,7 @@ final class Launcher {
         System.setProperty("patchbay.port.offset", Integer.toString(settings.portOffset()));
         var dataLock = DataDirectoryLock.acquire(layout.data());
         var kernel = EmbeddedFramework.install(layout, settings);
+        new ConfigFiles(layout.etc(), layout.deploy()).watch(settings.watchInterval());
         new Launcher(dataLock, kernel, settings.drainTimeout()).serve();
     }
 

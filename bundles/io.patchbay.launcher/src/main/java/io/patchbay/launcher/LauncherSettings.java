@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
@@ -24,22 +23,13 @@ import java.util.regex.Pattern;
  * @param framework properties passed to the framework unchanged
  */
 record LauncherSettings(
-        List<String> features,
         Duration drainTimeout,
         Duration watchInterval,
         int portOffset,
         Map<String, String> framework) {
 
     private static final Map<String, Object> DEFAULTS =
-            Map.of(
-                    "features",
-                    "kernel,netty,core",
-                    "drain.timeout.s",
-                    15,
-                    "watch.interval.ms",
-                    500,
-                    "port.offset",
-                    0);
+            Map.of("drain.timeout.s", 15, "watch.interval.ms", 500, "port.offset", 0);
     private static final Pattern VARIABLE =
             Pattern.compile("\\$\\[env:([A-Za-z_][A-Za-z0-9_]*)(?:;default=([^\\]]*))?]");
 
@@ -55,14 +45,8 @@ record LauncherSettings(
                                 .replaceAll(variable -> expand(variable, environment)));
         ConfigReader settings =
                 ComponentConfig.read(file.toString(), DEFAULTS, values, "org.osgi.framework.");
-        List<String> features = settings.getStringList("features");
-        if (features.isEmpty()
-                || !features.stream().allMatch(name -> name.matches("[A-Za-z0-9_.-]+"))) {
-            throw settings.invalid("features", "names separated by commas");
-        }
         values.keySet().removeAll(DEFAULTS.keySet());
         return new LauncherSettings(
-                features,
                 Duration.ofSeconds(settings.getLong("drain.timeout.s", 0, 3600)),
                 Duration.ofMillis(settings.getLong("watch.interval.ms", 50, 60_000)),
                 settings.getInt("port.offset", 0, 60_000),

@@ -1,141 +1,71 @@
 package io.patchbay.launcher;
 
 import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 
-import org.slf4j.Logger;
+import io.patchbay.api.config.ComponentConfig;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 
-import java.io.IOException;
-import java.io.Reader;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 
 /**
- * The settings in {@code etc/logging.properties}. Invalid values are reported and ignored, so that
- * they do not prevent startup.
+ * The settings in {@code etc/logging.properties}.
+ *
+ * @param levels the levels by logger name, including the root logger
+ * @param json whether log lines are formatted as JSON
+ * @param file whether to log to a file in addition to the console
+ * @param fileCount the number of rotated files to retain
  */
-final class LogSettings {
-    private static final String LEVEL = "level";
-    private static final int MAX_FILE_COUNT = 20;
-    private static final int MAX_FILE_SIZE_MB = 99_999;
+record LogSettings(
+        Map<String, Level> levels, boolean json, boolean file, long fileSizeBytes, int fileCount) {
 
-    private final Path source;
-    private final List<String> errors = new ArrayList<>();
-    private final Map<String, Level> levels = new HashMap<>();
-    private boolean json;
-    private boolean file = true;
-    private int fileSizeMb = 50;
-    private int fileCount = 10;
+    private static final String LOGGER_PREFIX = "level.";
+    private static final Map<String, Object> DEFAULTS =
+            Map.of(
+                    "level",
+                    "INFO",
+                    "format",
+                    "text",
+                    "file",
+                    true,
+                    "file.size",
+                    "50MiB",
+                    "file.count",
+                    10);
 
-    private LogSettings(Path source) {
-        this.source = source;
-        levels.put(Logger.ROOT_LOGGER_NAME, Level.INFO);
-    }
-
-    /** Reads the file, or returns the defaults if it does not exist. */
-    static LogSettings read(Path source) {
-        var settings = new LogSettings(source);
-        if (Files.exists(source)) {
-            settings.load();
-        }
-        return settings;
-    }
-
-    /** Returns one message per configuration error. */
-    List<String> errors() {
-        return errors;
-    }
-
-    /** Returns the levels by logger name, including the root logger. */
-    Map<String, Level> levels() {
-        return levels;
-    }
-
-    /** Returns whether log lines are formatted as JSON. */
-    boolean json() {
-        return json;
-    }
-
-    /** Returns whether to log to a file in addition to the console. */
-    boolean file() {
-        return file;
-    }
-
-    int fileSizeMb() {
-        return fileSizeMb;
-    }
-
-    /** Returns the number of rotated files to retain. */
-    int fileCount() {
-        return fileCount;
-    }
-
-    private void load() {
-        var properties = new Properties();
-        try (Reader reader = Files.newBufferedReader(source)) {
-            properties.load(reader);
-        } catch (IOException | IllegalArgumentException e) {
-            errors.add("%s: cannot be read: %s".formatted(source, e));
-        }
-        properties.forEach((key, value) -> set(key.toString(), value.toString().strip()));
-    }
-
-    private void set(String key, String value) {
-        switch (key) {
-            case LEVEL -> setLevel(Logger.ROOT_LOGGER_NAME, key, value);
-            case "format" -> json = parseChoice(key, value, "json", "text", json);
-            case "file" -> file = parseChoice(key, value, "true", "false", file);
-            case "file.size.mb" -> fileSizeMb = parseInt(key, value, MAX_FILE_SIZE_MB, fileSizeMb);
-            case "file.count" -> fileCount = parseInt(key, value, MAX_FILE_COUNT, fileCount);
-            default -> setLoggerLevel(key, value);
-        }
-    }
-
-    private void setLoggerLevel(String key, String value) {
-        if (key.startsWith(LEVEL + ".")) {
-            setLevel(key.substring(LEVEL.length() + 1), key, value);
-        } else {
-            addError(
-                    key,
-                    value,
-                    "one of level, level.LOGGER, format, file, file.size.mb, file.count");
-        }
-    }
-
-    private void setLevel(String logger, String key, String value) {
-        Level level = Level.toLevel(value, null);
-        if (level == null) {
-            addError(key, value, "TRACE, DEBUG, INFO, WARN, ERROR or OFF");
-        } else {
-            levels.put(logger, level);
-        }
-    }
-
-    private boolean parseChoice(
-            String key, String value, String trueValue, String falseValue, boolean fallback) {
-        if (value.equals(trueValue) || value.equals(falseValue)) {
-            return value.equals(trueValue);
-        }
-        addError(key, value, trueValue + " or " + falseValue);
-        return fallback;
-    }
-
-    private int parseInt(String key, String value, int max, int fallback) {
-        if (value.matches("[0-9]{1,5}")) {
-            int number = Integer.parseInt(value);
-            if (number >= 1 && number <= max) {
-                return number;
+    /**
+     * Reads the file, or returns the defaults if it does not exist.
+     *
+     * @throws ConfigException if it is invalid
+     */
+    static LogSettings read(Path base) {
+        Path source = base.resolve("etc/logging.properties");
+        Map<String, String> values = ComponentConfig.load(source);
+        ConfigReader settings =
+                ComponentConfig.read(source.toString(), DEFAULTS, values, LOGGER_PREFIX);
+        var levels = new HashMap<String, Level>();
+        levels.put(Logger.ROOT_LOGGER_NAME, level(settings, "level"));
+        for (String key : values.keySet()) {
+            if (key.startsWith(LOGGER_PREFIX)) {
+                levels.put(key.substring(LOGGER_PREFIX.length()), level(settings, key));
             }
         }
-        addError(key, value, "an integer from 1 to " + max);
-        return fallback;
+        return new LogSettings(
+                levels,
+                settings.getChoice("format", "text", "json").equals("json"),
+                settings.getBoolean("file"),
+                settings.getSize("file.size", 0, 1 << 20, Long.MAX_VALUE),
+                settings.getInt("file.count", 1, 20));
     }
 
-    private void addError(String key, String value, String expectation) {
-        errors.add("%s: %s = %s: expected %s".formatted(source, key, value, expectation));
+    private static Level level(ConfigReader settings, String key) {
+        Level level = Level.toLevel(settings.getString(key), null);
+        if (level == null) {
+            throw settings.invalid(key, "TRACE, DEBUG, INFO, WARN, ERROR or OFF");
+        }
+        return level;
     }
 }

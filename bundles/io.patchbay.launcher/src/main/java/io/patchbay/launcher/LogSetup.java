@@ -42,8 +42,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     }
 
     void configure(LoggerContext logging, Path base) {
-        var settings = LogSettings.read(base.resolve("etc/logging.properties"));
-        settings.errors().forEach(System.err::println);
+        var settings = LogSettings.read(base);
         settings.levels().forEach((name, level) -> logging.getLogger(name).setLevel(level));
         Logger root = logging.getLogger(Logger.ROOT_LOGGER_NAME);
         root.addAppender(consoleAppender(settings));
@@ -84,7 +83,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     private SizeBasedTriggeringPolicy<ILoggingEvent> triggeringPolicy(LogSettings settings) {
         var policy = new SizeBasedTriggeringPolicy<ILoggingEvent>();
         policy.setContext(getContext());
-        policy.setMaxFileSize(new FileSize(settings.fileSizeMb() * FileSize.MB_COEFFICIENT));
+        policy.setMaxFileSize(new FileSize(settings.fileSizeBytes()));
         policy.start();
         return policy;
     }

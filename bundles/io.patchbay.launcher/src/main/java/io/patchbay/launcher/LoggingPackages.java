@@ -9,8 +9,8 @@ import java.util.jar.Attributes;
 import java.util.stream.Stream;
 
 /**
- * Exports the launcher's SLF4J packages from the system bundle, so that logging works immediately
- * and no bundle needs service loader weaving.
+ * Exports the launcher's SLF4J and OSGi logging packages from the system bundle, so that logging
+ * works immediately and no bundle needs service loader weaving.
  */
 final class LoggingPackages {
     private static final List<String> PACKAGES =
@@ -25,7 +25,7 @@ final class LoggingPackages {
     static String exports() {
         return Stream.of(version(), LEGACY_API_VERSION)
                 .flatMap(version -> PACKAGES.stream().map(name -> export(name, version)))
-                .collect(joining(","));
+                .collect(joining(",", "", "," + export("org.osgi.service.log", "1.5.0")));
     }
 
     private static String export(String name, String version) {

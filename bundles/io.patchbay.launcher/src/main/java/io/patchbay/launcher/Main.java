@@ -17,8 +17,7 @@ public final class Main {
 
     public static void main(String... arguments) throws Exception {
         String command = arguments.length == 0 ? "run" : arguments[0];
-        LogManager.getLogManager().reset();
-        SLF4JBridgeHandler.install();
+        initializeLogging();
         try {
             switch (command) {
                 case "run" -> Launcher.run(DirectoryLayout.ofSystemProperties());
@@ -34,5 +33,19 @@ public final class Main {
             LoggerFactory.getLogger(Main.class).debug("Startup failed", e);
             System.exit(1);
         }
+    }
+
+    /** Validates the settings first, because Logback ignores the failure of a configurator. */
+    private static void initializeLogging() {
+        try {
+            if (System.getProperty("logback.configurationFile") == null) {
+                LogSettings.read(DirectoryLayout.ofSystemProperties().base());
+            }
+        } catch (ConfigException e) {
+            System.err.println("Patchbay failed to start: " + e.getMessage());
+            System.exit(1);
+        }
+        LogManager.getLogManager().reset();
+        SLF4JBridgeHandler.install();
     }
 }

@@ -19,6 +19,15 @@ record ReadyCheckEvaluator(BundleContext system) {
     /** Returns the reasons why the router is not ready, or an empty list if it is ready. */
     List<String> unmetCondition() {
         List<ServiceReference<?>> evaluated = checks().toList();
+        // Evaluating a check activates its component, which must not race with the bundle's start.
+        Optional<String> starting =
+                evaluated.stream()
+                        .filter(check -> "bundles".equals(check.getProperty("patchbay.ready")))
+                        .findFirst()
+                        .flatMap(this::evaluate);
+        if (starting.isPresent()) {
+            return List.of(starting.get());
+        }
         List<String> pending =
                 evaluated.stream().map(this::evaluate).flatMap(Optional::stream).sorted().toList();
         // A check may have passed only because another one was registered in the meantime.

@@ -23,7 +23,6 @@ class LauncherSettingsTest {
     void usesDefaultsWhenFileIsMissing() {
         LauncherSettings settings = LauncherSettings.read(directory.resolve("none"), name -> null);
 
-        assertThat(settings.features()).containsExactly("kernel", "netty", "core");
         assertThat(settings.drainTimeout()).isEqualTo(Duration.ofSeconds(15));
         assertThat(settings.watchInterval()).isEqualTo(Duration.ofMillis(500));
         assertThat(settings.framework()).isEmpty();
@@ -31,10 +30,8 @@ class LauncherSettingsTest {
 
     @Test
     void readsConfiguredValues() {
-        LauncherSettings settings =
-                read("features = a , b\ndrain.timeout.s = 0\nwatch.interval.ms=100");
+        LauncherSettings settings = read("drain.timeout.s = 0\nwatch.interval.ms=100");
 
-        assertThat(settings.features()).containsExactly("a", "b");
         assertThat(settings.drainTimeout()).isZero();
         assertThat(settings.watchInterval()).isEqualTo(Duration.ofMillis(100));
     }
@@ -43,11 +40,11 @@ class LauncherSettingsTest {
     void expandsEnvironmentVariables() {
         LauncherSettings settings =
                 LauncherSettings.read(
-                        write("drain.timeout.s = $[env:WAIT]\nfeatures = $[env:NONE;default=a],b"),
+                        write("drain.timeout.s = $[env:WAIT]\nport.offset = $[env:NONE;default=7]"),
                         Map.of("WAIT", "3")::get);
 
         assertThat(settings.drainTimeout()).isEqualTo(Duration.ofSeconds(3));
-        assertThat(settings.features()).containsExactly("a", "b");
+        assertThat(settings.portOffset()).isEqualTo(7);
     }
 
     @Test
@@ -68,11 +65,9 @@ class LauncherSettingsTest {
                 "drain.timeout.s = soon | drain.timeout.s = soon: expected an integer from 0 to 3600",
                 "drain.timeout.s = -1   | drain.timeout.s = -1: expected an integer from 0 to 3600",
                 "watch.interval.ms = 1  | watch.interval.ms = 1: expected an integer from 50",
-                "features = a b         | features = a b: expected names separated by commas",
-                "features = ../a/b      | features = ../a/b: expected names",
                 "timeout = 1            | timeout is an unknown key",
-                "features = $[env:X]    | features refers to the unset environment variable X",
-                "features = \\u12       | cannot be read"
+                "port.offset = $[env:X] | port.offset refers to the unset environment variable X",
+                "port.offset = \\u12    | cannot be read"
             })
     void reportsInvalidSetting(String line, String message) {
         assertThatThrownBy(() -> read(line))

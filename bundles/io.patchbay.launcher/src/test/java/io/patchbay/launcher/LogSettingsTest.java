@@ -1,8 +1,11 @@
 package io.patchbay.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
+
+import io.patchbay.api.config.ConfigException;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,11 +24,10 @@ class LogSettingsTest {
     void usesDefaultsWhenFileIsMissing() {
         LogSettings settings = LogSettings.read(directory.resolve("none"));
 
-        assertThat(settings.errors()).isEmpty();
         assertThat(settings.levels()).containsOnlyKeys(Logger.ROOT_LOGGER_NAME);
         assertThat(settings.json()).isFalse();
         assertThat(settings.file()).isTrue();
-        assertThat(settings.fileSizeMb()).isEqualTo(50);
+        assertThat(settings.fileSizeBytes()).isEqualTo(50 << 20);
         assertThat(settings.fileCount()).isEqualTo(10);
     }
 
@@ -38,17 +40,16 @@ class LogSettingsTest {
                         level.io.patchbay = debug
                         format = json
                         file = false
-                        file.size.mb = 5
+                        file.size = 5MiB
                         file.count = 20
                         """);
 
-        assertThat(settings.errors()).isEmpty();
         assertThat(settings.levels())
                 .containsEntry(Logger.ROOT_LOGGER_NAME, Level.WARN)
                 .containsEntry("io.patchbay", Level.DEBUG);
         assertThat(settings.json()).isTrue();
         assertThat(settings.file()).isFalse();
-        assertThat(settings.fileSizeMb()).isEqualTo(5);
+        assertThat(settings.fileSizeBytes()).isEqualTo(5 << 20);
         assertThat(settings.fileCount()).isEqualTo(20);
     }
 
@@ -56,26 +57,23 @@ class LogSettingsTest {
     @CsvSource({
         "level = LOUD, 'TRACE, DEBUG, INFO'",
         "level.io.patchbay = LOUD, 'TRACE, DEBUG, INFO'",
-        "format = xml, json or text",
+        "format = xml, 'one of text, json'",
         "file = yes, true or false",
-        "file.size.mb = 0, an integer from 1 to 99999",
+        "file.size = 0, file.size",
         "file.count = 21, an integer from 1 to 20",
         "file.count = many, an integer from 1 to 20",
-        "levels = INFO, one of level"
+        "levels = INFO, closest valid key"
     })
-    void reportsAndIgnoresInvalidValues(String line, String expectation) throws IOException {
-        LogSettings settings = read(line + "\nlevel.acme = ERROR");
-
-        assertThat(settings.errors())
-                .singleElement()
-                .asString()
-                .contains("logging.properties: " + line + ": expected ", expectation);
-        assertThat(settings.levels())
-                .containsEntry("acme", Level.ERROR)
-                .containsEntry(Logger.ROOT_LOGGER_NAME, Level.INFO);
+    void rejectsInvalidValue(String line, String expectation) {
+        assertThatThrownBy(() -> read(line))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContainingAll("logging.properties: " + line.split(" ")[0], expectation);
     }
 
     private LogSettings read(String text) throws IOException {
-        return LogSettings.read(Files.writeString(directory.resolve("logging.properties"), text));
+        Files.writeString(
+                Files.createDirectory(directory.resolve("etc")).resolve("logging.properties"),
+                text);
+        return LogSettings.read(directory);
     }
 }

@@ -31,6 +31,10 @@ import java.util.stream.Stream;
 class DependencyDirectionTest {
     private static final String WAMP = "io.patchbay.wamp";
     private static final String API = "io.patchbay.api";
+    private static final String DEPLOYER = "io.patchbay.deployer";
+
+    /** Not a bundle. It reads features and checks jars with classes of the deployer. */
+    private static final String LAUNCHER = "io.patchbay.launcher";
 
     /** Bundles that other bundles may depend on. Each may depend on those listed before it. */
     private static final List<String> SHARED_LAYERS =
@@ -89,7 +93,8 @@ class DependencyDirectionTest {
                     "io.patchbay.bridge.kafka",
                     "io.patchbay.bridge.mqtt",
                     "io.patchbay.store.replication",
-                    "io.patchbay.launcher",
+                    DEPLOYER,
+                    LAUNCHER,
                     "io.patchbay.testkit",
                     "io.patchbay.itests.brokers");
 
@@ -206,6 +211,7 @@ class DependencyDirectionTest {
                         .filter(other -> !other.equals(bundle))
                         .filter(other -> !List.of(WAMP, API).contains(other))
                         .filter(other -> !layers.contains(other))
+                        .filter(other -> !(bundle.equals(LAUNCHER) && other.equals(DEPLOYER)))
                         .toList();
         return noClasses()
                 .that(DescribedPredicate.describe(bundle, type -> bundleOf(type).equals(bundle)))

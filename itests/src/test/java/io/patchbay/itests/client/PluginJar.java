@@ -9,10 +9,22 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarInputStream;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
+import java.util.stream.Stream;
 
 /** Creates variants of the shipped plug-in jars with a modified manifest. */
 public final class PluginJar {
     private PluginJar() {}
+
+    /** Returns the path of one of the router's bundles in a distribution. */
+    public static Path shipped(Path home, String bundle) throws IOException {
+        Path connector = home.resolve("connectors").resolve(bundle + ".jar");
+        if (Files.exists(connector)) {
+            return connector;
+        }
+        try (Stream<Path> files = Files.walk(home.resolve("system/io/patchbay").resolve(bundle))) {
+            return files.filter(file -> file.toString().endsWith(".jar")).findFirst().orElseThrow();
+        }
+    }
 
     /** Returns a copy of the jar with one manifest header replaced. */
     public static byte[] withHeader(Path jar, String header, String value) throws IOException {

@@ -67,7 +67,7 @@ class AuthenticationByFilesIT {
 
     @BeforeAll
     static void start() throws IOException {
-        router = RouterProcess.in(folder);
+        router = RouterProcess.in(folder).withDeployed(PASSWORD_BUNDLE, "auth-password");
         Path file = router.etc("realms.json");
         String shipped = Files.readString(file).strip();
         Files.writeString(file, shipped.substring(0, shipped.length() - 1) + REALMS);

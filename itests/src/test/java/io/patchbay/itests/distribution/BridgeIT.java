@@ -22,7 +22,7 @@ class BridgeIT {
     @TempDir private Path folder;
 
     private RouterProcess router(WebhookServer server) throws IOException {
-        RouterProcess router = RouterProcess.in(folder);
+        RouterProcess router = RouterProcess.in(folder).withDeployed(CONNECTOR, "webhook");
         Files.writeString(
                 router.etc("bridges.json"),
                 """

@@ -30,7 +30,7 @@ class CheckIT {
         deployBundleImporting("acme.codec");
 
         assertThat(check(base, 1))
-                .contains("door.jar (bundle door 1.0.0) cannot run: it needs package acme.codec,")
+                .contains("door.jar cannot run: it needs package acme.codec,")
                 .contains(" 1 cannot run");
     }
 

@@ -43,7 +43,11 @@ class HotDeployByFilesIT {
 
     @BeforeAll
     static void start() throws IOException {
-        router = RouterProcess.in(folder, "-Dio.netty.leakDetection.level=paranoid").start();
+        router =
+                RouterProcess.in(folder, "-Dio.netty.leakDetection.level=paranoid")
+                        .withDeployed(CBOR, "cbor")
+                        .withDeployed(WEB_SOCKET, "websocket")
+                        .start();
     }
 
     @AfterAll

@@ -4,6 +4,8 @@ import static org.awaitility.Awaitility.await;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.patchbay.itests.client.PluginJar;
+
 import org.awaitility.core.ConditionFactory;
 import org.awaitility.core.ConditionTimeoutException;
 
@@ -17,6 +19,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -164,12 +167,22 @@ public final class RouterProcess implements AutoCloseable {
         return base.resolve("deploy").resolve(bundle + ".jar");
     }
 
-    /** Returns the path of a plug-in's original jar in the distribution. */
-    public Path shipped(String bundle) {
-        Path connector = home.resolve("connectors").resolve(bundle + ".jar");
-        return Files.exists(connector)
-                ? connector
-                : home.resolve("deploy").resolve(bundle + ".jar");
+    /** Returns the path of a bundle's original jar in the distribution. */
+    public Path shipped(String bundle) throws IOException {
+        return PluginJar.shipped(home, bundle);
+    }
+
+    /** Enables or disables a feature that {@code features.properties} does not set yet. */
+    public RouterProcess withFeature(String feature, boolean enabled) throws IOException {
+        String line = feature + " = " + enabled + "\n";
+        Files.writeString(etc("features.properties"), line, StandardOpenOption.APPEND);
+        return this;
+    }
+
+    /** Runs a bundle from {@code deploy/} instead of its feature, so that it can be undeployed. */
+    public RouterProcess withDeployed(String bundle, String feature) throws IOException {
+        deploy(bundle);
+        return withFeature(feature, false);
     }
 
     /** Deploys the original jar of a plug-in. */

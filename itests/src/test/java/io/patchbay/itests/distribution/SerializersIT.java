@@ -78,6 +78,9 @@ class SerializersIT {
     @BeforeAll
     static void start() throws IOException {
         router = RouterProcess.in(folder);
+        for (String feature : List.of("bert", "flatbuffers", "ubjson")) {
+            router.withFeature(feature, true);
+        }
         Path file = router.etc("realms.json");
         String shipped = Files.readString(file).strip();
         Files.writeString(file, shipped.substring(0, shipped.length() - 1) + REALMS);

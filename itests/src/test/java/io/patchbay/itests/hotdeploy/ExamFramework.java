@@ -7,8 +7,8 @@ import static org.ops4j.pax.exam.CoreOptions.systemPackage;
 import static org.ops4j.pax.exam.CoreOptions.systemTimeout;
 import static org.ops4j.pax.exam.CoreOptions.vmOption;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.patchbay.deployer.feature.Feature;
+import io.patchbay.deployer.feature.FeatureCatalog;
 
 import org.ops4j.pax.exam.ExamSystem;
 import org.ops4j.pax.exam.Option;
@@ -31,16 +31,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * An OSGi framework in a separate process, assembled by Pax Exam from the distribution: the bundles
- * of its features at their start levels, followed by the plug-ins in {@code deploy/}.
+ * An OSGi framework in a separate process, assembled by Pax Exam from the platform bundles of the
+ * distribution. The deployer installs the default features and watches {@code deploy/} in the base
+ * directory, as in a router. Files that a test creates in the base directory beforehand are kept.
  */
 final class ExamFramework implements AutoCloseable {
     private static final String ANY_PORT = "host = 127.0.0.1\nport = 0\n";
 
-    /**
-     * The highest start level that Pax Exam reaches. Feature bundles with higher levels start just
-     * before the plug-ins.
-     */
+    /** The highest start level that Pax Exam reaches. */
     private static final int LAST_LEVEL = 5;
 
     private static final int TIMEOUT_MS = 60_000;
@@ -65,10 +63,12 @@ final class ExamFramework implements AutoCloseable {
         for (Class<?> type : probes) {
             builder.addTests(type, tests(type));
         }
+        builder.addTests(ReadinessProbe.class, tests(ReadinessProbe.class));
         probe = builder.build();
         container = PaxExamRuntime.createContainer(system);
         container.start();
         container.installProbe(probe.getStream());
+        call("awaitReady");
     }
 
     private static Method[] tests(Class<?> type) {
@@ -113,10 +113,12 @@ final class ExamFramework implements AutoCloseable {
 
     private void configure() throws IOException {
         Path etc = Files.createDirectories(base.resolve("etc"));
-        Files.copy(distribution.resolve("etc/realms.json"), etc.resolve("realms.json"));
-        Files.copy(
-                distribution.resolve("etc/io.patchbay.transport.websocket.cfg"),
-                etc.resolve("io.patchbay.transport.websocket.cfg"));
+        for (String name : List.of("realms.json", "io.patchbay.transport.websocket.cfg")) {
+            if (Files.notExists(etc.resolve(name))) {
+                Files.copy(distribution.resolve("etc").resolve(name), etc.resolve(name));
+            }
+        }
+        Files.createDirectories(base.resolve("deploy"));
         for (String listener :
                 List.of("http-admin", "http-public", "transport.rawsocket-default")) {
             Files.writeString(etc.resolve("io.patchbay." + listener + ".cfg"), ANY_PORT);
@@ -125,15 +127,11 @@ final class ExamFramework implements AutoCloseable {
 
     private List<Option> options() throws IOException {
         var options = new ArrayList<Option>();
-        for (String feature : List.of("kernel", "netty", "core")) {
-            JsonNode json =
-                    new ObjectMapper()
-                            .readTree(
-                                    distribution.resolve("features/" + feature + ".json").toFile());
-            json.get("bundles").forEach(bundle -> options.add(kernelBundle(bundle)));
-        }
-        for (Path jar : jars("deploy")) {
-            options.add(bundle(jar.toUri().toString()).startLevel(LAST_LEVEL));
+        var catalog = new FeatureCatalog(distribution);
+        for (Feature.Entry entry : catalog.bundles(catalog.withDependencies(List.of("platform")))) {
+            UrlProvisionOption option = bundle(entry.jar().toUri().toString());
+            option.startLevel(Math.min(entry.startLevel(), LAST_LEVEL - 1));
+            options.add(entry.artifact().endsWith("native-epoll") ? option.noStart() : option);
         }
         for (String type :
                 List.of(
@@ -157,8 +155,9 @@ final class ExamFramework implements AutoCloseable {
                 List.of(
                         systemTimeout(TIMEOUT_MS),
                         frameworkProperty("patchbay.base").value(base.toString()),
-                        frameworkProperty(Plugins.FOLDER_PROPERTY)
-                                .value(distribution.resolve("deploy").toString()),
+                        frameworkProperty("patchbay.home").value(distribution.toString()),
+                        frameworkProperty("org.osgi.framework.bsnversion").value("multiple"),
+                        frameworkProperty("felix.fileinstall.poll").value("20"),
                         frameworkProperty("felix.fileinstall.dir")
                                 .value(base.resolve("etc").toString()),
                         frameworkProperty("felix.fileinstall.noInitialDelay").value("true"),
@@ -168,22 +167,6 @@ final class ExamFramework implements AutoCloseable {
                 .filter(option -> !option.isEmpty())
                 .forEach(option -> options.add(vmOption(option)));
         return options;
-    }
-
-    private UrlProvisionOption kernelBundle(JsonNode bundle) {
-        String[] id = bundle.get("id").asText().split(":");
-        String version = id[id.length - 1];
-        String name = id[1] + "-" + version + (id.length == 5 ? "-" + id[3] : "") + ".jar";
-        Path jar =
-                distribution
-                        .resolve("system")
-                        .resolve(id[0].replace('.', '/'))
-                        .resolve(id[1])
-                        .resolve(version)
-                        .resolve(name);
-        int level = Math.min(bundle.get("start-level").asInt(), LAST_LEVEL - 1);
-        UrlProvisionOption option = bundle(jar.toUri().toString()).startLevel(level);
-        return id.length == 5 ? option.noStart() : option;
     }
 
     private String logback() throws IOException {

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** Installs, updates and removes plug-ins in a running router without affecting other sessions. */
@@ -38,6 +39,18 @@ class HotDeployIT {
     @BeforeAll
     static void start() throws Exception {
         Path distribution = Path.of(System.getProperty("patchbay.distribution"));
+        Plugins.deployInsteadOfFeatures(
+                distribution,
+                base,
+                Map.of(
+                        "cbor",
+                        Plugins.CBOR,
+                        "auth-anonymous",
+                        Plugins.ANONYMOUS,
+                        "rawsocket",
+                        Plugins.RAW_SOCKET,
+                        "websocket",
+                        Plugins.WEB_SOCKET));
         framework = new ExamFramework(distribution, base, HotDeployProbe.class, CyclesProbe.class);
     }
 

@@ -3,28 +3,31 @@ package io.patchbay.itests.hotdeploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.patchbay.api.deploy.Deployment;
 import io.patchbay.api.transport.Transport;
 import io.patchbay.itests.client.PluginJar;
 
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.BundleException;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.wiring.BundleWiring;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.ref.WeakReference;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
-/** Installs, updates and uninstalls plug-ins from inside the running framework. */
+/** Changes the jars in {@code deploy/} from inside the framework, and waits for the deployer. */
 final class Plugins {
     static final String CBOR = "io.patchbay.serializer.cbor";
     static final String ANONYMOUS = "io.patchbay.auth.anonymous";
@@ -32,9 +35,6 @@ final class Plugins {
     static final String WEB_SOCKET = "io.patchbay.transport.websocket";
     static final String RAW_SOCKET_LISTENER = "rawsocket-default";
     static final String WEB_SOCKET_LISTENER = "http-public";
-
-    /** The framework property that names the directory of the plug-in jars. */
-    static final String FOLDER_PROPERTY = "patchbay.itests.plugins";
 
     /**
      * The class loaders of uninstalled and updated bundles, shared by all tests in the framework.
@@ -49,34 +49,57 @@ final class Plugins {
         this.context = context;
     }
 
-    void remove(String name) {
-        Bundle bundle = find(name).orElseThrow();
-        REMOVED_LOADERS.add(loader(bundle));
-        try {
-            bundle.uninstall();
-        } catch (BundleException e) {
-            throw new IllegalStateException(e);
+    /** Prepares a base directory in which the given bundles run from {@code deploy/}. */
+    static void deployInsteadOfFeatures(
+            Path distribution, Path base, Map<String, String> bundlesByFeature) throws IOException {
+        Path deploy = Files.createDirectories(base.resolve("deploy"));
+        var selection = new StringBuilder();
+        for (var entry : bundlesByFeature.entrySet()) {
+            selection.append(entry.getKey()).append(" = false\n");
+            String name = entry.getValue();
+            Files.copy(PluginJar.shipped(distribution, name), deploy.resolve(name + ".jar"));
         }
+        Path etc = Files.createDirectories(base.resolve("etc"));
+        Files.writeString(etc.resolve("features.properties"), selection);
+    }
+
+    void remove(String name) {
+        change(name, () -> Files.delete(deployed(name)));
     }
 
     void add(String name) {
-        try {
-            context.installBundle(jar(name).toUri().toString()).start();
-        } catch (BundleException e) {
-            throw new IllegalStateException(e);
-        }
+        change(name, () -> write(name, Files.readAllBytes(shipped(name))));
     }
 
-    /** Updates a plug-in to a higher version. */
+    /** Updates a bundle to a higher version. */
     void update(String name) {
-        Bundle bundle = find(name).orElseThrow();
-        REMOVED_LOADERS.add(loader(bundle));
+        change(name, () -> write(name, PluginJar.withVersion(shipped(name), "0.2." + ++updates)));
+    }
+
+    @FunctionalInterface
+    private interface FileChange {
+        void apply() throws IOException;
+    }
+
+    private void change(String name, FileChange change) {
+        Optional<Bundle> before = find(name);
+        before.ifPresent(bundle -> REMOVED_LOADERS.add(loader(bundle)));
         try {
-            byte[] changed = PluginJar.withVersion(jar(name), "0.2." + ++updates);
-            bundle.update(new ByteArrayInputStream(changed));
-        } catch (BundleException | IOException e) {
-            throw new IllegalStateException(e);
+            change.apply();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
+        await().atMost(Duration.ofSeconds(60))
+                .pollInterval(Duration.ofMillis(5))
+                .until(
+                        () ->
+                                !find(name).equals(before)
+                                        && context.getServiceReference(Deployment.class) == null);
+    }
+
+    private void write(String name, byte[] jar) throws IOException {
+        Path temporary = Files.write(deployed(name).resolveSibling(name + ".tmp"), jar);
+        Files.move(temporary, deployed(name), StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** Reinstalls a plug-in if it is missing. */
@@ -106,13 +129,18 @@ final class Plugins {
         return new WeakReference<>(bundle.adapt(BundleWiring.class).getClassLoader());
     }
 
-    private Path jar(String name) {
-        return Path.of(context.getProperty(FOLDER_PROPERTY)).resolve(name + ".jar");
+    private Path shipped(String name) throws IOException {
+        return PluginJar.shipped(Path.of(context.getProperty("patchbay.home")), name);
+    }
+
+    private Path deployed(String name) {
+        return Path.of(context.getProperty("patchbay.base"), "deploy", name + ".jar");
     }
 
     private Optional<Bundle> find(String name) {
         return Arrays.stream(context.getBundles())
                 .filter(bundle -> name.equals(bundle.getSymbolicName()))
+                .filter(bundle -> bundle.getState() == Bundle.ACTIVE)
                 .findFirst();
     }
 

@@ -20,7 +20,9 @@ public enum Action {
     /** A user requests tickets of a given kind. */
     ISSUE("bondy.issue"),
     /** A user revokes tickets of a given kind that were issued to other users. */
-    REVOKE("bondy.revoke");
+    REVOKE("bondy.revoke"),
+    /** A user calls a management procedure that installs, removes or rolls back a bundle. */
+    DEPLOY("patchbay.deploy");
 
     private final String permission;
 

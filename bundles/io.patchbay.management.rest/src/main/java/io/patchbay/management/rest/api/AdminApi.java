@@ -3,6 +3,7 @@ package io.patchbay.management.rest.api;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
+import io.patchbay.api.http.RequestHandling;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.WampException;
@@ -54,6 +55,15 @@ public final class AdminApi implements HttpRoute {
         return "/*";
     }
 
+    /** Reads the large body of an upload only after the client has authenticated. */
+    @Override
+    public RequestHandling handling(HttpRequest head) {
+        Match<AdminOperation> match = AdminOperations.find(pathOf(head)).get(head.method());
+        return match != null && match.endpoint().takesJar()
+                ? RequestHandling.streamed(this).withBodyLimit(ArgumentSource.Jar.MAX_BYTES)
+                : RequestHandling.aggregated(this);
+    }
+
     @Override
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
         try {
@@ -70,7 +80,6 @@ public final class AdminApi implements HttpRoute {
             return CompletableFuture.completedStage(JsonResponse.of(200, AdminOpenApi.document()));
         }
         if (path.equals(GenericCallRequest.PATH) && request.method().equals("POST")) {
-
             return runInSession(
                     request, session -> GenericCallRequest.of(request).execute(session));
         }
@@ -114,18 +123,28 @@ public final class AdminApi implements HttpRoute {
     }
 
     private CompletionStage<HttpResponse> serve(Match<AdminOperation> match, HttpRequest request) {
-
         AdminOperation operation = match.endpoint();
         var bindings = new HashMap<>(match.bindings());
         bindings.replaceAll((name, value) -> PercentEncoding.decode(value));
-        Uri procedure = Uri.of(operation.procedure());
         return runInSession(
                 request,
-                session -> {
-                    Payload payload = new ArgumentBinder(operation, bindings, request).payload();
-                    return session.call(procedure, DEFAULT_CALL_OPTIONS, payload)
-                            .thenApply(result -> response(operation, request, result));
-                });
+                session ->
+                        readBody(operation, request)
+                                .thenApply(whole -> new ArgumentBinder(operation, bindings, whole))
+                                .thenCompose(binder -> call(session, operation, binder.payload()))
+                                .thenApply(result -> response(operation, request, result)));
+    }
+
+    private static CompletionStage<HttpRequest> readBody(
+            AdminOperation operation, HttpRequest request) {
+        return operation.takesJar()
+                ? request.exchange().readBody().thenApply(request::withBody)
+                : CompletableFuture.completedStage(request);
+    }
+
+    private static CompletionStage<Payload> call(
+            LocalSession session, AdminOperation operation, Payload arguments) {
+        return session.call(Uri.of(operation.procedure()), DEFAULT_CALL_OPTIONS, arguments);
     }
 
     private static AdminApiException authenticationRequired() {

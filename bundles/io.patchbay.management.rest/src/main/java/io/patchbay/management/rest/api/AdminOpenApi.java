@@ -106,6 +106,9 @@ final class AdminOpenApi {
         }
         if (operation.schema() != null) {
             definition.put("requestBody", body(operation.schema()));
+        } else if (operation.takesJar()) {
+            Object content = object(ArgumentSource.Jar.MEDIA_TYPE, object());
+            definition.put("requestBody", object("required", true, "content", content));
         }
         definition.put("x-wamp-procedure", operation.procedure());
         definition.put(

@@ -48,6 +48,15 @@ record AdminOperation(
         return with(new Body()).schema(schemaName);
     }
 
+    /** Returns a copy that passes a binary body as the next argument. */
+    AdminOperation jar() {
+        return with(new ArgumentSource.Jar());
+    }
+
+    boolean takesJar() {
+        return inputs.contains(new ArgumentSource.Jar());
+    }
+
     /** Returns a copy that passes a required body field as the next argument. */
     AdminOperation bodyField(String... names) {
         return with(new BodyField(List.of(names), true));

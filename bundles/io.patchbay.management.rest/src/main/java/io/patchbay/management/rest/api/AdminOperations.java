@@ -54,6 +54,7 @@ final class AdminOperations {
         all.addAll(backups());
         all.addAll(bridges());
         all.addAll(cluster());
+        all.addAll(bundles());
         return List.copyOf(all);
     }
 
@@ -290,6 +291,21 @@ final class AdminOperations {
                         "bondy.cluster.forget",
                         "Remove a dead node from the cluster"),
                 post("/services/leave_cluster", "bondy.cluster.leave", "Leave the cluster"));
+    }
+
+    private static List<AdminOperation> bundles() {
+        String bundle = "/bundles/:bundle";
+        String feature = "/features/:feature";
+        return List.of(
+                get("/bundles", "bondy.bundle.list", "List the bundles of this node"),
+                post("/bundles", "bondy.bundle.install", "Install or update a bundle").jar(),
+                get(bundle, "bondy.bundle.get", "List the versions of a bundle"),
+                delete(bundle, "bondy.bundle.remove", "Remove the deployed jars of a bundle"),
+                post(bundle + "/rollback", "bondy.bundle.rollback", "Restore the previous version"),
+                get("/cluster/bundles", "bondy.cluster.bundle.list", "Compare the nodes' bundles"),
+                get("/features", "bondy.feature.list", "List the features"),
+                put(feature, "bondy.feature.install", "Install a feature"),
+                delete(feature, "bondy.feature.uninstall", "Uninstall a feature"));
     }
 
     private static List<AdminOperation> bridges() {

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
 
@@ -28,29 +27,27 @@ final class ArgumentBinder {
         this.operation = operation;
         this.bindings = bindings;
         this.request = request;
-        this.body = operation.schema() == null ? requireEmptyBody(request) : parseBody(request);
+        if (operation.takesJar()) {
+            requireContentType(request, ArgumentSource.Jar.MEDIA_TYPE);
+        } else if (operation.schema() == null && request.body().length > 0) {
+            throw AdminApiException.invalid("this operation does not accept a request body");
+        }
+        this.body = operation.schema() == null ? Map.of() : parseBody(request);
         checkQuery();
     }
 
-    private static Map<?, ?> requireEmptyBody(HttpRequest request) {
-        if (request.body().length > 0) {
-            throw AdminApiException.invalid("this operation does not accept a request body");
+    /** Requiring a type that forms cannot send forces a preflight for cross-origin requests. */
+    private static void requireContentType(HttpRequest request, String expected) {
+        String type = String.join(",", request.headers().getOrDefault("content-type", List.of()));
+        if (!type.split(";")[0].strip().equalsIgnoreCase(expected)) {
+            String message = "content-type is '" + type + "', expected " + expected;
+            throw new AdminApiException(415, "bondy.error.invalid_data", message);
         }
-        return Map.of();
     }
 
-    /**
-     * Parses the body as a JSON object. Requiring {@code application/json} forces a CORS preflight
-     * for cross-origin requests.
-     */
+    /** Parses the body as a JSON object. */
     static Map<?, ?> parseBody(HttpRequest request) {
-        String type = String.join(",", request.headers().getOrDefault("content-type", List.of()));
-        if (!type.split(";")[0].strip().toLowerCase(Locale.ROOT).equals("application/json")) {
-            throw new AdminApiException(
-                    415,
-                    "bondy.error.invalid_data",
-                    "content-type is '" + type + "', expected application/json");
-        }
+        requireContentType(request, "application/json");
         try {
             if (Json.readUntrusted(request.body()) instanceof Map<?, ?> object) {
                 return object;
@@ -93,6 +90,7 @@ final class ArgumentBinder {
             case ArgumentSource.PathParamAsId path -> parseId(path.name());
             case ArgumentSource.QueryParam query -> requiredParameter(query.name());
             case ArgumentSource.QueryObject query -> queryObject(query.name());
+            case ArgumentSource.Jar jar -> request.body();
             case ArgumentSource.Body entireBody -> body;
             case ArgumentSource.BodyField field -> bodyField(field);
         };

@@ -22,6 +22,12 @@ sealed interface ArgumentSource {
     /** A body field, read from the first of these names that is present. */
     record BodyField(List<String> names, boolean isRequired) implements ArgumentSource {}
 
+    /** The entire body, which is a jar of up to {@link #MAX_BYTES}. */
+    record Jar() implements ArgumentSource {
+        static final String MEDIA_TYPE = "application/java-archive";
+        static final int MAX_BYTES = 48 << 20;
+    }
+
     /** The entire body, which must be a JSON object. */
     record Body() implements ArgumentSource {}
 }

@@ -1,0 +1,74 @@
+package io.patchbay.deployer;
+
+import io.patchbay.deployer.framework.ComponentInspector.Component;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * The state of a bundle or jar. Text that does not apply is empty.
+ *
+ * @param source {@code platform}, {@code feature} or {@code deploy/<file>}
+ * @param reason why the bundle or one of its components is not active
+ * @param provides the registered services
+ */
+record BundleStatus(
+        String name,
+        String version,
+        String source,
+        String checksum,
+        State state,
+        String reason,
+        List<String> provides,
+        List<Component> components) {
+
+    enum State {
+        /** Running, and no component has failed or is waiting. */
+        ACTIVE,
+        /** Running, but a component is waiting for a service. */
+        WAITING,
+        /** Running, but a component has failed or rejected its configuration. */
+        FAILED,
+        /** About to be started. */
+        DEPLOYING,
+        /** Not running, because another jar of the bundle takes precedence. */
+        SUPERSEDED,
+        /** Not running, because it is invalid, does not resolve or failed to start. */
+        REJECTED,
+        /** Abandoned, because its activation or deactivation has not returned. */
+        BLOCKED
+    }
+
+    boolean isRunning() {
+        return state == State.ACTIVE || state == State.WAITING || state == State.FAILED;
+    }
+
+    static String label(Enum<?> state) {
+        return state.name().toLowerCase(Locale.ROOT);
+    }
+
+    Map<String, Object> toJson() {
+        var json = new LinkedHashMap<String, Object>();
+        json.put("name", name);
+        json.put("version", version);
+        json.put("state", label(state));
+        json.put("reason", reason);
+        json.put("source", source);
+        json.put("sha256", checksum);
+        json.put("provides", provides);
+        json.put("components", components.stream().map(BundleStatus::toJson).toList());
+        json.values().removeIf(""::equals);
+        return json;
+    }
+
+    private static Map<String, Object> toJson(Component component) {
+        var json = new LinkedHashMap<String, Object>();
+        json.put("name", component.name());
+        json.put("state", label(component.state()));
+        json.put("reason", component.reason());
+        json.values().removeIf(""::equals);
+        return json;
+    }
+}

@@ -1,0 +1,169 @@
+package io.patchbay.deployer;
+
+import io.patchbay.deployer.framework.BundleResolver;
+import io.patchbay.deployer.framework.BundleRunner;
+import io.patchbay.deployer.framework.BundleRunner.BlockedException;
+import io.patchbay.deployer.framework.ComponentInspector;
+import io.patchbay.deployer.framework.ComponentInspector.Component;
+import io.patchbay.deployer.framework.ComponentInspector.State;
+import io.patchbay.deployer.repository.InvalidBundleException;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
+
+/**
+ * Installs, replaces or removes one bundle: resolves the new version, stops the current one, starts
+ * the new one and checks its components. If the new version fails, the current one is restarted.
+ * Methods block for up to the timeout per step.
+ */
+record BundleTransaction(
+        BundleResolver resolver,
+        BundleRunner runner,
+        ComponentInspector inspector,
+        Duration timeout) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BundleTransaction.class);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
+    /** The result of a transaction. */
+    sealed interface Result {}
+
+    /** The new version runs, and the previous one is uninstalled. */
+    record Committed() implements Result {}
+
+    /** The new version does not resolve. The current one was not touched. */
+    record Unresolved(String reason) implements Result {}
+
+    /** The current version is a singleton that has not stopped, so no other version may start. */
+    record SingletonBlocked() implements Result {}
+
+    /**
+     * The new version failed to start.
+     *
+     * @param isRestored whether the previous version runs again
+     */
+    record Failed(String reason, @Nullable Throwable cause, boolean isRestored) implements Result {}
+
+    Result remove(InstalledBundle current) throws InterruptedException {
+        boolean isBlocked = !stop(current.bundle()) && BundleResolver.isSingleton(current.bundle());
+        runner.uninstall(current.bundle());
+        return isBlocked ? new SingletonBlocked() : new Committed();
+    }
+
+    /**
+     * @param dependents selects the bundles that must still resolve with the new version
+     */
+    Result deploy(
+            @Nullable InstalledBundle current, InstalledBundle next, Predicate<Bundle> dependents)
+            throws InterruptedException {
+        try {
+            resolver.resolve(next.bundle());
+            if (current != null) {
+                resolver.checkDependents(current.bundle(), next.bundle(), dependents);
+            }
+        } catch (InvalidBundleException e) {
+            runner.uninstall(next.bundle());
+            return new Unresolved(e.getMessage());
+        }
+        return current == null ? install(next) : replace(current, next);
+    }
+
+    private Result install(InstalledBundle next) throws InterruptedException {
+        Failed failure = start(next, null);
+        return failure == null ? new Committed() : failure;
+    }
+
+    private Result replace(InstalledBundle current, InstalledBundle next)
+            throws InterruptedException {
+        List<Component> before = inspector.components(current.bundle());
+        boolean isStopped = stop(current.bundle());
+        if (!isStopped && BundleResolver.isSingleton(current.bundle())) {
+            runner.uninstall(next.bundle());
+            return new SingletonBlocked();
+        }
+        Failed failure = start(next, before);
+        if (failure == null) {
+            runner.uninstall(current.bundle());
+            return new Committed();
+        }
+        boolean isRestored = isStopped && start(current, null) == null;
+        return new Failed(failure.reason(), failure.cause(), isRestored);
+    }
+
+    /**
+     * Starts a bundle, or uninstalls it and returns the failure. The jars of features are trusted:
+     * there is no other version to fall back to, so a slow or failed component is only reported.
+     *
+     * @param before the components of the version that it replaces, or null
+     */
+    private @Nullable Failed start(InstalledBundle next, @Nullable List<Component> before)
+            throws InterruptedException {
+        Bundle bundle = next.bundle();
+        Failed failure;
+        try {
+            runner.start(bundle, next.jar().isShipped() ? null : timeout);
+            Component failed = next.jar().isShipped() ? null : awaitComponents(bundle, before);
+            if (failed == null) {
+                return null;
+            }
+            failure = new Failed(failed.toString(), null, false);
+            stop(bundle);
+        } catch (ExecutionException e) {
+            failure = new Failed("its activation failed: " + e.getCause(), e.getCause(), false);
+        } catch (BlockedException e) {
+            failure = new Failed(String.valueOf(e.getMessage()), e, false);
+        }
+        runner.uninstall(bundle);
+        return failure;
+    }
+
+    /**
+     * Returns a component that has failed, or that was active in the previous version and is still
+     * waiting for a service after the timeout. Without a previous version, a misconfigured
+     * component is tolerated, because it starts once the operator corrects its file.
+     */
+    private @Nullable Component awaitComponents(Bundle bundle, @Nullable List<Component> before)
+            throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        while (true) {
+            Component waiting = null;
+            for (Component component : inspector.components(bundle)) {
+                State state = component.state();
+                if (state == State.FAILED || (state == State.MISCONFIGURED && before != null)) {
+                    return component;
+                } else if (state == State.UNSATISFIED
+                        && before != null
+                        && before.contains(new Component(component.name(), State.ACTIVE, ""))) {
+                    waiting = component;
+                }
+            }
+            if (waiting == null || System.nanoTime() - deadline > 0) {
+                return waiting;
+            }
+            Thread.sleep(POLL_INTERVAL);
+        }
+    }
+
+    /** Returns false if the bundle did not stop in time and was abandoned. */
+    private boolean stop(Bundle bundle) throws InterruptedException {
+        try {
+            runner.stop(bundle, timeout);
+            return true;
+        } catch (BlockedException e) {
+            LOG.error(
+                    "Abandoned bundle {} {}: {}",
+                    bundle.getSymbolicName(),
+                    bundle.getVersion(),
+                    e.getMessage(),
+                    e);
+            return false;
+        }
+    }
+}

@@ -1,0 +1,135 @@
+package io.patchbay.deployer;
+
+import io.patchbay.api.cluster.ClusterProtocol;
+import io.patchbay.api.cluster.Node;
+import io.patchbay.api.transport.CloseReason;
+import io.patchbay.api.transport.Connection;
+import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.json.InvalidJsonException;
+import io.patchbay.json.Json;
+import io.patchbay.wamp.Uri;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Exchanges the list of running bundles with the other nodes, to find differences. Each message is
+ * the sender's complete inventory: a JSON object with the version and checksum by symbolic name.
+ * Thread-safe.
+ */
+final class ClusterInventory implements ClusterProtocol {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterInventory.class);
+
+    private final Set<Channel> channels = ConcurrentHashMap.newKeySet();
+    private volatile Map<String, Object> local = Map.of();
+
+    @Override
+    public String name() {
+        return "bundles";
+    }
+
+    @Override
+    public ConnectionHandler open(Connection connection, Node node, int index) {
+        var channel = new Channel(connection, node.name());
+        channels.add(channel);
+        channel.send();
+        return channel;
+    }
+
+    /** Sends the running bundles to the other nodes if they have changed. */
+    void update(List<BundleStatus> bundles) {
+        var inventory = new TreeMap<String, Object>();
+        for (BundleStatus bundle : bundles) {
+            if (bundle.isRunning()) {
+                var build = new TreeMap<>(bundle.toJson());
+                build.keySet().retainAll(Set.of("version", "sha256"));
+                inventory.put(bundle.name(), build);
+            }
+        }
+        if (!inventory.equals(local)) {
+            local = inventory;
+            channels.forEach(Channel::send);
+        }
+    }
+
+    /** Returns the compared nodes and, for each bundle that differs, what each node runs. */
+    Map<String, Object> compare(String localNode) {
+        var inventories = new TreeMap<String, Map<?, ?>>();
+        inventories.put(localNode, local);
+        channels.forEach(channel -> inventories.put(channel.node, channel.inventory));
+        inventories.values().removeIf(Map::isEmpty);
+        var names = new TreeSet<String>();
+        inventories
+                .values()
+                .forEach(bundles -> bundles.keySet().forEach(name -> names.add("" + name)));
+        var differences = new ArrayList<Object>();
+        for (String name : names) {
+            var builds = new LinkedHashMap<String, Object>();
+            inventories.forEach((node, bundles) -> builds.put(node, bundles.get(name)));
+            if (builds.values().stream().distinct().count() > 1) {
+                differences.add(Map.of("name", name, "nodes", builds));
+            }
+        }
+        return Map.of("nodes", List.copyOf(inventories.keySet()), "differences", differences);
+    }
+
+    private final class Channel implements ConnectionHandler {
+        private final Connection connection;
+        private final String node;
+        private volatile Map<?, ?> inventory = Map.of();
+
+        Channel(Connection connection, String node) {
+            this.connection = connection;
+            this.node = node;
+        }
+
+        void send() {
+            connection.loop().execute(this::write);
+        }
+
+        private void write() {
+            byte[] message = Json.write(local);
+            connection.send(message, message.length, message, 0, 0);
+        }
+
+        @Override
+        public void receive(byte[] data, int offset, int length) {
+            try {
+                byte[] message = Arrays.copyOfRange(data, offset, offset + length);
+                inventory = Json.readUntrusted(message) instanceof Map<?, ?> map ? map : Map.of();
+            } catch (InvalidJsonException e) {
+                LOG.warn("Ignoring the invalid bundle list of node {}: {}", node, e.getMessage());
+            }
+        }
+
+        @Override
+        public void onProtocolViolation(String message) {
+            // Never called on cluster channels.
+        }
+
+        @Override
+        public void drained() {
+            // Messages are small and rare.
+        }
+
+        @Override
+        public void shutDown(Uri reason) {
+            connection.close(CloseReason.NORMAL);
+        }
+
+        @Override
+        public void closed() {
+            channels.remove(this);
+        }
+    }
+}

@@ -1,0 +1,478 @@
+package io.patchbay.deployer;
+
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.deploy.Deployment;
+import io.patchbay.deployer.BundleTransaction.Failed;
+import io.patchbay.deployer.BundleTransaction.Result;
+import io.patchbay.deployer.BundleTransaction.SingletonBlocked;
+import io.patchbay.deployer.BundleTransaction.Unresolved;
+import io.patchbay.deployer.feature.Feature;
+import io.patchbay.deployer.feature.FeatureCatalog;
+import io.patchbay.deployer.feature.FeatureSelection;
+import io.patchbay.deployer.framework.BundleResolver;
+import io.patchbay.deployer.framework.BundleRunner;
+import io.patchbay.deployer.framework.ComponentInspector;
+import io.patchbay.deployer.repository.BundleJar;
+import io.patchbay.deployer.repository.BundleRepository;
+import io.patchbay.deployer.repository.InvalidBundleException;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleEvent;
+import org.osgi.framework.ServiceRegistration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+
+/**
+ * Reconciles the running bundles with the {@link BundleRepository}.
+ *
+ * <p>A coordinator thread compares the two whenever something changes, and runs one {@link
+ * BundleTransaction} per difference, in start order. Each transaction has its own thread, so the
+ * coordinator can move on while a plug-in hangs. The state, including the repository, is guarded by
+ * this object's monitor, which is never held while code of another bundle starts or stops.
+ */
+final class Deployer {
+    private static final Logger LOG = LoggerFactory.getLogger(Deployer.class);
+
+    /** Plug-ins start after the router's services and before its listeners open. */
+    private static final int PLUGIN_START_LEVEL = 40;
+
+    /** How long a plug-in may delay other deployments, startup or shutdown. */
+    private static final Duration PLUGIN_GRACE = Duration.ofSeconds(3);
+
+    /** A planned transaction. At least one of the two bundles is present. */
+    private record Change(
+            String name, @Nullable InstalledBundle current, @Nullable InstalledBundle next) {}
+
+    private final BundleContext context;
+    private final FeatureCatalog catalog;
+    private final FeatureSelection selection;
+    private final BundleRepository repository;
+    private final BundleResolver resolver;
+    private final BundleRunner runner;
+    private final ComponentInspector inspector;
+    private final DeploymentLog log;
+    private final Supplier<Duration> timeout;
+    private final Semaphore wakeUp = new Semaphore(0);
+
+    private final Map<String, InstalledBundle> running = new TreeMap<>();
+    private final Map<String, Change> changes = new HashMap<>();
+    private final Map<String, Bundle> blockedSingletons = new HashMap<>();
+    private final Set<String> rollbacks = new HashSet<>();
+
+    /** The bundles that have not reached their final state, which may take several transactions. */
+    private final Map<String, ServiceRegistration<Deployment>> pending = new HashMap<>();
+
+    /** The last logged reason why a jar does not run, by {@link BundleJar#id}. */
+    private final Map<String, String> reported = new HashMap<>();
+
+    private Set<String> features = Set.of();
+    private Set<String> featureBundles = Set.of();
+    private boolean isStarting = true;
+    private volatile boolean isStopping;
+    private volatile Optional<String> unmetCondition = Optional.of("bundles are starting");
+
+    Deployer(
+            BundleContext context,
+            Path home,
+            Path base,
+            ComponentInspector inspector,
+            DeploymentLog log,
+            Supplier<Duration> timeout)
+            throws IOException {
+        this.context = context;
+        this.catalog = new FeatureCatalog(home);
+        this.selection = new FeatureSelection(catalog, base);
+        this.repository = new BundleRepository(base);
+        this.resolver = new BundleResolver(context);
+        this.runner = new BundleRunner(context, resolver);
+        this.inspector = inspector;
+        this.log = log;
+        this.timeout = timeout;
+        loadFeatures();
+        repository.scan(null, log::rejected);
+    }
+
+    /**
+     * @param onChange called on the coordinator thread when the running bundles may have changed
+     */
+    void start(Runnable onChange) {
+        context.addBundleListener(
+                event -> {
+                    if (event.getType() == BundleEvent.UNINSTALLED) {
+                        wakeUp.release(); // a blocked bundle may have finished
+                    }
+                });
+        wakeUp.release();
+        Thread.ofPlatform().daemon().name("patchbay-deployer").start(() -> coordinate(onChange));
+    }
+
+    /** Applies a change to {@code features.properties} or to a file in {@code deploy/}. */
+    synchronized void fileChanged(String file) throws IOException {
+        if (file.equals(FeatureSelection.FILE_NAME)) {
+            try {
+                loadFeatures();
+            } catch (ConfigException e) {
+                LOG.error("{}; the installed features are unchanged", e.getMessage());
+            }
+        } else {
+            repository.scan(Set.of(file), log::rejected);
+        }
+        repository.retryRejected();
+        wakeUp.release();
+    }
+
+    private void loadFeatures() {
+        Set<String> selected = selection.read();
+        var jars = new ArrayList<BundleJar>();
+        for (Feature.Entry entry : catalog.bundles(selected)) {
+            try {
+                jars.add(BundleJar.shipped(entry.jar()));
+            } catch (InvalidBundleException e) {
+                throw new ConfigException(entry.jar() + ": " + e.getMessage());
+            }
+        }
+        repository.setShipped(jars);
+        features = selected;
+        featureBundles = new TreeSet<>(jars.stream().map(BundleJar::name).toList());
+    }
+
+    private void coordinate(Runnable onChange) {
+        for (wakeUp.acquireUninterruptibly(); !isStopping; wakeUp.acquireUninterruptibly()) {
+            wakeUp.drainPermits();
+            try {
+                reconcile();
+                onChange.run();
+            } catch (InterruptedException | RuntimeException e) {
+                if (!isStopping) {
+                    LOG.error("Failed to deploy bundles; retrying after the next change", e);
+                }
+            }
+        }
+    }
+
+    private void reconcile() throws InterruptedException {
+        for (Change change : plan()) {
+            if (isStopping) {
+                return;
+            }
+            Duration maxWait = isExclusive(change) ? timeout.get() : PLUGIN_GRACE;
+            Thread.ofPlatform()
+                    .daemon()
+                    .name("patchbay-deployment")
+                    .start(() -> execute(change))
+                    .join(maxWait);
+            wakeUp.release();
+        }
+    }
+
+    /** The router's own services depend on each other, so they change one at a time. */
+    private boolean isExclusive(Change change) {
+        InstalledBundle target = change.next() == null ? change.current() : change.next();
+        return target != null
+                && catalog.startLevel(change.name()).isPresent()
+                && (target.jar().isShipped() || BundleResolver.isSingleton(target.bundle()));
+    }
+
+    /** Installs the jars that should run but do not, and returns the changes in execution order. */
+    private synchronized List<Change> plan() {
+        blockedSingletons.values().removeIf(bundle -> bundle.getState() == Bundle.UNINSTALLED);
+        Map<String, BundleJar> selected = repository.selected();
+        var names = new TreeSet<>(selected.keySet());
+        names.addAll(running.keySet());
+        names.removeAll(changes.keySet());
+        names.removeAll(blockedSingletons.keySet());
+        var plan = new ArrayList<Change>();
+        for (String name : names) {
+            Change change = plan(name, selected.get(name));
+            if (change != null) {
+                plan.add(change);
+                changes.put(name, change);
+                pending.computeIfAbsent(name, this::announce);
+            }
+        }
+        if (plan.isEmpty()) {
+            finish();
+        }
+        plan.sort(Comparator.comparingInt(this::executionOrder));
+        return plan;
+    }
+
+    private @Nullable Change plan(String name, @Nullable BundleJar jar) {
+        InstalledBundle current = running.get(name);
+        if (jar == null) {
+            return current == null ? null : new Change(name, current, null);
+        }
+        if (current != null
+                && current.jar().hasContentOf(jar)
+                && !resolver.isStale(current.bundle())) {
+            running.put(name, new InstalledBundle(jar, current.bundle()));
+            repository.started(jar, null);
+            return null;
+        }
+        try {
+            return new Change(name, current, new InstalledBundle(jar, resolver.install(jar)));
+        } catch (InvalidBundleException e) {
+            repository.reject(jar, e.getMessage(), false);
+            reportRejected(jar, e.getMessage(), null);
+            return plan(name, repository.selected().get(name));
+        }
+    }
+
+    private ServiceRegistration<Deployment> announce(String name) {
+        Deployment deployment = () -> name;
+        return context.registerService(Deployment.class, deployment, null);
+    }
+
+    /** Removals come first, in reverse start order. Libraries precede bundles of the same level. */
+    private int executionOrder(Change change) {
+        int order = 2 * startLevel(change.name());
+        InstalledBundle next = change.next();
+        return next == null
+                ? -order
+                : order - (BundleResolver.exportsPackages(next.bundle()) ? 1 : 0);
+    }
+
+    private int startLevel(String name) {
+        return catalog.startLevel(name).orElse(PLUGIN_START_LEVEL);
+    }
+
+    private void execute(Change change) {
+        var transaction = new BundleTransaction(resolver, runner, inspector, timeout.get());
+        InstalledBundle current = change.current();
+        InstalledBundle next = change.next();
+        try {
+            if (next != null) {
+                complete(change, transaction.deploy(current, next, this::isUnchanged));
+            } else if (current != null) {
+                complete(change, transaction.remove(current));
+            }
+        } catch (InterruptedException | RuntimeException e) {
+            if (!isStopping) {
+                complete(change, new Failed("its deployment failed: " + e, e, false));
+            }
+        }
+    }
+
+    /** Returns whether a bundle runs and is not about to be replaced or removed. */
+    private synchronized boolean isUnchanged(Bundle bundle) {
+        InstalledBundle current = running.get(bundle.getSymbolicName());
+        return current != null
+                && current.bundle().equals(bundle)
+                && !changes.containsKey(bundle.getSymbolicName());
+    }
+
+    private synchronized void complete(Change change, Result result) {
+        InstalledBundle current = change.current();
+        InstalledBundle next = change.next();
+        changes.remove(change.name());
+        if (result instanceof SingletonBlocked && current != null) {
+            running.remove(change.name());
+            blockedSingletons.put(change.name(), current.bundle());
+        } else if (next == null && current != null) {
+            running.remove(change.name());
+            log.removed(current.jar());
+        } else if (next != null) {
+            switch (result) {
+                case Unresolved(String reason) -> {
+                    repository.reject(next.jar(), reason, true);
+                    reportRejected(next.jar(), reason, null);
+                }
+                case Failed failure -> failed(current, next.jar(), failure);
+                default -> committed(current, next);
+            }
+        }
+        save();
+        wakeUp.release();
+    }
+
+    private void committed(@Nullable InstalledBundle previous, InstalledBundle next) {
+        BundleJar jar = next.jar();
+        running.put(jar.name(), next);
+        reported.remove(jar.id());
+        repository.started(jar, previous == null ? null : previous.jar());
+        repository.retryRejected();
+        boolean isRequested = rollbacks.remove(jar.name());
+        if (previous == null) {
+            if (!(isStarting && jar.isShipped())) {
+                log.installed(jar);
+            }
+        } else if (previous.jar().hasContentOf(jar)) {
+            LOG.info("Restarted bundle {} because a bundle that it imports from has changed", jar);
+        } else {
+            reported.put(previous.jar().id(), supersededBy(jar));
+            boolean isDowngrade = jar.version().compareTo(previous.jar().version()) < 0;
+            log.replaced(previous.jar(), jar, isRequested || isDowngrade);
+        }
+    }
+
+    private void failed(@Nullable InstalledBundle previous, BundleJar jar, Failed failure) {
+        boolean timedOut = failure.cause() instanceof BundleRunner.BlockedException;
+        if (!jar.isShipped() && (timedOut || previous != null)) {
+            repository.quarantine(jar, failure.reason());
+        } else {
+            repository.reject(jar, failure.reason(), false);
+        }
+        rollbacks.remove(jar.name());
+        if (previous != null && failure.isRestored()) {
+            reported.put(jar.id(), failure.reason());
+            log.restored(previous.jar(), jar, failure.reason(), failure.cause());
+        } else {
+            running.remove(jar.name());
+            reportRejected(jar, failure.reason(), failure.cause());
+        }
+    }
+
+    private void reportRejected(BundleJar jar, String reason, @Nullable Throwable cause) {
+        if (!reason.equals(reported.put(jar.id(), reason))) {
+            log.rejected(jar, reason, cause);
+        }
+    }
+
+    static String supersededBy(BundleJar jar) {
+        return "version %s (%s) takes precedence".formatted(jar.version(), jar.source());
+    }
+
+    /** Runs when no further transaction is needed, apart from those that are still in progress. */
+    private void finish() {
+        reportUnusedJars();
+        save();
+        for (String name : List.copyOf(pending.keySet())) {
+            if (!changes.containsKey(name) && !blockedSingletons.containsKey(name)) {
+                pending.remove(name).unregister();
+            }
+        }
+        unmetCondition =
+                featureBundles.stream()
+                        .filter(name -> !running.containsKey(name))
+                        .filter(name -> isStarting || !changes.containsKey(name))
+                        .map(name -> "bundle " + name + " is not running")
+                        .findFirst();
+        isStarting &= unmetCondition.isPresent();
+        notifyAll();
+    }
+
+    private void reportUnusedJars() {
+        Map<String, BundleJar> selected = repository.selected();
+        List<BundleJar> jars = repository.jars();
+        reported.keySet().retainAll(jars.stream().map(BundleJar::id).toList());
+        for (BundleJar jar : jars) {
+            Optional<String> rejection = repository.rejection(jar);
+            BundleJar winner = selected.getOrDefault(jar.name(), jar);
+            if (jar.isShipped() || reported.containsKey(jar.id())) {
+                continue;
+            }
+            if (rejection.isPresent()) {
+                reportRejected(jar, rejection.get() + "; copy the jar again to retry", null);
+            } else if (!winner.hasContentOf(jar)) {
+                reported.put(jar.id(), supersededBy(winner));
+                LOG.warn("Bundle {} is not started: {}", jar, supersededBy(winner));
+            }
+        }
+    }
+
+    private void save() {
+        var inUse = new ArrayList<>(running.values());
+        changes.values()
+                .forEach(change -> Optional.ofNullable(change.next()).ifPresent(inUse::add));
+        repository.save(inUse.stream().map(InstalledBundle::jar).toList());
+    }
+
+    /** Returns why the router is not ready. Does not block. */
+    Optional<String> unmetCondition() {
+        return unmetCondition;
+    }
+
+    /** Stops the bundles in reverse start order. The framework stops those that take too long. */
+    void stop() throws InterruptedException {
+        isStopping = true;
+        wakeUp.release();
+        List<InstalledBundle> bundles;
+        synchronized (this) {
+            bundles = new ArrayList<>(running.values());
+        }
+        bundles.sort(Comparator.comparingInt(bundle -> -startLevel(bundle.jar().name())));
+        for (InstalledBundle bundle : bundles) {
+            runner.stopForShutdown(bundle.bundle(), PLUGIN_GRACE);
+        }
+    }
+
+    /** A file operation on behalf of the management API. */
+    @FunctionalInterface
+    interface Edit<T> {
+        T apply(BundleRepository repository, FeatureSelection selection) throws IOException;
+    }
+
+    /** Runs an operation with exclusive access to the files. */
+    synchronized <T> T edit(Edit<T> edit) throws IOException {
+        return edit.apply(repository, selection);
+    }
+
+    /** Reports the next replacement of a bundle as a rollback. */
+    synchronized void expectRollback(String name) {
+        rollbacks.add(name);
+    }
+
+    /** Blocks until the deployer has reconciled the given bundles with the repository. */
+    synchronized void awaitSettled(List<String> names) throws InterruptedException {
+        while (!names.stream().allMatch(this::isSettled)) {
+            wait();
+        }
+    }
+
+    private boolean isSettled(String name) {
+        BundleJar selected = repository.selected().get(name);
+        InstalledBundle current = running.get(name);
+        boolean isCurrent = current == null ? selected == null : current.jar().equals(selected);
+        return blockedSingletons.containsKey(name) || (isCurrent && !pending.containsKey(name));
+    }
+
+    FeatureCatalog catalog() {
+        return catalog;
+    }
+
+    synchronized Set<String> installedFeatures() {
+        return features;
+    }
+
+    /** Returns a snapshot of all bundles and jars. */
+    List<BundleStatus> status() {
+        var report = new BundleReport(inspector);
+        resolver.platform().forEach(report::addPlatform);
+        List<InstalledBundle> active;
+        synchronized (this) {
+            active = List.copyOf(running.values());
+            Map<String, BundleJar> selected = repository.selected();
+            for (BundleJar jar : repository.jars()) {
+                InstalledBundle current = running.get(jar.name());
+                Optional<String> rejection = repository.rejection(jar);
+                BundleJar winner = selected.getOrDefault(jar.name(), jar);
+                if (current == null || !current.jar().hasContentOf(jar)) {
+                    report.addInactive(
+                            jar, rejection, winner, blockedSingletons.containsKey(jar.name()));
+                }
+            }
+            repository.invalidFiles().forEach(report::addInvalidFile);
+        }
+        active.forEach(report::addRunning);
+        resolver.abandoned().forEach(report::addAbandoned);
+        return report.sorted();
+    }
+}

@@ -1,0 +1,210 @@
+package io.patchbay.deployer;
+
+import io.patchbay.api.cluster.Cluster;
+import io.patchbay.api.cluster.ClusterProtocol;
+import io.patchbay.api.config.ComponentConfig;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.health.ReadyCheck;
+import io.patchbay.api.management.ManagementEvents;
+import io.patchbay.api.management.ManagementProcedures;
+import io.patchbay.api.metrics.MetricSource;
+import io.patchbay.deployer.feature.FeatureSelection;
+import io.patchbay.deployer.framework.ComponentInspector;
+
+import org.apache.felix.fileinstall.ArtifactInstaller;
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.service.cm.ConfigurationAdmin;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.runtime.ServiceComponentRuntime;
+import org.osgi.service.metatype.annotations.AttributeDefinition;
+import org.osgi.service.metatype.annotations.Designate;
+import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Connects the {@link Deployer} to the framework. FileInstall watches {@code deploy/} and {@code
+ * etc/features.properties}, and passes the changed files to this component instead of installing
+ * them itself.
+ */
+@Component(
+        name = DeployerComponent.PID,
+        immediate = true,
+        property = "patchbay.ready=bundles",
+        service = {ReadyCheck.class, MetricSource.class})
+@Designate(ocd = DeployerComponent.Config.class)
+public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, MetricSource {
+    static final String PID = "io.patchbay.deployer";
+
+    private static final Logger LOG = LoggerFactory.getLogger(DeployerComponent.class);
+    private static final String FILE_INSTALL = "felix.fileinstall.";
+
+    @ObjectClassDefinition(name = "Deployer")
+    @interface Config {
+        @AttributeDefinition(description = "Time allowed for a bundle to start or stop")
+        int timeout_s() default 20;
+
+        @AttributeDefinition(description = "Whether the management API may deploy jars")
+        boolean api_enabled() default false;
+    }
+
+    private record Settings(Duration timeout, boolean isApiEnabled) {
+        static Settings read(Map<String, Object> properties) {
+            ConfigReader settings = ComponentConfig.read(PID, Config.class, properties);
+            return new Settings(
+                    Duration.ofSeconds(settings.getInt("timeout.s", 1, 3600)),
+                    settings.getBoolean("api.enabled"));
+        }
+    }
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL)
+    private volatile @Nullable ManagementEvents events;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL)
+    private volatile @Nullable Cluster cluster;
+
+    private final DeploymentLog log = new DeploymentLog(() -> events);
+    private final ClusterInventory inventory = new ClusterInventory();
+    private final Deployer deployer;
+    private volatile Settings settings;
+
+    @Activate
+    public DeployerComponent(
+            BundleContext context,
+            Map<String, Object> properties,
+            @Reference ServiceComponentRuntime components,
+            @Reference ConfigurationAdmin configurations)
+            throws IOException {
+        settings = Settings.read(properties);
+        Path home = directory(context, "patchbay.home");
+        Path base = directory(context, "patchbay.base");
+        deployer =
+                new Deployer(
+                        context,
+                        home,
+                        base,
+                        new ComponentInspector(components),
+                        log,
+                        this::timeout);
+        var procedures = new DeployerProcedures(deployer, this::compareNodes, this::isApiEnabled);
+        context.registerService(ManagementProcedures.class, procedures, null);
+        context.registerService(ClusterProtocol.class, inventory, null);
+        context.registerService(ArtifactInstaller.class, this, null);
+        watchJars(context, configurations, base.resolve("deploy"));
+        deployer.start(() -> inventory.update(deployer.status()));
+    }
+
+    private static Path directory(BundleContext context, String property) {
+        return Path.of(Objects.requireNonNullElse(context.getProperty(property), "."))
+                .toAbsolutePath();
+    }
+
+    /**
+     * Adds a FileInstall watcher for jars. The launcher's watchers skip jars, because FileInstall
+     * would install those that it finds before this service is registered.
+     */
+    private static void watchJars(
+            BundleContext context, ConfigurationAdmin configurations, Path deploy)
+            throws IOException {
+        var watcher = new HashMap<String, Object>();
+        watcher.put(FILE_INSTALL + "dir", deploy.toString());
+        watcher.put(FILE_INSTALL + "filter", ".*\\.jar");
+        watcher.put(FILE_INSTALL + "subdir.mode", "skip");
+        watcher.put(FILE_INSTALL + "noInitialDelay", "true");
+        for (String key : new String[] {"poll", "tmpdir", "log.level"}) {
+            watcher.put(FILE_INSTALL + key, context.getProperty(FILE_INSTALL + key));
+        }
+        watcher.values().removeIf(Objects::isNull);
+        configurations
+                .getFactoryConfiguration("org.apache.felix.fileinstall", "jars", "?")
+                .update(FrameworkUtil.asDictionary(watcher));
+    }
+
+    @Modified
+    void modified(Map<String, Object> properties) {
+        try {
+            settings = Settings.read(properties);
+        } catch (ConfigException e) {
+            LOG.error("{}; keeping the previous configuration", e.getMessage());
+        }
+    }
+
+    @Deactivate
+    void deactivate() throws InterruptedException {
+        deployer.stop();
+    }
+
+    private Duration timeout() {
+        return settings.timeout();
+    }
+
+    private boolean isApiEnabled() {
+        return settings.isApiEnabled();
+    }
+
+    private Map<String, Object> compareNodes() {
+        Cluster current = cluster;
+        return inventory.compare(current == null ? "local" : current.self().name());
+    }
+
+    @Override
+    public boolean canHandle(File file) {
+        return file.getName().endsWith(".jar") || file.getName().equals(FeatureSelection.FILE_NAME);
+    }
+
+    @Override
+    public void install(File file) throws IOException {
+        deployer.fileChanged(file.getName());
+    }
+
+    @Override
+    public void update(File file) throws IOException {
+        install(file);
+    }
+
+    @Override
+    public void uninstall(File file) throws IOException {
+        install(file);
+    }
+
+    @Override
+    public Optional<String> unmetCondition() {
+        return deployer.unmetCondition();
+    }
+
+    @Override
+    public void collect(Sink sink) {
+        log.collect(sink);
+        for (BundleStatus bundle : deployer.status()) {
+            String[] labels = {
+                "name", bundle.name(),
+                "version", bundle.version(),
+                "state", BundleStatus.label(bundle.state()),
+                "provides", String.join(",", bundle.provides()),
+                "reason", bundle.reason()
+            };
+            sink.gauge(
+                    "patchbay_bundle_info",
+                    "Bundles and deployed jars, with their state",
+                    1,
+                    labels);
+        }
+    }
+}

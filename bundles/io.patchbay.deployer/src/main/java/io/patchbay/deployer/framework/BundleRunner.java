@@ -1,0 +1,228 @@
+package io.patchbay.deployer.framework;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleException;
+import org.osgi.framework.ServiceEvent;
+import org.osgi.framework.ServiceReference;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.framework.hooks.service.EventListenerHook;
+import org.osgi.framework.hooks.service.FindHook;
+import org.osgi.framework.wiring.BundleWiring;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+
+/**
+ * Starts and stops bundles on separate threads, because their code may never return. Thread-safe.
+ *
+ * <p>A thread that is blocked in an activator holds the framework's lock on that bundle, so no
+ * other thread can uninstall it. After a timeout, the bundle is therefore abandoned: its services
+ * are unregistered, its thread is interrupted, and that thread uninstalls it if it ever continues.
+ */
+public final class BundleRunner {
+    private static final Logger LOG = LoggerFactory.getLogger(BundleRunner.class);
+
+    private static final String ROUTER_BUNDLES = "io\\.patchbay\\..*";
+
+    private final BundleContext context;
+    private final BundleResolver resolver;
+
+    /** The bundles whose delayed components are activated immediately, by starting thread. */
+    private final Map<Thread, Bundle> eager = new ConcurrentHashMap<>();
+
+    /** The services that are hidden from other bundles until their component has been activated. */
+    private final Set<ServiceReference<?>> activating = ConcurrentHashMap.newKeySet();
+
+    /** Thrown when a bundle was abandoned. */
+    public static final class BlockedException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        private BlockedException(String operation, Duration timeout, Thread thread) {
+            super("its %s did not complete within %d s".formatted(operation, timeout.toSeconds()));
+            setStackTrace(thread.getStackTrace());
+        }
+    }
+
+    @FunctionalInterface
+    private interface Operation {
+        void run() throws BundleException;
+    }
+
+    public BundleRunner(BundleContext context, BundleResolver resolver) {
+        this.context = context;
+        this.resolver = resolver;
+        context.registerService(
+                EventListenerHook.class, (event, listeners) -> activate(event), null);
+        FindHook hide = (finder, name, filter, all, found) -> found.removeAll(activating);
+        context.registerService(FindHook.class, hide, null);
+    }
+
+    /**
+     * Activates a delayed component before its consumers are notified. Otherwise the first consumer
+     * would activate it, and a failure would go unnoticed or block that consumer.
+     */
+    private void activate(ServiceEvent event) {
+        ServiceReference<?> service = event.getServiceReference();
+        Bundle starting = eager.get(Thread.currentThread());
+        if (event.getType() == ServiceEvent.REGISTERED
+                && starting != null
+                && starting.equals(service.getBundle())) {
+            activating.add(service);
+            try {
+                context.getService(service); // released when the service is unregistered
+            } finally {
+                activating.remove(service);
+            }
+        }
+    }
+
+    /**
+     * Starts a bundle.
+     *
+     * @param timeout the time after which the bundle is abandoned, or null for a trusted bundle,
+     *     whose delayed components also stay inactive until they are used
+     * @throws ExecutionException with the activator's exception as its cause
+     */
+    public void start(Bundle bundle, @Nullable Duration timeout)
+            throws ExecutionException, BlockedException, InterruptedException {
+        Operation start =
+                () -> {
+                    if (timeout != null) {
+                        eager.put(Thread.currentThread(), bundle);
+                    }
+                    bundle.start(Bundle.START_TRANSIENT);
+                };
+        run("activation", bundle, timeout, start);
+    }
+
+    /** Stops a bundle. It is stopped even if its activator throws an exception. */
+    public void stop(Bundle bundle, Duration timeout)
+            throws BlockedException, InterruptedException {
+        try {
+            run("deactivation", bundle, timeout, () -> bundle.stop(Bundle.STOP_TRANSIENT));
+        } catch (ExecutionException e) {
+            logStopFailure(bundle, e.getCause());
+        }
+    }
+
+    /** Stops a bundle and waits for at most the given time, without interrupting it. */
+    public void stopForShutdown(Bundle bundle, Duration grace) throws InterruptedException {
+        var result = new CompletableFuture<Bundle>();
+        result.exceptionally(failure -> logStopFailure(bundle, failure));
+        if (!spawn("deactivation", bundle, () -> bundle.stop(Bundle.STOP_TRANSIENT), result)
+                .join(grace)) {
+            LOG.warn(
+                    "Bundle {} is slow to stop; continuing the shutdown", bundle.getSymbolicName());
+        }
+    }
+
+    private static Bundle logStopFailure(Bundle bundle, @Nullable Throwable failure) {
+        LOG.warn("Bundle {} threw an exception while stopping", bundle.getSymbolicName(), failure);
+        return bundle;
+    }
+
+    /** Uninstalls a bundle that is not running. Does nothing if it was abandoned. */
+    public void uninstall(Bundle bundle) {
+        if (!resolver.abandoned().contains(bundle)) {
+            uninstallNow(bundle);
+        }
+    }
+
+    private static void uninstallNow(Bundle bundle) {
+        try {
+            if (bundle.getState() != Bundle.UNINSTALLED) {
+                bundle.uninstall();
+            }
+        } catch (BundleException | IllegalStateException e) {
+            LOG.warn("Failed to uninstall bundle {}", bundle.getSymbolicName(), e);
+        }
+    }
+
+    private void run(String name, Bundle bundle, @Nullable Duration timeout, Operation operation)
+            throws ExecutionException, BlockedException, InterruptedException {
+        var result = new CompletableFuture<Bundle>();
+        Thread thread = spawn(name, bundle, operation, result);
+        try {
+            result.get(timeout == null ? Long.MAX_VALUE : timeout.toNanos(), NANOSECONDS);
+        } catch (TimeoutException e) {
+            var blocked =
+                    new BlockedException(name, timeout == null ? Duration.ZERO : timeout, thread);
+            resolver.abandon(bundle);
+            boolean isRunning = result.cancel(false);
+            thread.interrupt();
+            Thread.ofPlatform()
+                    .daemon()
+                    .name("patchbay-deployer-cleanup")
+                    .start(
+                            isRunning
+                                    ? () -> unregisterServices(bundle)
+                                    : () -> uninstallNow(bundle));
+            throw blocked;
+        }
+    }
+
+    private Thread spawn(
+            String name, Bundle bundle, Operation operation, CompletableFuture<Bundle> result) {
+        return Thread.ofPlatform()
+                .daemon()
+                .name(name + "-" + bundle.getSymbolicName())
+                .start(() -> execute(bundle, operation, result));
+    }
+
+    private void execute(Bundle bundle, Operation operation, CompletableFuture<Bundle> result) {
+        Thread thread = Thread.currentThread();
+        try {
+            // The router's bundles start each other's components, whose threads would inherit the
+            // class loader and keep it alive.
+            if (!bundle.getSymbolicName().matches(ROUTER_BUNDLES)) {
+                thread.setContextClassLoader(bundle.adapt(BundleWiring.class).getClassLoader());
+            }
+            operation.run();
+            result.complete(bundle);
+        } catch (Throwable e) {
+            boolean isWrapper = e instanceof BundleException && e.getCause() != null;
+            result.completeExceptionally(isWrapper ? e.getCause() : e);
+        } finally {
+            eager.remove(thread);
+            thread.setContextClassLoader(null);
+        }
+        if (result.isCancelled()) {
+            Thread.interrupted();
+            uninstallNow(bundle);
+        }
+    }
+
+    /** OSGi lets only the owner unregister a service, so this uses Felix's implementation class. */
+    private static void unregisterServices(Bundle bundle) {
+        try {
+            for (var service :
+                    Stream.ofNullable(bundle.getRegisteredServices())
+                            .flatMap(Stream::of)
+                            .toList()) {
+                Method registration = service.getClass().getDeclaredMethod("getRegistration");
+                registration.setAccessible(true);
+                ((ServiceRegistration<?>) registration.invoke(service)).unregister();
+            }
+        } catch (IllegalStateException e) {
+            LOG.debug("Bundle {} stopped after it was abandoned", bundle.getSymbolicName(), e);
+        } catch (ReflectiveOperationException e) {
+            LOG.error(
+                    "Failed to unregister the services of blocked bundle {}",
+                    bundle.getSymbolicName(),
+                    e);
+        }
+    }
+}

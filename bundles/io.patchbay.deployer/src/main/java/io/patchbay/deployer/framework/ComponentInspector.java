@@ -1,0 +1,99 @@
+package io.patchbay.deployer.framework;
+
+import static org.osgi.service.component.runtime.dto.ComponentConfigurationDTO.ACTIVE;
+import static org.osgi.service.component.runtime.dto.ComponentConfigurationDTO.SATISFIED;
+import static org.osgi.service.component.runtime.dto.ComponentConfigurationDTO.UNSATISFIED_REFERENCE;
+
+import static java.util.stream.Collectors.joining;
+
+import io.patchbay.api.config.ConfigException;
+
+import org.osgi.framework.Bundle;
+import org.osgi.service.component.runtime.ServiceComponentRuntime;
+import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
+import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Reports the state of the Declarative Services components of a bundle. Thread-safe. */
+public record ComponentInspector(ServiceComponentRuntime runtime) {
+    private static final String CONFIG_ERROR = ConfigException.class.getName() + ": ";
+
+    /** The state of a component. */
+    public enum State {
+        /** Active, or ready to be activated when its service is first used. */
+        ACTIVE,
+        /** Disabled, or without the configuration that it requires. */
+        UNCONFIGURED,
+        /** Waiting for a service. */
+        UNSATISFIED,
+        /** Rejected its configuration. */
+        MISCONFIGURED,
+        /** Threw an exception during activation. */
+        FAILED
+    }
+
+    /**
+     * One instance of a component.
+     *
+     * @param reason why it is not active, or an empty string
+     */
+    public record Component(String name, State state, String reason) {
+        @Override
+        public String toString() {
+            return "component " + name + " is not active: " + reason;
+        }
+    }
+
+    public List<Component> components(Bundle bundle) {
+        var components = new ArrayList<Component>();
+        for (ComponentDescriptionDTO description : runtime.getComponentDescriptionDTOs(bundle)) {
+            var instances = runtime.getComponentConfigurationDTOs(description);
+            instances.forEach(instance -> components.add(describe(description, instance)));
+            if (instances.isEmpty()) {
+                components.add(unconfigured(description));
+            }
+        }
+        return components;
+    }
+
+    private static Component describe(
+            ComponentDescriptionDTO description, ComponentConfigurationDTO instance) {
+        if (instance.state == UNSATISFIED_REFERENCE) {
+            List<String> references =
+                    Stream.of(instance.unsatisfiedReferences).map(missing -> missing.name).toList();
+            String services =
+                    Stream.of(description.references)
+                            .filter(reference -> references.contains(reference.name))
+                            .map(reference -> reference.interfaceName)
+                            .collect(joining(", "));
+            return new Component(description.name, State.UNSATISFIED, "waiting for " + services);
+        } else if (instance.state == ACTIVE
+                || (instance.state == SATISFIED && instance.failure == null)) {
+            return new Component(description.name, State.ACTIVE, "");
+        }
+        return instance.failure == null
+                ? unconfigured(description)
+                : failed(description.name, instance.failure);
+    }
+
+    private static Component unconfigured(ComponentDescriptionDTO description) {
+        String pids = String.join(", ", description.configurationPid);
+        return new Component(description.name, State.UNCONFIGURED, "no configuration for " + pids);
+    }
+
+    /** Declarative Services reports a failure only as the text of its stack trace. */
+    private static Component failed(String name, String trace) {
+        String cause =
+                trace.lines()
+                        .filter(line -> line.startsWith("Caused by: "))
+                        .map(line -> line.substring("Caused by: ".length()))
+                        .findFirst()
+                        .orElse(trace.lines().findFirst().orElse(""));
+        return cause.startsWith(CONFIG_ERROR)
+                ? new Component(name, State.MISCONFIGURED, cause.substring(CONFIG_ERROR.length()))
+                : new Component(name, State.FAILED, cause);
+    }
+}

@@ -1,0 +1,326 @@
+package io.patchbay.deployer.repository;
+
+import io.patchbay.support.io.PrivateFiles;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/**
+ * The jars from which the deployer chooses: those of the installed features and those in {@code
+ * deploy/}.
+ *
+ * <p>Each jar in {@code deploy/} is copied to {@code data/bundles/} under its checksum and runs
+ * from there. While a file's content is invalid or rejected, the last content that started
+ * successfully stands in for it. Not thread-safe; methods block on file I/O.
+ */
+public final class BundleRepository {
+    private static final Logger LOG = LoggerFactory.getLogger(BundleRepository.class);
+
+    /** Why a jar does not run. A retryable rejection depends on the other bundles. */
+    private record Rejection(String reason, boolean isRetryable) {}
+
+    /** A file in {@code deploy/}. If {@code jar} is null, {@code error} gives the reason. */
+    private record DeployedFile(
+            String stamp, @Nullable BundleJar jar, String error, @Nullable BundleJar lastGood) {}
+
+    private final Path deploy;
+    private final Path copies;
+    private final DeployState state;
+    private final Map<String, DeployedFile> files = new TreeMap<>();
+    private final Map<String, Rejection> rejections = new HashMap<>();
+    private List<BundleJar> shipped = List.of();
+
+    /**
+     * @param base the router's base directory
+     */
+    public BundleRepository(Path base) {
+        deploy = base.resolve("deploy");
+        copies = base.resolve("data/bundles");
+        state = new DeployState(copies.resolve("state.json"));
+        state.quarantined.forEach((id, reason) -> rejections.put(id, new Rejection(reason, false)));
+    }
+
+    /** Returns the jars in a directory, except hidden ones, or none if it does not exist. */
+    public static List<Path> list(Path directory) throws IOException {
+        if (!Files.exists(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> all = Files.list(directory)) {
+            return all.filter(file -> nameOf(file).matches("[^.].*\\.jar"))
+                    .filter(Files::isRegularFile)
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    private static String nameOf(Path file) {
+        return String.valueOf(file.getFileName());
+    }
+
+    public void setShipped(List<BundleJar> jars) {
+        shipped = jars;
+    }
+
+    /**
+     * Reads the changed files of {@code deploy/}.
+     *
+     * @param settled the names of the files that are no longer being written, or null for all.
+     *     Other files are skipped while they are invalid.
+     * @param onInvalid receives the name of each newly invalid file and the reason
+     */
+    public void scan(@Nullable Set<String> settled, BiConsumer<String, String> onInvalid)
+            throws IOException {
+        List<Path> present = list(deploy);
+        files.keySet().retainAll(present.stream().map(BundleRepository::nameOf).toList());
+        for (Path path : present) {
+            String name = nameOf(path);
+            DeployedFile known = files.get(name);
+            String stamp = "";
+            try {
+                var attributes = Files.readAttributes(path, BasicFileAttributes.class);
+                stamp =
+                        attributes.lastModifiedTime()
+                                + " "
+                                + attributes.size()
+                                + attributes.fileKey();
+                if (known == null || !known.stamp().equals(stamp)) {
+                    BundleJar jar = stage(path, attributes.lastModifiedTime().toMillis());
+                    files.put(name, new DeployedFile(stamp, jar, "", lastGood(name)));
+                }
+            } catch (InvalidBundleException | IOException e) {
+                String error =
+                        e instanceof InvalidBundleException invalid
+                                ? invalid.getMessage()
+                                : "copying it to data/bundles failed: " + e;
+                if ((settled == null || settled.contains(name)) && Files.exists(path)) {
+                    files.put(name, new DeployedFile(stamp, null, error, lastGood(name)));
+                    onInvalid.accept(name, error);
+                }
+            }
+        }
+    }
+
+    private BundleJar stage(Path source, long modified) throws IOException, InvalidBundleException {
+        String checksum = BundleJar.checksum(source);
+        Path copy = copyOf(checksum);
+        if (!Files.exists(copy) || !BundleJar.checksum(copy).equals(checksum)) {
+            BundleJar.verify(source);
+            copy(source, copy);
+        }
+        BundleJar jar = BundleJar.read(copy, nameOf(source), modified);
+        if (!jar.checksum().equals(checksum)) {
+            throw new InvalidBundleException("it changed while it was being copied");
+        }
+        return jar;
+    }
+
+    private Path copyOf(String checksum) {
+        return copies.resolve(checksum + ".jar");
+    }
+
+    private static void copy(Path source, Path target) throws IOException {
+        PrivateFiles.writeAtomically(
+                target, channel -> Files.copy(source, Channels.newOutputStream(channel)));
+    }
+
+    private @Nullable BundleJar lastGood(String file) {
+        return retained(state.lastGood.get(file), file);
+    }
+
+    private @Nullable BundleJar retained(@Nullable String checksum, String file) {
+        try {
+            return checksum == null ? null : BundleJar.read(copyOf(checksum), file, 0);
+        } catch (InvalidBundleException e) {
+            LOG.warn("The retained copy of {} is unusable: {}", file, e.getMessage());
+            return null;
+        }
+    }
+
+    /** Returns the usable and the rejected jars, with those of the features first. */
+    public List<BundleJar> jars() {
+        var jars = new ArrayList<>(shipped);
+        for (DeployedFile file : files.values()) {
+            BundleJar jar = file.jar();
+            if (jar != null) {
+                jars.add(jar);
+            }
+            BundleJar lastGood = file.lastGood();
+            if (lastGood != null
+                    && (jar == null
+                            || (rejection(jar).isPresent() && !jar.hasContentOf(lastGood)))) {
+                jars.add(lastGood);
+            }
+        }
+        return jars;
+    }
+
+    /** Returns the jar that should run for each symbolic name. */
+    public Map<String, BundleJar> selected() {
+        var selected = new TreeMap<String, BundleJar>();
+        jars().stream()
+                .filter(jar -> rejection(jar).isEmpty())
+                .sorted(BundleJar.PRECEDENCE)
+                .forEach(jar -> selected.put(jar.name(), jar));
+        return selected;
+    }
+
+    /** Returns why each file that is not a bundle is invalid, by file name. */
+    public Map<String, String> invalidFiles() {
+        var errors = new TreeMap<String, String>();
+        files.forEach((name, file) -> errors.put(name, file.error()));
+        errors.values().removeIf(String::isEmpty);
+        return errors;
+    }
+
+    public Optional<String> rejection(BundleJar jar) {
+        return Optional.ofNullable(rejections.get(jar.id())).map(Rejection::reason);
+    }
+
+    /**
+     * Excludes a jar until its file changes or the router restarts.
+     *
+     * @param isRetryable whether {@link #retryRejected} also ends the exclusion
+     */
+    public void reject(BundleJar jar, String reason, boolean isRetryable) {
+        rejections.put(jar.id(), new Rejection(reason, isRetryable));
+    }
+
+    /** Excludes a jar until its file changes, even after a restart. */
+    public void quarantine(BundleJar jar, String reason) {
+        reject(jar, reason, false);
+        state.quarantined.put(jar.id(), reason);
+    }
+
+    /** Makes the jars eligible again that were rejected because of other bundles. */
+    public void retryRejected() {
+        rejections.values().removeIf(Rejection::isRetryable);
+    }
+
+    /** Records that a jar has started successfully. */
+    public void started(BundleJar jar, @Nullable BundleJar replaced) {
+        if (replaced != null && !replaced.hasContentOf(jar)) {
+            state.previous.put(jar.name(), replaced.checksum());
+        }
+        DeployedFile file = files.get(jar.file());
+        if (file != null
+                && !jar.checksum().equals(state.lastGood.put(jar.file(), jar.checksum()))) {
+            files.put(
+                    jar.file(),
+                    new DeployedFile(file.stamp(), file.jar(), file.error(), lastGood(jar.file())));
+        }
+    }
+
+    /**
+     * Validates a jar and writes it to {@code deploy/<name>-<version>.jar}. Like the other changes
+     * to that directory, it takes effect with the next {@link #scan}.
+     */
+    public BundleJar add(byte[] content) throws IOException, InvalidBundleException {
+        Path upload = copies.resolve("upload.tmp");
+        PrivateFiles.writeAtomically(upload, content);
+        try {
+            BundleJar.verify(upload);
+            return write(BundleJar.read(upload, "", 0));
+        } finally {
+            Files.delete(upload);
+        }
+    }
+
+    private BundleJar write(BundleJar jar) throws IOException {
+        String file = jar.name() + "-" + jar.version() + ".jar";
+        copy(jar.path(), deploy.resolve(file));
+        return new BundleJar(jar.name(), jar.version(), jar.path(), jar.checksum(), file, 0);
+    }
+
+    /**
+     * Deletes the jars of a bundle, or an invalid file of that name, from {@code deploy/}.
+     *
+     * @return whether there was any
+     */
+    public boolean remove(String name) throws IOException {
+        boolean found =
+                invalidFiles().containsKey(name) && Files.deleteIfExists(deploy.resolve(name));
+        for (BundleJar jar : jars()) {
+            if (jar.name().equals(name) && !jar.isShipped()) {
+                found |= Files.deleteIfExists(deploy.resolve(jar.file()));
+            }
+        }
+        return found;
+    }
+
+    /**
+     * Changes {@code deploy/} so that the previous version of a bundle takes precedence: deletes
+     * the jars that would supersede it, and restores its file if that no longer exists.
+     *
+     * @return the previous version, or empty if there is none that could take precedence
+     */
+    public Optional<BundleJar> rollBack(String name) throws IOException {
+        List<BundleJar> jars = jars().stream().filter(jar -> jar.name().equals(name)).toList();
+        BundleJar previous = previous(name, jars);
+        if (previous == null
+                || jars.stream()
+                        .anyMatch(
+                                jar ->
+                                        jar.isShipped()
+                                                && jar.version().compareTo(previous.version())
+                                                        > 0)) {
+            return Optional.empty();
+        }
+        BundleJar restored = jars.contains(previous) ? previous : write(previous);
+        for (BundleJar jar : jars) {
+            if (!jar.isShipped()
+                    && !jar.file().equals(restored.file())
+                    && jar.version().compareTo(restored.version()) >= 0) {
+                Files.deleteIfExists(deploy.resolve(jar.file()));
+            }
+        }
+        return Optional.of(restored);
+    }
+
+    private @Nullable BundleJar previous(String name, List<BundleJar> jars) {
+        String checksum = state.previous.get(name);
+        Optional<BundleJar> present =
+                jars.stream().filter(jar -> jar.checksum().equals(checksum)).findFirst();
+        return present.orElseGet(() -> retained(checksum, name + ".jar"));
+    }
+
+    /** Persists the history and deletes the copies that neither it nor a bundle in use needs. */
+    public void save(Collection<BundleJar> inUse) {
+        List<BundleJar> jars = jars();
+        List<String> ids = jars.stream().map(BundleJar::id).toList();
+        rejections.keySet().retainAll(ids);
+        state.quarantined.keySet().retainAll(ids);
+        state.lastGood.keySet().retainAll(files.keySet());
+        state.previous.keySet().retainAll(jars.stream().map(BundleJar::name).toList());
+        var needed = new HashSet<Path>();
+        Stream.concat(jars.stream(), inUse.stream()).forEach(jar -> needed.add(jar.path()));
+        Stream.concat(state.lastGood.values().stream(), state.previous.values().stream())
+                .forEach(checksum -> needed.add(copyOf(checksum)));
+        try {
+            for (Path copy : state.save() ? list(copies) : List.<Path>of()) {
+                if (!needed.contains(copy)) {
+                    Files.delete(copy);
+                }
+            }
+        } catch (IOException e) {
+            LOG.warn("Failed to delete an unused bundle in {}: {}", copies, e.toString());
+        }
+    }
+}
