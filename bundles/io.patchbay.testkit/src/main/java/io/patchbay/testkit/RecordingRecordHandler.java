@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * A handler that collects the records consumed by a connector, and acknowledges them immediately or
@@ -25,6 +26,7 @@ public final class RecordingRecordHandler implements RecordHandler {
      */
     public final List<BridgeRecord> records = new CopyOnWriteArrayList<>();
 
+    /** The stages returned by {@link #accept}; a test completes one to acknowledge its record. */
     public final List<CompletableFuture<Void>> acks = new CopyOnWriteArrayList<>();
 
     /** The causes reported for unreadable records. */
@@ -63,12 +65,22 @@ public final class RecordingRecordHandler implements RecordHandler {
     }
 
     /** Waits until at least {@code count} records have arrived, and fails after one minute. */
-    public synchronized RecordingRecordHandler awaitRecords(int count) throws InterruptedException {
-        long deadline = System.nanoTime() + TIMEOUT_NANOS;
-        while (records.size() < count && System.nanoTime() - deadline < 0) {
-            TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
-        }
+    public RecordingRecordHandler awaitRecords(int count) throws InterruptedException {
+        await(() -> records.size() >= count);
         assertThat(records).hasSizeGreaterThanOrEqualTo(count);
         return this;
+    }
+
+    /** Waits until a record with the given payload has arrived, and fails after one minute. */
+    public void awaitPayload(String payload) throws InterruptedException {
+        await(() -> payloads().contains(payload));
+        assertThat(payloads()).contains(payload);
+    }
+
+    private synchronized void await(BooleanSupplier condition) throws InterruptedException {
+        long deadline = System.nanoTime() + TIMEOUT_NANOS;
+        while (!condition.getAsBoolean() && System.nanoTime() - deadline < 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+        }
     }
 }

@@ -1,7 +1,19 @@
 /**
- * Contract tests and test doubles for plug-ins.
+ * JUnit 5 contract tests and test doubles for plug-ins. A plug-in's test class extends the contract
+ * for its kind and inherits the tests.
  *
- * <p>For tests only.
+ * <ul>
+ *   <li>Connectors: {@link ConnectorContract}, or {@link BidirectionalConnectorContract} if there
+ *       is also a source, with {@link RecordingRecordHandler}.
+ *   <li>Authentication methods: {@link AuthMethodContract} or {@link TokenMethodContract}, with
+ *       {@link TestPrincipal}.
+ *   <li>Serializers: {@link SerializerContract}, with {@link SampleValues} and {@link
+ *       DiagnosticNotation}.
+ *   <li>Transports: {@link TransportContract}, with {@link RecordingAcceptor}, {@link
+ *       StubSerializer}, {@link HttpTransportClient} and {@link TestCertificate}.
+ *   <li>Users of the router's services: {@link ManualLoop}, {@link TestClient}, {@link
+ *       InMemoryChannel} and {@link MemoryStore}.
+ * </ul>
  */
 @Export
 @Version("1.0.0")

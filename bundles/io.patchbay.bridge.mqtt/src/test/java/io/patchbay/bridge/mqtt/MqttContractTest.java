@@ -1,0 +1,58 @@
+package io.patchbay.bridge.mqtt;
+
+import io.patchbay.api.bridge.BridgeConnector;
+import io.patchbay.itests.brokers.MqttBroker;
+import io.patchbay.testkit.BidirectionalConnectorContract;
+import io.patchbay.testkit.TestCertificate;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+
+/** Runs the connector contract with MQTT 5 against one broker. */
+class MqttContractTest extends BidirectionalConnectorContract {
+    private static MqttBroker broker;
+
+    @BeforeAll
+    static void startBroker(@TempDir Path directory) throws Exception {
+        var identity = TestCertificate.create(directory, "localhost");
+        MqttBroker.Kind kind = MqttBroker.availableKinds().getLast();
+        broker = MqttBroker.start(kind, directory, identity.certificate(), identity.key());
+    }
+
+    @AfterAll
+    static void stopBroker() {
+        broker.close();
+    }
+
+    @Override
+    protected BridgeConnector connector() {
+        return new MqttConnector();
+    }
+
+    @Override
+    protected Map<String, Object> settings() {
+        return Map.of("endpoint", "127.0.0.1:" + broker.port());
+    }
+
+    @Override
+    protected Map<String, Object> invalidSettings() {
+        return Map.of("endpoint", "nowhere");
+    }
+
+    @Override
+    protected Map<String, Object> unavailableSettings() throws IOException {
+        var proxy = closeAfterTest(new TcpProxy(broker.port()));
+        proxy.block();
+        return Map.of("endpoint", "127.0.0.1:" + proxy.port());
+    }
+
+    @Override
+    protected Map<String, Object> sourceOptions(String topic) {
+        return Map.of("topics", topic);
+    }
+}

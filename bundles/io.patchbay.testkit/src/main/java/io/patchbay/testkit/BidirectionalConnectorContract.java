@@ -1,0 +1,91 @@
+package io.patchbay.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.bridge.RecordHandler;
+import io.patchbay.api.bridge.Sink;
+import io.patchbay.api.bridge.Source;
+import io.patchbay.api.config.ConfigReader;
+import io.patchbay.wamp.Uri;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+
+/**
+ * Contract tests for a connector that has both a {@link Sink} and a {@link Source}. Records are
+ * sent through the sink and read back through the source.
+ */
+public abstract class BidirectionalConnectorContract extends ConnectorContract {
+    private static final int MAX_REDELIVERIES = 5;
+
+    /** Returns the options of a source that consumes the given topic. */
+    protected abstract Map<String, Object> sourceOptions(String topic);
+
+    /** Opens a source on a new connection. The mapping name depends only on the topic. */
+    @Override
+    protected final Source consume(String topic, RecordHandler handler) throws Exception {
+        ConfigReader options = ConfigReader.of(sourceOptions(topic));
+        Source source = open(settings()).source("in-" + topic, 0, options, handler);
+        assertThat(options.unusedKeys()).as("unread source options").isEmpty();
+        return source;
+    }
+
+    @Test
+    void convertsTopicsInBothDirections() throws Exception {
+        BrokerConnection connection = open(settings());
+        Uri uri = Uri.of("com.example.order_created");
+
+        assertThat(connection.uriOf(connection.topicOf(uri))).isEqualTo(uri);
+    }
+
+    @Test
+    void consumesAfterResume() throws Exception {
+        String topic = newTopic();
+        var handler = new RecordingRecordHandler(true);
+        Source source = closeAfterTest(consume(topic, handler));
+
+        source.pause();
+        deliver(openSink(settings()), topic, List.of("sent while paused"));
+        source.resume();
+
+        handler.awaitPayload("sent while paused");
+        assertThat(handler.records.getFirst().topic()).isEqualTo(topic);
+    }
+
+    @Test
+    void redeliversOnlyUnacknowledgedRecord() throws Exception {
+        String topic = newTopic();
+        consume(topic, new RecordingRecordHandler(true)).close(); // Creates a subscription.
+        deliver(openSink(settings()), topic, List.of("first", "second"));
+
+        assertThat(consumeAndFailSecond(topic)).startsWith("first");
+
+        // An acknowledgement can be lost when a source closes, but not every time.
+        for (int i = 0; i < MAX_REDELIVERIES; i++) {
+            if (!consumeAndFailSecond(topic).contains("first")) {
+                return;
+            }
+        }
+        throw new AssertionError("the source does not acknowledge records to the broker");
+    }
+
+    /** Runs a source until it delivers "second", and returns the payloads that it delivered. */
+    private List<String> consumeAndFailSecond(String topic) throws Exception {
+        var handler = new RecordingRecordHandler(false);
+        Source source = consume(topic, handler);
+        try {
+            int index = 0;
+            while (!handler.awaitRecords(index + 1).payloads().get(index).equals("second")) {
+                handler.acks.get(index++).complete(null);
+            }
+            handler.acks.get(index).completeExceptionally(new CancellationException("stopping"));
+        } finally {
+            source.close();
+        }
+        return handler.payloads();
+    }
+}

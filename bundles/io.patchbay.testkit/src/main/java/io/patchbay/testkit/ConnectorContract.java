@@ -1,0 +1,224 @@
+package io.patchbay.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.patchbay.api.bridge.BridgeConnector;
+import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.bridge.RecordHandler;
+import io.patchbay.api.bridge.SendResult;
+import io.patchbay.api.bridge.Sink;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
+import io.patchbay.wamp.Dict;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/**
+ * Contract tests for a {@link BridgeConnector} that has a {@link Sink}. The connector's test class
+ * extends this class and provides a running broker. If the connector also has a source, extend
+ * {@link BidirectionalConnectorContract} instead.
+ */
+@Timeout(180)
+public abstract class ConnectorContract {
+    private static final int MAX_ATTEMPTS = 100;
+    private static final long RETRY_DELAY_MS = 100;
+
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+    private final String linkName = uniqueName();
+
+    /** Returns the connector under test. */
+    protected abstract BridgeConnector connector();
+
+    /** Returns the link settings for the running broker. */
+    protected abstract Map<String, Object> settings();
+
+    /** Returns link settings that the connector must reject. */
+    protected abstract Map<String, Object> invalidSettings();
+
+    /** Returns valid link settings for a broker that is currently unavailable. */
+    protected abstract Map<String, Object> unavailableSettings() throws Exception;
+
+    /**
+     * Passes the records that the broker receives on a topic to the handler, in order, until the
+     * result is closed. The tests check their payloads and headers.
+     */
+    protected abstract AutoCloseable consume(String topic, RecordHandler handler) throws Exception;
+
+    /** Returns the options for every sink; none by default. */
+    protected Map<String, Object> sinkOptions() {
+        return Map.of();
+    }
+
+    /** Returns a new, empty topic. Override this method if topics must be created on the broker. */
+    protected String newTopic() throws Exception {
+        return uniqueName();
+    }
+
+    /** Returns whether the broker's protocol has headers; {@code true} by default. */
+    protected boolean supportsHeaders() {
+        return true;
+    }
+
+    /** Opens a connection that is closed after the test. */
+    protected final BrokerConnection open(Map<String, Object> settings) throws Exception {
+        return closeAfterTest(connector().open(linkName, ConfigReader.of(settings)));
+    }
+
+    /** Opens a sink on a new connection. Both are closed after the test. */
+    protected final Sink openSink(Map<String, Object> settings) throws Exception {
+        return closeAfterTest(open(settings).sink(uniqueName(), ConfigReader.of(sinkOptions())));
+    }
+
+    /** Registers a resource to be closed after the test, in reverse order of registration. */
+    protected final <T extends AutoCloseable> T closeAfterTest(T resource) {
+        resources.push(resource);
+        return resource;
+    }
+
+    /** Returns an outbound record with a unique ID, a constant key and a loop detection header. */
+    protected static BridgeRecord record(String topic, byte[] payload) {
+        Map<String, String> headers = Map.of("x-bridge-path", "origin");
+        return new BridgeRecord(
+                uniqueName(), topic, "key", headers, payload, null, 1_700_000_000_000L, Dict.EMPTY);
+    }
+
+    /** Sends text records with {@link #deliver(Sink, List)}. */
+    protected static void deliver(Sink sink, String topic, List<String> texts) throws Exception {
+        deliver(sink, texts.stream().map(text -> record(topic, text.getBytes(UTF_8))).toList());
+    }
+
+    /**
+     * Sends records of one topic and key as the bridge does: pipelined if the sink supports it, and
+     * with retries from the first failed record. Fails unless all are eventually accepted.
+     */
+    protected static void deliver(Sink sink, List<BridgeRecord> records) throws Exception {
+        int next = 0;
+        int failures = 0;
+        while (next < records.size()) {
+            int end = sink.supportsPipelining() ? records.size() : next + 1;
+            List<SendResult> results = send(sink, records.subList(next, end));
+            int accepted = (int) results.stream().takeWhile(SendResult.ACCEPTED::equals).count();
+            next += accepted;
+            if (next < end) {
+                assertThat(results.subList(accepted, results.size()))
+                        .as("results from the first failed record on")
+                        .hasOnlyElementsOfType(SendResult.Retry.class);
+                assertThat(++failures).as("failed attempts: %s", results).isLessThan(MAX_ATTEMPTS);
+                Thread.sleep(RETRY_DELAY_MS);
+            }
+        }
+    }
+
+    /** Sends one batch and waits for the results. Exceptions count as retriable failures. */
+    protected static List<SendResult> send(Sink sink, List<BridgeRecord> batch) throws Exception {
+        var stages = new ArrayList<CompletableFuture<SendResult>>();
+        for (BridgeRecord record : batch) {
+            stages.add(
+                    CompletableFuture.completedFuture(record)
+                            .thenCompose(sink::send)
+                            .exceptionally(failure -> SendResult.retry(failure.toString())));
+        }
+        sink.flush();
+        var results = new ArrayList<SendResult>();
+        for (var stage : stages) {
+            results.add(stage.get());
+        }
+        return results;
+    }
+
+    private static String uniqueName() {
+        return "test-" + UUID.randomUUID();
+    }
+
+    @AfterEach
+    void closeResources() throws Exception {
+        while (!resources.isEmpty()) {
+            resources.pop().close();
+        }
+    }
+
+    @Test
+    void readsExactlyTheKnownSettings() throws Exception {
+        var settings = new HashMap<>(settings());
+        settings.put("misspelled", "value");
+        ConfigReader validated = ConfigReader.of(settings);
+        ConfigReader opened = ConfigReader.of(settings);
+
+        connector().validateSettings(validated);
+        connector().open(uniqueName(), opened).close();
+
+        assertThat(validated.unusedKeys()).as("validateSettings").containsExactly("/misspelled");
+        assertThat(opened.unusedKeys()).as("open").containsExactly("/misspelled");
+    }
+
+    @Test
+    void rejectsInvalidSettings() {
+        assertThatThrownBy(() -> connector().validateSettings(ConfigReader.of(invalidSettings())))
+                .isInstanceOf(ConfigException.class);
+        assertThatThrownBy(() -> open(invalidSettings())).isInstanceOf(ConfigException.class);
+    }
+
+    @Test
+    void deliversBinaryPayloadAndHeaders() throws Exception {
+        String topic = newTopic();
+        var handler = new RecordingRecordHandler(true);
+        closeAfterTest(consume(topic, handler));
+        byte[] payload = new byte[10_000];
+        new Random(1).nextBytes(payload);
+        BridgeRecord sent = record(topic, payload);
+
+        deliver(openSink(settings()), List.of(sent));
+
+        BridgeRecord received = handler.awaitRecords(1).records.getFirst();
+        assertThat(received.payload()).isEqualTo(payload);
+        if (supportsHeaders()) {
+            assertThat(received.headers()).containsAllEntriesOf(sent.headers());
+        }
+    }
+
+    @Test
+    void preservesOrderOfRecordsWithSameKey() throws Exception {
+        String topic = newTopic();
+        var handler = new RecordingRecordHandler(true);
+        closeAfterTest(consume(topic, handler));
+        List<String> texts = IntStream.range(0, 30).mapToObj(Integer::toString).toList();
+
+        deliver(openSink(settings()), topic, texts);
+
+        handler.awaitPayload(texts.getLast());
+        assertThat(handler.payloads().stream().distinct()).containsExactlyElementsOf(texts);
+    }
+
+    /** Accepting would lose the record, and rejecting would make it a dead letter. */
+    @Test
+    void requestsRetryWhileBrokerIsUnavailable() throws Exception {
+        Map<String, Object> settings = unavailableSettings();
+        Sink sink;
+        try {
+            sink = openSink(settings);
+        } catch (Exception e) {
+            assertThat(e).as("a transient failure").isNotInstanceOf(ConfigException.class);
+            return;
+        }
+
+        assertThat(send(sink, List.of(record(newTopic(), new byte[1]))))
+                .hasOnlyElementsOfType(SendResult.Retry.class);
+    }
+}
