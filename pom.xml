@@ -19,6 +19,7 @@
 
   <modules>
     <module>bundles</module>
+    <module>sdk</module>
     <module>distribution</module>
   </modules>
 
@@ -71,6 +72,7 @@
     <msgpack.version>0.9.12</msgpack.version>
     <netty.version>4.2.18.Final</netty.version>
     <nullaway.version>0.14.0</nullaway.version>
+    <osgi.annotation.version>8.1.0</osgi.annotation.version>
     <osgi.converter.version>1.0.9</osgi.converter.version>
     <osgi.function.version>1.2.0</osgi.function.version>
     <osgi.promise.version>1.3.0</osgi.promise.version>
@@ -153,7 +155,7 @@
       <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.util.promise</artifactId><version>${osgi.promise.version}</version></dependency>
       <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.util.function</artifactId><version>${osgi.function.version}</version></dependency>
       <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.util.converter</artifactId><version>${osgi.converter.version}</version></dependency>
-      <dependency><groupId>org.osgi</groupId><artifactId>osgi.annotation</artifactId><version>8.1.0</version></dependency>
+      <dependency><groupId>org.osgi</groupId><artifactId>osgi.annotation</artifactId><version>${osgi.annotation.version}</version></dependency>
       <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.component.annotations</artifactId><version>${osgi.service.component.version}</version></dependency>
       <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.metatype.annotations</artifactId><version>1.4.1</version></dependency>
 

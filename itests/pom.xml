@@ -117,6 +117,10 @@
             <!-- The launcher is among the classes under test and writes its log under this directory. -->
             <patchbay.base>${project.build.directory}</patchbay.base>
             <patchbay.distribution>${maven.multiModuleProjectDirectory}/distribution/target/patchbay-${project.version}</patchbay.distribution>
+            <!-- SdkIT builds plug-ins with the same Maven installation and settings. -->
+            <sdk.maven.home>${maven.home}</sdk.maven.home>
+            <sdk.maven.repository>${settings.localRepository}</sdk.maven.repository>
+            <sdk.maven.settings>${session.request.userSettingsFile.path}</sdk.maven.settings>
             <java.protocol.handler.pkgs>org.ops4j.pax.url</java.protocol.handler.pkgs>
             <pax.exam.logging>none</pax.exam.logging>
           </systemPropertyVariables>

@@ -2,7 +2,6 @@ package io.patchbay.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.api.DynamicContainer.dynamicContainer;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
@@ -179,7 +178,9 @@ public abstract class SerializerContract {
 
     @Test
     void hasVectorsForEveryMessage() {
-        assumeTrue(hasVectors(), "the serializer has no test vectors");
+        if (!hasVectors()) {
+            return;
+        }
         assertThat(TestVectors.FILES)
                 .allSatisfy(
                         file ->

@@ -1,0 +1,49 @@
+package plugin_package;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.patchbay.api.bridge.BridgeConnector;
+import io.patchbay.api.bridge.SendResult;
+import io.patchbay.testkit.BidirectionalConnectorContract;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+class PluginNameConnectorTest extends BidirectionalConnectorContract {
+    @TempDir private Path directory;
+
+    @Override
+    protected BridgeConnector connector() {
+        return new PluginNameConnector();
+    }
+
+    @Override
+    protected Map<String, Object> settings() {
+        return Map.of("directory", directory.toString());
+    }
+
+    @Override
+    protected Map<String, Object> invalidSettings() {
+        return Map.of("directory", "relative/path");
+    }
+
+    @Override
+    protected Map<String, Object> unavailableSettings() {
+        return Map.of("directory", directory.resolve("missing").toString());
+    }
+
+    @Override
+    protected Map<String, Object> sourceOptions(String topic) {
+        return Map.of("topic", topic);
+    }
+
+    @Test
+    void rejectsTopicOutsideOfDirectory() throws Exception {
+        assertThat(send(openSink(settings()), List.of(record("../outside", new byte[1]))))
+                .hasOnlyElementsOfType(SendResult.Rejected.class);
+    }
+}
