@@ -11,6 +11,10 @@ import java.util.Set;
  * A WAMP authentication method. Register it as an OSGi service with the {@link #NAME} property,
  * preferably through {@link WampAuthMethod}. A realm offers the method if its configuration lists
  * that name.
+ *
+ * <p>One instance serves all clients and must be thread-safe. Every method is called on an event
+ * loop and must not block: run I/O and password hashing on another executor, and return the result
+ * through the stages of the {@link AuthExchange}.
  */
 @ConsumerType
 public interface AuthMethod {

@@ -29,7 +29,11 @@ public sealed interface AuthOutcome {
         return identity.<AuthOutcome>map(Accepted::new).orElseGet(Rejected::new);
     }
 
-    /** Authentication succeeded. */
+    /**
+     * Authentication succeeded. For a user of the realm, pass {@link Principal#identity}; the
+     * router still rejects a user that does not exist or is disabled. An identity with another
+     * {@code authprovider} and a non-empty {@code authrole} needs no user record.
+     */
     record Accepted(Identity identity) implements AuthOutcome {}
 
     /** The client must respond to a CHALLENGE with this {@code Extra} dictionary. */

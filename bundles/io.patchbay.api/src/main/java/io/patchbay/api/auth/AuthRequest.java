@@ -11,7 +11,8 @@ import io.patchbay.wamp.Uri;
  * @param session the session ID that the client will have if it is admitted
  * @param details {@code HELLO.Details}
  * @param connection the client's connection
- * @param principal the user that the client claims to be
+ * @param principal the user that the client claims to be; never {@code null}, even if the user does
+ *     not exist or HELLO has no {@code authid}
  */
 public record AuthRequest(
         Uri realm, long session, Dict details, ConnectionInfo connection, Principal principal) {}

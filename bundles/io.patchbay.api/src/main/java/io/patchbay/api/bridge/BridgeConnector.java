@@ -51,8 +51,8 @@ import org.osgi.annotation.versioning.ConsumerType;
 @ConsumerType
 public interface BridgeConnector {
     /**
-     * The service property that holds the connector name, a single lower-case word such as {@code
-     * kafka}. In a Bondy specification, {@code bondy_kafka_bridge} refers to {@code kafka}.
+     * The service property that holds the connector name, in lower case, such as {@code kafka}. In
+     * a Bondy specification, {@code bondy_kafka_bridge} refers to {@code kafka}.
      */
     String NAME = "patchbay.bridge.connector";
 

@@ -7,7 +7,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.Map;
 
 /**
- * A record sent to or received from an external broker. Its contents must not be modified.
+ * A record sent to or received from an external broker. Its contents must not be modified. Only
+ * {@code key} and {@code contentType} may be {@code null}; use an empty map, an empty array or
+ * {@link Dict#EMPTY} for the other components.
  *
  * <p>If the broker supports headers, the connector must carry them in both directions: the bridge
  * detects forwarding loops by the {@code x-bridge-path} header.
@@ -23,7 +25,8 @@ import java.util.Map;
  *     null} if unknown
  * @param timestamp the publication time in milliseconds since the epoch
  * @param options outbound: the evaluated values of the mapping options that contain expressions;
- *     inbound: broker metadata for use in expressions, such as {@code partition} or {@code retain}
+ *     inbound: broker metadata, which expressions read as {@code record.details}, such as {@code
+ *     partition} or {@code retain}
  */
 public record BridgeRecord(
         String id,

@@ -8,7 +8,8 @@ import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * A WAMP serializer, registered as an OSGi service. Unregistering it closes the sessions that use
- * it. Must be thread-safe.
+ * it. Must be thread-safe. Its readers and writers run on event loops, parse input from
+ * unauthenticated clients, and must not block.
  */
 @ConsumerType
 public interface Serializer extends Format {
