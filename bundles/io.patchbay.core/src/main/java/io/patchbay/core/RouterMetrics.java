@@ -1,6 +1,8 @@
 package io.patchbay.core;
 
+import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.metrics.MetricSource;
+import io.patchbay.core.broker.Broker;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmRegistry;
 
@@ -18,49 +20,44 @@ record RouterMetrics(RouterContext context, ClientConnections connections, Realm
         sink.gauge(
                 "patchbay_connections_active", "Open WAMP client connections", connections.count());
         for (Realm realm : realms.all()) {
-            String name = realm.uri().toString();
-            sink.gauge(
-                    "patchbay_realm_sessions",
-                    "Open sessions in the realm",
-                    realm.sessionCount(),
-                    "realm",
-                    name);
-            sink.gauge(
-                    "patchbay_realm_subscriptions",
-                    "Subscriptions in the realm",
-                    realm.broker().subscriptionCount(),
-                    "realm",
-                    name);
-            sink.gauge(
-                    "patchbay_realm_retained_events",
-                    "Retained events in the realm",
-                    realm.broker().retainedCount(),
-                    "realm",
-                    name);
-            sink.gauge(
-                    "patchbay_realm_retained_bytes",
-                    "Estimated size of the realm's retained events in bytes",
-                    realm.broker().retainedBytes(),
-                    "realm",
-                    name);
-            sink.gauge(
-                    "patchbay_realm_history_events",
-                    "Events in the realm's event history on this node",
-                    realm.broker().history().count(),
-                    "realm",
-                    name);
-            sink.gauge(
-                    "patchbay_realm_history_bytes",
-                    "Estimated size of the realm's event history on this node in bytes",
-                    realm.broker().history().bytes(),
-                    "realm",
-                    name);
-            sink.gauge(
-                    "patchbay_realm_registrations",
-                    "Registrations in the realm",
-                    realm.dealer().registrationCount(),
-                    "realm",
-                    name);
+            collect(
+                    realm,
+                    (name, help, value) ->
+                            sink.gauge(name, help, value, "realm", realm.uri().toString()));
         }
+    }
+
+    /** Reports gauges with the label of one realm. */
+    private interface RealmSink {
+        void gauge(String name, String help, long value);
+    }
+
+    private static void collect(Realm realm, RealmSink sink) {
+        Broker broker = realm.broker();
+        sink.gauge("patchbay_realm_sessions", "Open sessions in the realm", realm.sessionCount());
+        sink.gauge(
+                "patchbay_realm_subscriptions",
+                "Subscriptions in the realm",
+                broker.subscriptionCount());
+        sink.gauge(
+                "patchbay_realm_retained_events",
+                "Retained events in the realm",
+                broker.retainedCount());
+        sink.gauge(
+                "patchbay_realm_retained_bytes",
+                "Estimated size of the realm's retained events in bytes",
+                broker.retainedBytes());
+        sink.gauge(
+                "patchbay_realm_history_events",
+                "Events in the realm's event history on this node",
+                broker.history().count());
+        sink.gauge(
+                "patchbay_realm_history_bytes",
+                "Estimated size of the realm's event history on this node in bytes",
+                broker.history().bytes());
+        sink.gauge(
+                "patchbay_realm_registrations",
+                "Registrations in the realm",
+                realm.dealer().registrationCount());
     }
 }

@@ -127,6 +127,11 @@ public sealed interface Message {
         public int type() {
             return ERROR;
         }
+
+        /** Creates an ERROR without details whose only argument is a human-readable text. */
+        public static Error of(int requestType, long request, Uri error, String text) {
+            return new Error(requestType, request, Dict.EMPTY, error, Payload.of(text));
+        }
     }
 
     record Publish(long request, Dict options, Uri topic, Payload payload)

@@ -10,6 +10,7 @@ import io.patchbay.core.registry.UriRegistry;
 import io.patchbay.core.remote.RealmPeers;
 import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.remote.RouteEntry;
+import io.patchbay.core.remote.RouteRegistry;
 import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.runtime.WallClock;
@@ -22,6 +23,7 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.Publish;
 import io.patchbay.wamp.Message.Published;
 import io.patchbay.wamp.Message.Subscribe;
@@ -50,7 +52,11 @@ import java.util.function.Supplier;
 public final class Broker {
     private static final int MAX_SHARD_KEY_LENGTH = 255;
 
-    private final UriRegistry<Subscription> subscriptions;
+    private static final String NOT_STORED =
+            "the event was dispatched to subscribers but could not be stored in the event history"
+                    + " or a bridge queue; publishing it again may cause duplicates";
+
+    private final RouteRegistry<Subscription> subscriptions;
     private final RetainedEvents retained = new RetainedEvents();
     private final PublishTapRegistry taps;
     private final History history;
@@ -70,7 +76,7 @@ public final class Broker {
         this.policy = policy;
         this.peers = peers;
         this.listener = listener;
-        this.subscriptions = new UriRegistry<>(realm);
+        this.subscriptions = new RouteRegistry<>(realm);
         this.taps = new PublishTapRegistry(realm);
         this.history = new History(realm, historyStore);
     }
@@ -100,34 +106,11 @@ public final class Broker {
     }
 
     private void updateHistory(HistoryRule rule, boolean enabled) {
-        subscriptions.compute(
+        subscriptions.update(
                 rule.match(),
                 rule.uri(),
-                (entry, ids) -> {
-                    if (entry == null && !enabled) {
-                        return null;
-                    }
-                    Subscription subscription =
-                            entry == null
-                                    ? ids.create(
-                                            id -> new Subscription(id, rule.match(), rule.uri()))
-                                    : entry;
-                    subscription.setHistoryEnabled(enabled);
-                    return releaseIfEmpty(subscription, ids);
-                });
-    }
-
-    /**
-     * Returns the subscription, or releases its ID and returns {@code null} if it is empty.
-     * Requires the registry entry lock.
-     */
-    private static @Nullable Subscription releaseIfEmpty(
-            Subscription subscription, UriRegistry<Subscription>.IdSource ids) {
-        if (!subscription.isEmpty()) {
-            return subscription;
-        }
-        ids.release(subscription.id());
-        return null;
+                enabled ? id -> new Subscription(id, rule.match(), rule.uri()) : null,
+                subscription -> subscription.setHistoryEnabled(enabled));
     }
 
     public int retainedCount() {
@@ -146,18 +129,36 @@ public final class Broker {
         Uri topic = message.topic();
         var validator = RequestValidator.of(session, message);
         if (!validator.validateOrReject(topic, match)
-                || !validator.authorizeOrReject(Action.SUBSCRIBE, topic, match)
-                || !checkCapacityOrReject(state, validator, topic, match)
-                || !checkShardLimitOrReject(validator, topic, match, key)) {
+                || !validator.authorizeOrReject(Action.SUBSCRIBE, topic, match)) {
             return;
         }
-        Subscriber existing = findSubscriber(state, topic, match);
+        Subscription subscription = subscriptions.find(match, topic);
+        Subscriber existing =
+                subscription == null ? null : state.subscriptions().get(subscription.id());
+        int count = state.subscriptions().size();
+        if (existing == null && count >= session.limits().maxSubscriptions()) {
+            validator.reject(
+                    WampError.UNAVAILABLE,
+                    "subscription limit reached: this session has " + count + " subscriptions");
+            return;
+        }
+        if (!subscriptions.accepts(match, topic)) {
+            validator.reject(WampError.UNAVAILABLE, UriRegistry.PATTERN_LIMIT_MESSAGE);
+            return;
+        }
+        if (key != null && subscription != null && !subscription.acceptsShardKey(key)) {
+            validator.reject(
+                    WampError.UNAVAILABLE,
+                    "subscription '%s' has reached the limit of %s shard keys"
+                            .formatted(topic, SubscriptionShardKeys.MAX_KEYS));
+            return;
+        }
         Subscriber subscriber = existing == null ? join(state, topic, match) : existing;
         if (!Objects.equals(subscriber.shardKey, key)) {
             setShardKey(subscriber, key);
         }
         session.send(new Subscribed(message.request(), subscriber.subscription.id()));
-        if (getsRetained) {
+        if (getsRetained && policy.isEnabled(Feature.EVENT_RETENTION)) {
             replayRetained(subscriber);
         }
     }
@@ -173,84 +174,40 @@ public final class Broker {
 
     /** Sets the subscriber's shard key. With a {@code null} key it receives all events. */
     private void setShardKey(Subscriber subscriber, @Nullable String key) {
-        subscriptions.compute(
-                subscriber.subscription.match(),
-                subscriber.subscription.topic(),
-                (entry, ids) -> {
-                    boolean keyRemoved =
-                            subscriber.subscription.adjustShardCount(subscriber.shardKey, -1);
-                    boolean keyAdded = subscriber.subscription.adjustShardCount(key, 1);
+        Subscription subscription = subscriber.subscription;
+        subscriptions.update(
+                subscription,
+                () -> {
+                    boolean keyRemoved = subscription.adjustShardCount(subscriber.shardKey, -1);
+                    boolean keyAdded = subscription.adjustShardCount(key, 1);
                     if (keyRemoved || keyAdded) {
-                        peers.onRouteChanged(subscriber.subscription, 0);
+                        peers.onRouteChanged(subscription, 0);
                     }
-                    return entry;
                 });
         subscriber.shardKey = key;
     }
 
     private void replayRetained(Subscriber subscriber) {
-        RouterSession session = subscriber.session;
-        if (!session.policy().isEnabled(Feature.EVENT_RETENTION)) {
-            return;
-        }
         if (subscriber.subscription.match() == MatchPolicy.EXACT) {
-            RetainedEventReplay.deliverLatest(
-                    retained, subscriber.subscription.topic(), subscriber);
+            RetainedEventReplay.deliverLatest(retained, subscriber.subscription.uri(), subscriber);
         } else {
             new RetainedEventReplay(retained, subscriber).start();
         }
     }
 
-    private boolean checkCapacityOrReject(
-            BrokerSession state, RequestValidator validator, Uri topic, MatchPolicy match) {
-        RouterSession session = state.session();
-        int count = state.subscriptions().size();
-        if (count >= session.limits().maxSubscriptions()
-                && findSubscriber(state, topic, match) == null) {
-            return validator.reject(
-                    WampError.UNAVAILABLE,
-                    "subscription limit reached: this session has " + count + " subscriptions");
-        }
-        return subscriptions.accepts(match, topic)
-                || validator.reject(WampError.UNAVAILABLE, UriRegistry.PATTERN_LIMIT_MESSAGE);
-    }
-
-    private boolean checkShardLimitOrReject(
-            RequestValidator validator, Uri topic, MatchPolicy match, @Nullable String key) {
-        Subscription existing = key == null ? null : subscriptions.find(match, topic);
-        return existing == null
-                || existing.acceptsShardKey(Objects.requireNonNull(key))
-                || validator.reject(
-                        WampError.UNAVAILABLE,
-                        "subscription '"
-                                + topic
-                                + "' has reached the limit of "
-                                + SubscriptionShardKeys.MAX_KEYS
-                                + " shard keys");
-    }
-
-    private @Nullable Subscriber findSubscriber(BrokerSession state, Uri topic, MatchPolicy match) {
-        Subscription subscription = subscriptions.find(match, topic);
-        return subscription == null ? null : state.subscriptions().get(subscription.id());
-    }
-
     private Subscriber join(BrokerSession state, Uri topic, MatchPolicy match) {
         RouterSession session = state.session();
         Subscription subscription =
-                subscriptions.compute(
+                subscriptions.update(
                         match,
                         topic,
-                        (entry, ids) -> {
-                            var target =
-                                    entry == null
-                                            ? ids.create(id -> new Subscription(id, match, topic))
-                                            : entry;
-                            boolean isNew = target.isOrphaned();
-                            if (target.adjustSubscriberCount(1) == 1) {
-                                peers.onRouteChanged(target, 1);
+                        id -> new Subscription(id, match, topic),
+                        entry -> {
+                            boolean isNew = entry.isOrphaned();
+                            if (entry.adjustSubscriberCount(1) == 1) {
+                                peers.onRouteChanged(entry, 1);
                             }
-                            listener.subscribed(session, target, isNew);
-                            return target;
+                            listener.subscribed(session, entry, isNew);
                         });
         var subscriber = new Subscriber(session, Objects.requireNonNull(subscription));
         subscription.join(subscriber);
@@ -268,7 +225,7 @@ public final class Broker {
                     "this session has no subscription " + message.subscription());
         } else if (validator.authorizeOrReject(
                 Action.UNSUBSCRIBE,
-                subscriber.subscription.topic(),
+                subscriber.subscription.uri(),
                 subscriber.subscription.match())) {
             state.subscriptions().remove(message.subscription());
             remove(subscriber);
@@ -311,15 +268,13 @@ public final class Broker {
             setShardKey(subscriber, null);
         }
         subscription.leave(subscriber);
-        subscriptions.compute(
-                subscription.match(),
-                subscription.topic(),
-                (entry, ids) -> {
+        subscriptions.update(
+                subscription,
+                () -> {
                     if (subscription.adjustSubscriberCount(-1) == 0) {
                         peers.onRouteChanged(subscription, -1);
                     }
                     listener.unsubscribed(subscriber.session, subscription, subscription.isEmpty());
-                    return releaseIfEmpty(subscription, ids);
                 });
     }
 
@@ -330,25 +285,16 @@ public final class Broker {
 
     public void publish(RouterSession session, Publish message) {
         PublishOptions options = PublishOptions.of(message.options());
-        Passthru.check(session, ClientRole.PUBLISHER, options.custom(), message.payload());
         var validator =
-                options.acknowledge()
-                        ? RequestValidator.of(session, message)
-                        : RequestValidator.silent(session, message);
-        if (!authorizePublishOrReject(session, validator, message.topic(), options)) {
+                new RequestValidator(
+                        session, Message.PUBLISH, message.request(), !options.acknowledge());
+        if (!validatePublishOrReject(validator, message, options)) {
             return;
         }
         Dict details = details(session, message.topic(), options);
-        var publication =
-                new Publication(
-                        Ids.random(),
-                        session,
-                        options.excludesMe()
-                                ? options.filter().excluding(session.id())
-                                : options.filter(),
-                        message.topic(),
-                        details,
-                        message.payload());
+        SubscriberFilter filter =
+                options.excludesMe() ? options.filter().excluding(session.id()) : options.filter();
+        var publication = new Publication(Ids.random(), session, filter, details, message);
         publication.resourceKey = options.resourceKey();
         publication.isRetained = options.retain();
         long time = options.retain() ? WallClock.nowMicros() : 0;
@@ -364,21 +310,16 @@ public final class Broker {
         if (publication.hasRemoteRealms()) {
             publication.forward(session, options.forwarded(message.options(), details, time));
         }
-        var published = new Published(message.request(), publication.id);
         CompletableFuture<Void> stored =
-                taps.isEmpty()
-                        ? historyWrite
-                        : PublishTapRegistry.both(
-                                historyWrite, taps.dispatch(publication, session, message.topic()));
+                taps.isEmpty() ? historyWrite : taps.dispatch(publication, session, historyWrite);
         if (options.acknowledge()) {
-            acknowledge(session, validator, published, stored);
+            acknowledge(validator, new Published(message.request(), publication.id), stored);
         }
     }
 
     /** Adds the event to the history. Like retention, this precedes dispatch. */
     private CompletableFuture<Void> updateHistory(Publication publication, Publish message) {
-        HistoryEvent event =
-                publication.toHistoryEvent(WallClock.nowMicros(), EventSizeEstimator.of(message));
+        HistoryEvent event = publication.toHistoryEvent(WallClock.nowMicros(), message);
         return event == null
                 ? History.COMPLETED
                 : history.add(event, publication.publisher().loopState().codecs());
@@ -388,56 +329,42 @@ public final class Broker {
      * Returns whether the session may currently publish the message, and rejects the request if
      * not.
      */
-    public boolean validatePublishOrReject(
-            RouterSession session, RequestValidator validator, Publish message) {
-        PublishOptions options = PublishOptions.of(message.options());
-        Passthru.check(session, ClientRole.PUBLISHER, options.custom(), message.payload());
-        return authorizePublishOrReject(session, validator, message.topic(), options);
+    public static boolean validatePublishOrReject(RequestValidator validator, Publish message) {
+        return validatePublishOrReject(validator, message, PublishOptions.of(message.options()));
     }
 
-    private static boolean authorizePublishOrReject(
-            RouterSession session, RequestValidator validator, Uri topic, PublishOptions options) {
+    private static boolean validatePublishOrReject(
+            RequestValidator validator, Publish message, PublishOptions options) {
+        RouterSession session = validator.session();
+        Uri topic = message.topic();
+        Passthru.check(session, ClientRole.PUBLISHER, options.custom(), message.payload());
         return validator.validateOrReject(topic)
                 && validator.checkUnreservedOrReject(topic)
                 && validator.authorizeOrReject(Action.PUBLISH, topic)
                 && (!options.disclosesMe()
-                        || authorizeDisclosureOrReject(session, topic, validator));
+                        || validator.authorizeDisclosureOrReject(
+                                Action.DISCLOSE_PUBLISHER,
+                                topic,
+                                session.policy().publisherDisclosure()));
     }
 
     /** Sends PUBLISHED once the event history and all taps have stored the event. */
     private static void acknowledge(
-            RouterSession session,
-            RequestValidator validator,
-            Published published,
-            CompletableFuture<Void> stored) {
+            RequestValidator validator, Published published, CompletableFuture<Void> stored) {
+        RouterSession session = validator.session();
         if (stored.isDone() && !stored.isCompletedExceptionally()) {
             session.send(published);
             return;
         }
-        stored.whenComplete(
-                (done, failure) ->
-                        session.loopState()
-                                .loop()
-                                .execute(
-                                        () ->
-                                                sendPublishResult(
-                                                        session, validator, published, failure)));
-    }
-
-    private static void sendPublishResult(
-            RouterSession session,
-            RequestValidator validator,
-            Published published,
-            @Nullable Throwable failure) {
-        if (failure == null) {
-            session.send(published);
-        } else {
-            validator.reject(
-                    WampError.UNAVAILABLE,
-                    "the event was dispatched to subscribers but could not be"
-                            + " stored in the event history or a bridge queue;"
-                            + " publishing it again may cause duplicates");
-        }
+        Runnable respond =
+                () -> {
+                    if (stored.isCompletedExceptionally()) {
+                        validator.reject(WampError.UNAVAILABLE, NOT_STORED);
+                    } else {
+                        session.send(published);
+                    }
+                };
+        stored.whenComplete((done, failure) -> session.loop().execute(respond));
     }
 
     /**
@@ -457,20 +384,6 @@ public final class Broker {
 
     public void removeTap(PublishTap tap) {
         taps.remove(tap);
-    }
-
-    private static boolean authorizeDisclosureOrReject(
-            RouterSession session, Uri topic, RequestValidator validator) {
-        return session.policy().publisherDisclosure() == DisclosurePolicy.NEVER
-                ? validator.reject(
-                        WampError.DISCLOSE_ME_DISALLOWED,
-                        "option 'disclose_me' is not allowed: publisher disclosure is"
-                                + " disabled in this realm")
-                : validator.authorizeOrReject(
-                        Action.DISCLOSE_PUBLISHER,
-                        topic,
-                        MatchPolicy.EXACT,
-                        WampError.DISCLOSE_ME_DISALLOWED);
     }
 
     /** Builds the {@code EVENT.Details} common to all subscribers. */
@@ -508,10 +421,8 @@ public final class Broker {
             retained.remove(message.topic()); // now stale
             return;
         }
-        retained.dropExpired(publication.publisher().loopState().loop().nanoTime());
-        var event =
-                publication.toRetainedEvent(
-                        publishedMicros, options.ttlNanos(), EventSizeEstimator.of(message));
+        retained.dropExpired(publication.publisher().loop().nanoTime());
+        var event = publication.toRetainedEvent(publishedMicros, options.ttlNanos(), message);
         if (!retained.retain(event, policy.retention())) {
             counters.retainedEventsRejected.increment();
         }
@@ -526,14 +437,9 @@ public final class Broker {
     public void receive(
             RouterCounters counters, FlowControlled publisher, Publish message, boolean isQueued) {
         PublishOptions options = PublishOptions.of(message.options());
+        Dict details = message.options().dict(PublishOptions.DETAILS);
         var publication =
-                new Publication(
-                        message.request(),
-                        publisher,
-                        options.filter(),
-                        message.topic(),
-                        message.options().dict(PublishOptions.DETAILS),
-                        message.payload());
+                new Publication(message.request(), publisher, options.filter(), details, message);
         publication.isQueued = isQueued;
         publication.resourceKey = options.resourceKey();
         if (options.retain()) {
@@ -573,39 +479,16 @@ public final class Broker {
      * @return {@code false} if the route exceeds the registry's limits
      */
     public boolean applyRouteUpdate(RemoteRealm remoteRealm, RouteEntry route) {
-        boolean hasCapacity = subscriptions.accepts(route.match(), route.uri());
-        if (hasCapacity) {
-            subscriptions.compute(
-                    route.match(),
-                    route.uri(),
-                    (entry, ids) -> applyRouteUpdate(remoteRealm, route, entry, ids));
-        }
-        return hasCapacity;
-    }
-
-    private static @Nullable Subscription applyRouteUpdate(
-            RemoteRealm remoteRealm,
-            RouteEntry route,
-            @Nullable Subscription entry,
-            UriRegistry<Subscription>.IdSource ids) {
-        if (entry == null && route.count() == 0) {
-            return null;
-        }
-        Subscription subscription =
-                entry == null
-                        ? ids.create(id -> new Subscription(id, route.match(), route.uri()))
-                        : entry;
-        subscription.applyRouteUpdate(remoteRealm, route);
-        return releaseIfEmpty(subscription, ids);
+        return subscriptions.update(
+                route,
+                id -> new Subscription(id, route.match(), route.uri()),
+                subscription -> subscription.applyRouteUpdate(remoteRealm, route));
     }
 
     /** Removes a disconnected node from the subscription. Thread-safe. */
     public void removeRoute(RemoteRealm remoteRealm, Subscription subscription) {
         if (subscription.hasRouteTo(remoteRealm)) {
-            applyRouteUpdate(
-                    remoteRealm,
-                    RouteEntry.ofSubscription(
-                            subscription.match(), subscription.topic(), false, List.of()));
+            applyRouteUpdate(remoteRealm, subscription.localRoute().withdrawn());
         }
     }
 
@@ -619,23 +502,17 @@ public final class Broker {
         if (subscriptions.bestMatch(topic) == null && taps.isEmpty()) {
             return; // topics with event history always have a subscription
         }
+        var message = new Publish(1, Dict.EMPTY, topic, payload.get());
         var publication =
-                new Publication(
-                        Ids.random(),
-                        session,
-                        SubscriberFilter.ALL,
-                        topic,
-                        Dict.EMPTY,
-                        payload.get());
+                new Publication(Ids.random(), session, SubscriberFilter.ALL, Dict.EMPTY, message);
         publication.isQueued = true;
         if (!history.isEmpty()) {
-            updateHistory(
-                    publication, new Publish(1, Dict.EMPTY, topic, publication.detachedPayload()));
+            updateHistory(publication, message);
         }
         publication.fanOut(subscriptions);
         publication.forward(session, Dict.EMPTY);
         if (!taps.isEmpty()) {
-            taps.dispatch(publication, session, topic);
+            taps.dispatch(publication, session, History.COMPLETED);
         }
     }
 }

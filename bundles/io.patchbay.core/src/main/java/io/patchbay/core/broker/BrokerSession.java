@@ -3,21 +3,9 @@ package io.patchbay.core.broker;
 import io.patchbay.core.registry.LongMap;
 import io.patchbay.core.session.RouterSession;
 
-/** The broker's state for one session. Confined to the session's event loop. */
-public final class BrokerSession {
-    private final RouterSession session;
-    private final LongMap<Subscriber> subscriptions = new LongMap<>();
-
-    public BrokerSession(RouterSession session) {
-        this.session = session;
-    }
-
-    RouterSession session() {
-        return session;
-    }
-
-    /** Returns the session's subscriptions by ID. */
-    public LongMap<Subscriber> subscriptions() {
-        return subscriptions;
-    }
-}
+/**
+ * The broker's state for one session. Confined to the session's event loop.
+ *
+ * @param subscriptions the session's subscriptions by ID
+ */
+public record BrokerSession(RouterSession session, LongMap<Subscriber> subscriptions) {}

@@ -1,9 +1,12 @@
 package io.patchbay.core.broker;
 
 import io.patchbay.api.store.Change;
+import io.patchbay.api.store.RecordMap;
 import io.patchbay.api.store.Store;
 import io.patchbay.api.store.StoreException;
+import io.patchbay.api.store.StoreException.Reason;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.Publish;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.codec.CodecCache;
@@ -15,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -86,39 +90,33 @@ public final class EventHistoryStore {
 
     private CompletableFuture<Void> commit(List<Change> changes) {
         Store current = store;
-        return current == null
-                ? CompletableFuture.failedFuture(
-                        new StoreException(
-                                StoreException.Reason.STOPPED, "the store is not available", null))
-                : current.commit(changes).toCompletableFuture();
+        if (current == null) {
+            return CompletableFuture.failedFuture(
+                    new StoreException(Reason.STOPPED, "the store is not available", null));
+        }
+        return current.commit(changes).toCompletableFuture();
     }
 
     /** Returns a key that sorts in publication order within the realm. */
     private static String key(Uri realm, HistoryEvent event) {
         HexFormat hex = HexFormat.of();
+        EventPosition at = event.position();
         return realm
                 + " "
-                + hex.toHexDigits(event.position().timestampMicros())
-                + hex.toHexDigits(event.position().publication());
+                + hex.toHexDigits(at.timestampMicros())
+                + hex.toHexDigits(at.publication());
     }
 
     private static byte[] encode(HistoryEvent event, MessageCodec codec) {
         var options = new LinkedHashMap<String, Object>(event.filter().options());
         options.put(PublishOptions.PUBLISHED, event.position().timestampMicros());
         options.put(PublishOptions.DETAILS, event.details().asMap());
-        codec.encode(
-                new Publish(
-                        event.position().publication(),
-                        Dict.of(options),
-                        event.topic(),
-                        event.payload()));
+        long publication = event.position().publication();
+        codec.encode(new Publish(publication, Dict.of(options), event.topic(), event.payload()));
         byte[] message = codec.toBytes();
         byte[] name = codec.format().name().getBytes(StandardCharsets.US_ASCII);
-        byte[] encoded = new byte[1 + name.length + message.length];
-        encoded[0] = (byte) name.length;
-        System.arraycopy(name, 0, encoded, 1, name.length);
-        System.arraycopy(message, 0, encoded, 1 + name.length, message.length);
-        return encoded;
+        ByteBuffer encoded = ByteBuffer.allocate(1 + name.length + message.length);
+        return encoded.put((byte) name.length).put(name).put(message).array();
     }
 
     /**
@@ -133,21 +131,15 @@ public final class EventHistoryStore {
             return;
         }
         var codecs = new CodecCache();
-        String prefix = realm + " ";
-        current.map(MAP)
-                .forEach(
-                        prefix,
-                        (key, value) -> {
-                            long publication =
-                                    HexFormat.fromHexDigitsToLong(
-                                            key, key.length() - 16, key.length());
-                            if (!isLoaded.test(publication)) {
-                                HistoryEvent event = read(key, value, codecs);
-                                if (event != null) {
-                                    consumer.accept(event);
-                                }
-                            }
-                        });
+        RecordMap.Visitor visitor =
+                (key, value) -> {
+                    long id = HexFormat.fromHexDigitsToLong(key, key.length() - 16, key.length());
+                    HistoryEvent event = isLoaded.test(id) ? null : read(key, value, codecs);
+                    if (event != null) {
+                        consumer.accept(event);
+                    }
+                };
+        current.map(MAP).forEach(realm + " ", visitor);
     }
 
     private @Nullable HistoryEvent read(String key, byte[] value, CodecCache codecs) {
@@ -156,10 +148,9 @@ public final class EventHistoryStore {
         for (Format format : formats.get()) {
             if (format.name().equals(name)) {
                 try {
-                    return toHistoryEvent(
-                            (Publish)
-                                    codecs.of(format)
-                                            .decodeTrusted(value, start, value.length - start));
+                    Message message =
+                            codecs.of(format).decodeTrusted(value, start, value.length - start);
+                    return toHistoryEvent((Publish) message);
                 } catch (ProtocolViolationException e) {
                     LOG.error("Failed to decode event history record {}; skipping it", key, e);
                     return null;

@@ -88,18 +88,14 @@ final class HistoryLog {
     }
 
     private void trim() {
-        long oldest =
-                rule.age().isZero() ? Long.MIN_VALUE : WallClock.nowMicros() - maxAgeMicros(rule);
+        long maxAgeMicros = rule.age().toNanos() / 1000;
+        long oldest = rule.age().isZero() ? Long.MIN_VALUE : WallClock.nowMicros() - maxAgeMicros;
         while (events.size() > 0
                 && (events.size() > rule.events()
                         || bytes > rule.bytes()
                         || events.get(0).position().timestampMicros() < oldest)) {
             evict(events.removeFirst());
         }
-    }
-
-    private static long maxAgeMicros(HistoryRule rule) {
-        return rule.age().toNanos() / 1000;
     }
 
     /**

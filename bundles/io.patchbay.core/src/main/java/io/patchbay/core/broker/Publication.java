@@ -25,7 +25,7 @@ final class Publication implements Consumer<Subscription> {
     final long id;
     private final FlowControlled publisher;
     private final SubscriberFilter filter;
-    private final Uri topic;
+    final Uri topic;
     private final Dict details;
     private Payload payload;
     private boolean isDetached;
@@ -51,15 +51,14 @@ final class Publication implements Consumer<Subscription> {
             long id,
             FlowControlled publisher,
             SubscriberFilter filter,
-            Uri topic,
             Dict details,
-            Payload payload) {
+            Publish message) {
         this.id = id;
         this.publisher = publisher;
         this.filter = filter;
-        this.topic = topic;
+        this.topic = message.topic();
         this.details = details;
-        this.payload = payload;
+        this.payload = message.payload();
     }
 
     /**
@@ -81,11 +80,9 @@ final class Publication implements Consumer<Subscription> {
         boolean isSameLoop =
                 !isQueued && targets.length == 1 && targets[0].loopState == publisher.loopState();
         Payload eventPayload = isSameLoop ? payload : detachedPayload();
-        var event =
-                new EncodedEvent(
-                        new Event(
-                                subscription.id(), id, details(subscription.match()), eventPayload),
-                        resourceKey == null ? null : subscription.shardOf(resourceKey));
+        var message = new Event(subscription.id(), id, details(subscription.match()), eventPayload);
+        String shardKey = resourceKey == null ? null : subscription.shardOf(resourceKey);
+        var event = new EncodedEvent(message, shardKey);
         for (PerLoopSubscribers target : targets) {
             Runnable delivery = () -> target.deliver(event, this);
             if (isQueued) {
@@ -156,8 +153,8 @@ final class Publication implements Consumer<Subscription> {
      * @param publishedMicros the publication time from {@link io.patchbay.core.runtime.WallClock}
      * @param ttlNanos the time to live, or 0 for no expiry
      */
-    RetainedEvent toRetainedEvent(long publishedMicros, long ttlNanos, long bytes) {
-        long deadline = publisher.loopState().loop().nanoTime() + ttlNanos;
+    RetainedEvent toRetainedEvent(long publishedMicros, long ttlNanos, Publish message) {
+        long deadline = publisher.loop().nanoTime() + ttlNanos;
         return new RetainedEvent(
                 topic,
                 id,
@@ -167,20 +164,17 @@ final class Publication implements Consumer<Subscription> {
                 filter,
                 deadline,
                 ttlNanos == 0,
-                bytes);
+                EventSizeEstimator.of(message));
     }
 
     /** Creates the history entry, or returns {@code null} if the filter lists session IDs. */
-    @Nullable HistoryEvent toHistoryEvent(long publishedMicros, long bytes) {
-        return filter.isSessionIndependent()
-                ? new HistoryEvent(
-                        new EventPosition(publishedMicros, id),
-                        topic,
-                        details,
-                        detachedPayload(),
-                        filter,
-                        bytes)
-                : null;
+    @Nullable HistoryEvent toHistoryEvent(long publishedMicros, Publish message) {
+        if (!filter.isSessionIndependent()) {
+            return null;
+        }
+        var position = new EventPosition(publishedMicros, id);
+        long bytes = EventSizeEstimator.of(message);
+        return new HistoryEvent(position, topic, details, detachedPayload(), filter, bytes);
     }
 
     /** Returns whether the session passes the subscriber filter. */

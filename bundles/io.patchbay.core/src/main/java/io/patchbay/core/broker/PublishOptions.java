@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
 
 /**
  * Parsed {@code PUBLISH.Options}. Immutable.
@@ -42,6 +44,8 @@ record PublishOptions(
     static final String RETAINED_TTL = "_retained_ttl";
     static final String RETAIN = "retain";
 
+    private static final Set<String> FORWARDED = Set.of(RETAIN, RESOURCE_KEY, RETAINED_TTL);
+
     static final PublishOptions NONE =
             new PublishOptions(
                     false, true, false, SubscriberFilter.ALL, false, 0, null, Dict.EMPTY);
@@ -75,16 +79,12 @@ record PublishOptions(
             return Dict.EMPTY;
         }
         var options = new LinkedHashMap<String, Object>();
-        original.asMap()
-                .forEach(
-                        (key, value) -> {
-                            if (SubscriberFilter.isFilterOption(key)
-                                    || key.equals(RETAIN)
-                                    || key.equals(RESOURCE_KEY)
-                                    || key.equals(RETAINED_TTL)) {
-                                options.put(key, value);
-                            }
-                        });
+        for (Map.Entry<String, Object> option : original.asMap().entrySet()) {
+            if (FORWARDED.contains(option.getKey())
+                    || SubscriberFilter.isFilterOption(option.getKey())) {
+                options.put(option.getKey(), option.getValue());
+            }
+        }
         if (retain) {
             options.put(PUBLISHED, publishedMicros);
         }

@@ -3,6 +3,7 @@ package io.patchbay.core.broker;
 import io.patchbay.api.session.EventTaps.TapHandler;
 import io.patchbay.api.session.Identity;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
@@ -45,7 +46,7 @@ public final class PublishTap {
                     (done, failure) -> {
                         pendingBytes.addAndGet(-bytes);
                         if (isOverLimit) {
-                            publisher.loopState().loop().execute(resume);
+                            publisher.loop().execute(resume);
                         }
                     });
         }
@@ -54,13 +55,15 @@ public final class PublishTap {
 
     private CompletableFuture<Void> invokeHandler(Publication publication) {
         try {
-            return handler.onPublish(
-                            publication.id,
-                            publication.tapDetails(match),
-                            publication.detachedPayload())
+            Dict details = publication.tapDetails(match);
+            return handler.onPublish(publication.id, details, publication.detachedPayload())
                     .toCompletableFuture();
         } catch (RuntimeException e) {
-            LOG.error("Publish tap on {} failed to handle an event", topic, e);
+            LOG.error(
+                    "Event sink '{}' failed to accept an event for topic {}; the event is not stored",
+                    owner.authid(),
+                    topic,
+                    e);
             return CompletableFuture.failedFuture(e);
         }
     }

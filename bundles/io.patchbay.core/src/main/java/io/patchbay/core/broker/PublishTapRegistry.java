@@ -1,15 +1,16 @@
 package io.patchbay.core.broker;
 
 import io.patchbay.core.registry.UriRegistry;
+import io.patchbay.core.runtime.CopyOnWriteArrays;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /** The publish taps of a realm on this node, indexed by topic. Thread-safe. */
 final class PublishTapRegistry {
@@ -35,12 +36,7 @@ final class PublishTapRegistry {
     }
 
     private static PublishTap[] with(PublishTap @Nullable [] taps, PublishTap tap) {
-        if (taps == null) {
-            return new PublishTap[] {tap};
-        }
-        PublishTap[] grown = Arrays.copyOf(taps, taps.length + 1);
-        grown[taps.length] = tap;
-        return grown;
+        return taps == null ? new PublishTap[] {tap} : CopyOnWriteArrays.with(taps, tap);
     }
 
     void remove(PublishTap tap) {
@@ -49,49 +45,38 @@ final class PublishTapRegistry {
     }
 
     private static PublishTap @Nullable [] without(PublishTap @Nullable [] taps, PublishTap tap) {
-        PublishTap[] remaining =
-                taps == null
-                        ? new PublishTap[0]
-                        : Arrays.stream(taps)
-                                .filter(existing -> existing != tap)
-                                .toArray(PublishTap[]::new);
-        return remaining.length == 0 ? null : remaining;
+        PublishTap[] remaining = taps == null ? null : CopyOnWriteArrays.without(taps, tap);
+        return remaining == null || remaining.length == 0 ? null : remaining;
     }
 
     /**
      * Passes an event to all matching taps. Runs on the publisher's event loop.
      *
-     * @return a future that completes when all taps have handled the event
+     * @param earlier the pending write to the event history, or {@link History#COMPLETED}
+     * @return a future that completes when that write is done and all taps have handled the event
      */
-    CompletableFuture<Void> dispatch(Publication publication, RouterSession publisher, Uri topic) {
-        var visitor = new TapVisitor(publication, publisher);
-        topics.forEachMatch(topic, visitor::accept);
+    CompletableFuture<Void> dispatch(
+            Publication publication, RouterSession publisher, CompletableFuture<Void> earlier) {
+        var visitor =
+                new Consumer<PublishTap[]>() {
+                    CompletableFuture<Void> stored = earlier;
+
+                    @Override
+                    public void accept(PublishTap[] taps) {
+                        for (PublishTap tap : taps) {
+                            if (publication.isEligible(tap.owner)) {
+                                stored = both(stored, tap.dispatch(publication, publisher));
+                            }
+                        }
+                    }
+                };
+        topics.forEachMatch(publication.topic, visitor);
         return visitor.stored;
     }
 
     /** Returns a future that completes when both futures have completed. */
-    static CompletableFuture<Void> both(
+    private static CompletableFuture<Void> both(
             CompletableFuture<Void> first, CompletableFuture<Void> second) {
         return first == History.COMPLETED ? second : CompletableFuture.allOf(first, second);
-    }
-
-    /** Dispatches one event to its taps and combines their futures. Optimized for a single tap. */
-    private static final class TapVisitor {
-        private final Publication publication;
-        private final RouterSession publisher;
-        private CompletableFuture<Void> stored = History.COMPLETED;
-
-        TapVisitor(Publication publication, RouterSession publisher) {
-            this.publication = publication;
-            this.publisher = publisher;
-        }
-
-        void accept(PublishTap[] taps) {
-            for (PublishTap tap : taps) {
-                if (publication.isEligible(tap.owner)) {
-                    stored = both(stored, tap.dispatch(publication, publisher));
-                }
-            }
-        }
     }
 }

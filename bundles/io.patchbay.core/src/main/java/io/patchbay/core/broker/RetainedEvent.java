@@ -70,12 +70,9 @@ record RetainedEvent(
     /** Returns the EVENT message for the given subscription. */
     Event toEvent(Subscription subscription) {
         Dict eventDetails = details.with("retained", true);
-        return new Event(
-                subscription.id(),
-                publication,
-                subscription.match() == MatchPolicy.EXACT
-                        ? eventDetails
-                        : eventDetails.with("topic", topic.toString()),
-                payload);
+        if (subscription.match() != MatchPolicy.EXACT) {
+            eventDetails = eventDetails.with("topic", topic.toString());
+        }
+        return new Event(subscription.id(), publication, eventDetails, payload);
     }
 }

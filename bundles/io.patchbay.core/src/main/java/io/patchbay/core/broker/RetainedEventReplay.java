@@ -4,8 +4,6 @@ import io.patchbay.core.session.EncodedEvent;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Uri;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.Iterator;
 
 /**
@@ -38,7 +36,7 @@ final class RetainedEventReplay {
     /** Processes one batch and returns whether to reschedule the task. */
     private boolean step() {
         for (int i = 0; i < BATCH_SIZE; i++) {
-            if (!topics.hasNext() || !isStillSubscribed()) {
+            if (!topics.hasNext() || !session.isOpen() || subscriber.isRemoved) {
                 subscriber.isReplaying = false;
                 return false;
             }
@@ -51,13 +49,9 @@ final class RetainedEventReplay {
         return true;
     }
 
-    private boolean isStillSubscribed() {
-        return session.isOpen() && !subscriber.isRemoved;
-    }
-
     private void deliverIfMatching(Uri topic) {
         Subscription subscription = subscriber.subscription;
-        if (subscription.match().matches(subscription.topic(), topic)) {
+        if (subscription.match().matches(subscription.uri(), topic)) {
             deliverLatest(events, topic, subscriber);
         }
     }
@@ -65,10 +59,10 @@ final class RetainedEventReplay {
     /** Delivers the topic's latest retained event for which the session is eligible, if any. */
     static void deliverLatest(RetainedEvents events, Uri topic, Subscriber subscriber) {
         RouterSession session = subscriber.session;
-        @Nullable RetainedEvent latest =
-                events.latest(topic, session, session.loopState().loop().nanoTime());
+        RetainedEvent latest = events.latest(topic, session, session.loop().nanoTime());
         if (latest != null) {
-            session.deliver(new EncodedEvent(latest.toEvent(subscriber.subscription)), session);
+            session.deliver(
+                    new EncodedEvent(latest.toEvent(subscriber.subscription), null), session);
         }
     }
 }

@@ -169,12 +169,9 @@ final class RetainedEvents {
      * null}.
      */
     @Nullable RetainedEvent latest(Uri topic, RouterSession session, long now) {
-        List<RetainedEvent> events = topics.get(topic);
-        if (events != null) {
-            for (RetainedEvent event : events) {
-                if (!event.isExpired(now) && event.filter().includes(session)) {
-                    return event;
-                }
+        for (RetainedEvent event : all(topic)) {
+            if (!event.isExpired(now) && event.filter().includes(session)) {
+                return event;
             }
         }
         return null;

@@ -62,6 +62,10 @@ public record SubscriberFilter(List<FilterList> lists, long excludedSession) {
             this.excludeOption = excludeOption;
             this.eligibleOption = eligibleOption;
         }
+
+        String option(boolean isEligibleList) {
+            return isEligibleList ? eligibleOption : excludeOption;
+        }
     }
 
     /**
@@ -72,34 +76,22 @@ public record SubscriberFilter(List<FilterList> lists, long excludedSession) {
     static SubscriberFilter of(Dict options) {
         var lists = new ArrayList<FilterList>();
         for (Attribute attribute : Attribute.values()) {
-            add(lists, options, attribute.excludeOption, attribute, false);
-            add(lists, options, attribute.eligibleOption, attribute, true);
+            add(lists, options, attribute, false);
+            add(lists, options, attribute, true);
         }
         return lists.isEmpty() ? ALL : new SubscriberFilter(List.copyOf(lists), 0);
     }
 
     private static void add(
-            List<FilterList> lists,
-            Dict options,
-            String option,
-            Attribute attribute,
-            boolean isEligibleList) {
+            List<FilterList> lists, Dict options, Attribute attribute, boolean isEligibleList) {
+        String option = attribute.option(isEligibleList);
         if (options.has(option)) {
-            lists.add(
-                    attribute == Attribute.SESSION
-                            ? new FilterList(
-                                    attribute,
-                                    isEligibleList,
-                                    Set.copyOf(options.ids(option)),
-                                    AuthNameList.NONE)
-                            : new FilterList(
-                                    attribute,
-                                    isEligibleList,
-                                    Set.of(),
-                                    AuthNameList.of(options.strings(option))));
-        } else if (options.asMap().containsKey(option)) {
-            throw InvalidOptionException.forNullValue(
-                    option, "a list"); // null must not disable the filter
+            boolean isById = attribute == Attribute.SESSION;
+            Set<Long> sessions = isById ? Set.copyOf(options.ids(option)) : Set.of();
+            var names = isById ? AuthNameList.NONE : AuthNameList.of(options.strings(option));
+            lists.add(new FilterList(attribute, isEligibleList, sessions, names));
+        } else if (options.asMap().containsKey(option)) { // null must not disable the filter
+            throw InvalidOptionException.forNullValue(option, "a list");
         }
     }
 
@@ -107,21 +99,14 @@ public record SubscriberFilter(List<FilterList> lists, long excludedSession) {
     static boolean isFilterOption(String option) {
         return Arrays.stream(Attribute.values())
                 .anyMatch(
-                        attribute ->
-                                option.equals(attribute.excludeOption)
-                                        || option.equals(attribute.eligibleOption));
+                        by -> option.equals(by.excludeOption) || option.equals(by.eligibleOption));
     }
 
     /** Returns the lists as PUBLISH options. */
     Map<String, Object> options() {
         var options = new LinkedHashMap<String, Object>();
-        for (FilterList list : lists) {
-            options.put(
-                    list.isEligibleList
-                            ? list.attribute.eligibleOption
-                            : list.attribute.excludeOption,
-                    list.members());
-        }
+        lists.forEach(
+                list -> options.put(list.attribute.option(list.isEligibleList), list.members()));
         return options;
     }
 

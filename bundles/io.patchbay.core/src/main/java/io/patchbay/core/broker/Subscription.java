@@ -1,14 +1,15 @@
 package io.patchbay.core.broker;
 
+import io.patchbay.core.remote.RegistryEntry;
 import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.remote.RouteEntry;
+import io.patchbay.core.runtime.CopyOnWriteArrays;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -17,15 +18,11 @@ import java.util.function.LongConsumer;
  * A subscription to one topic or pattern. Subscribers are grouped by event loop, so that dispatch
  * is lock-free and needs only one task per event loop.
  */
-public final class Subscription implements RouteEntry.Source {
+public final class Subscription extends RegistryEntry {
     private static final PerLoopSubscribers[] NONE = new PerLoopSubscribers[0];
 
-    private final long id;
-    private final MatchPolicy match;
     private final Uri topic;
     private volatile PerLoopSubscribers[] groups = NONE;
-
-    private final long createdMillis = System.currentTimeMillis();
 
     private volatile int localSubscriberCount;
 
@@ -39,29 +36,16 @@ public final class Subscription implements RouteEntry.Source {
     private volatile @Nullable SubscriptionShardKeys shards;
 
     Subscription(long id, MatchPolicy match, Uri topic) {
-        this.id = id;
-        this.match = match;
+        super(id, match, System.currentTimeMillis());
         this.topic = topic;
     }
 
-    public long id() {
-        return id;
-    }
-
-    public MatchPolicy match() {
-        return match;
-    }
-
-    /** Returns the topic URI or pattern. */
-    public Uri topic() {
+    @Override
+    public Uri uri() {
         return topic;
     }
 
-    public Instant created() {
-        return Instant.ofEpochMilli(createdMillis);
-    }
-
-    /** Returns the names of the other nodes that have subscribers. */
+    @Override
     public List<String> remoteNodes() {
         return Arrays.stream(remoteRealms).map(RemoteRealm::node).sorted().toList();
     }
@@ -76,7 +60,8 @@ public final class Subscription implements RouteEntry.Source {
         return remoteRealms;
     }
 
-    boolean isEmpty() {
+    @Override
+    public boolean isEmpty() {
         return localSubscriberCount == 0 && remoteRealms.length == 0 && !historyEnabled;
     }
 
@@ -95,11 +80,8 @@ public final class Subscription implements RouteEntry.Source {
     @Override
     public RouteEntry localRoute() {
         SubscriptionShardKeys current = shards;
-        return RouteEntry.ofSubscription(
-                match,
-                topic,
-                localSubscriberCount > 0,
-                current == null ? List.of() : current.localKeys());
+        List<String> keys = current == null ? List.of() : current.localKeys();
+        return RouteEntry.ofSubscription(match(), topic, hasLocalSessions(), keys);
     }
 
     @Override
@@ -184,13 +166,12 @@ public final class Subscription implements RouteEntry.Source {
             return;
         }
         PerLoopSubscribers group = groups[next];
-        group.loopState
-                .loop()
-                .execute(
-                        () -> {
-                            group.visit(visitor);
-                            visit(groups, next + 1, visitor, onComplete);
-                        });
+        Runnable visitGroup =
+                () -> {
+                    group.visit(visitor);
+                    visit(groups, next + 1, visitor, onComplete);
+                };
+        group.loopState.loop().execute(visitGroup);
     }
 
     /** Returns the internal array, which must not be modified. */
@@ -206,7 +187,9 @@ public final class Subscription implements RouteEntry.Source {
         PerLoopSubscribers group = group(subscriber.session.loopState());
         group.remove(subscriber);
         if (group.isEmpty()) {
-            removeGroup(group);
+            synchronized (this) {
+                groups = CopyOnWriteArrays.without(groups, group);
+            }
         }
     }
 
@@ -220,17 +203,8 @@ public final class Subscription implements RouteEntry.Source {
     }
 
     private synchronized PerLoopSubscribers createGroup(LoopState loopState) {
-        PerLoopSubscribers[] grown = Arrays.copyOf(groups, groups.length + 1);
         var group = new PerLoopSubscribers(loopState);
-        grown[groups.length] = group;
-        groups = grown;
+        groups = CopyOnWriteArrays.with(groups, group);
         return group;
-    }
-
-    private synchronized void removeGroup(PerLoopSubscribers group) {
-        groups =
-                Arrays.stream(groups)
-                        .filter(other -> other != group)
-                        .toArray(PerLoopSubscribers[]::new);
     }
 }

@@ -41,10 +41,6 @@ final class ChannelFlowControl {
         return pending;
     }
 
-    long writtenBytes() {
-        return connection.writtenBytes();
-    }
-
     /** Returns whether route synchronization should pause. */
     boolean isCongested() {
         return connection.pendingBytes() > HIGH_WATER_MARK_BYTES;
@@ -83,7 +79,7 @@ final class ChannelFlowControl {
         for (RouterSession session : paused) {
             if (session.id() == id) {
                 paused.remove(session);
-                session.loopState().loop().execute(session::resume);
+                session.resumeLater();
                 return;
             }
         }
@@ -97,7 +93,7 @@ final class ChannelFlowControl {
 
     /** Resumes all sessions that the disconnected peer had paused. */
     void close() {
-        paused.forEach(session -> session.loopState().loop().execute(session::resume));
+        paused.forEach(RouterSession::resumeLater);
         paused.clear();
     }
 }

@@ -1,5 +1,7 @@
 package io.patchbay.core.cluster;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.patchbay.core.dealer.DealerSession;
 import io.patchbay.core.meta.SurrogateSession;
 import io.patchbay.core.realm.Realm;
@@ -9,7 +11,6 @@ import io.patchbay.core.remote.RouteEntry;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
-import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.codec.ProtocolViolationException;
@@ -21,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.function.Consumer;
 
 /**
  * Decodes and dispatches frames from a peer, each of which starts with a {@link FrameType} byte.
@@ -32,16 +34,12 @@ final class ChannelReader {
     private static final Logger LOG = LoggerFactory.getLogger(ChannelReader.class);
 
     private final PeerChannel channel;
-    private final RoutingProtocol protocol;
-    private final PeerNode peerNode;
+
     private final SymbolTable symbols;
     private final LongMap<RemoteCallerSession> remoteCallers = new LongMap<>();
 
-    ChannelReader(
-            PeerChannel channel, RoutingProtocol protocol, PeerNode peerNode, SymbolTable symbols) {
+    ChannelReader(PeerChannel channel, SymbolTable symbols) {
         this.channel = channel;
-        this.protocol = protocol;
-        this.peerNode = peerNode;
         this.symbols = symbols;
     }
 
@@ -52,12 +50,9 @@ final class ChannelReader {
     void read(byte[] data, int offset, int length) {
         int frameType = data[offset];
         switch (frameType) {
-            case FrameType.INIT ->
-                    channel.onInit(
-                            new String(data, offset + 2, length - 2, StandardCharsets.UTF_8));
+            case FrameType.INIT -> channel.onInit(new String(data, offset + 2, length - 2, UTF_8));
             case FrameType.SYMBOL ->
-                    symbols.addInbound(
-                            new String(data, offset + 1, length - 1, StandardCharsets.UTF_8));
+                    symbols.addInbound(new String(data, offset + 1, length - 1, UTF_8));
             case FrameType.MESSAGE,
                     FrameType.QUERY,
                     FrameType.QUERY_RESULT,
@@ -67,61 +62,54 @@ final class ChannelReader {
             case FrameType.CALLER_CLOSE ->
                     removeRemoteCaller(ByteArrayAccess.getLong(data, offset + 1 + Integer.BYTES));
             case FrameType.SYNC_COMPLETE ->
-                    channel.advertiser().onSyncComplete(ByteArrayAccess.getLong(data, offset + 1));
+                    channel.advertiser.onSyncComplete(ByteArrayAccess.getLong(data, offset + 1));
             case FrameType.ROUTE_UPDATE,
                     FrameType.PAUSE,
                     FrameType.RESUME,
                     FrameType.SYNC_REQUEST,
                     FrameType.ROUTE_DIGEST,
                     FrameType.VERIFY_ROUTES -> {
-                Realm realm =
-                        protocol.realm(symbols.resolve(ByteArrayAccess.getInt(data, offset + 1)));
+                ByteBuffer body = ByteBuffer.wrap(data, offset + 1, length - 1);
+                Realm realm = channel.protocol.realm(symbols.resolve(body.getInt()));
                 if (frameType == FrameType.SYNC_REQUEST) {
-                    channel.advertiser().onSyncRequest(realm);
+                    channel.advertiser.onSyncRequest(realm);
                 } else if (realm != null) {
-                    handle(frameType, realm, data, offset + 1 + Integer.BYTES, offset + length);
+                    readRealmFrame(frameType, realm, body);
                 }
             }
             default ->
                     LOG.debug(
                             "Ignoring frame from node {} with unknown type {}",
-                            peerNode.node(),
+                            channel.peerNode.node(),
                             frameType);
         }
     }
 
-    private void handle(int frameType, Realm realm, byte[] data, int offset, int end) {
+    private void readRealmFrame(int frameType, Realm realm, ByteBuffer body) {
         switch (frameType) {
             case FrameType.ROUTE_UPDATE -> {
-                PeerRealm remoteRealm = peerNode.remoteRealm(realm);
-                RouteEntryCodec.read(
-                        data, offset, end, route -> applyRouteUpdate(remoteRealm, realm, route));
+                PeerRealm remoteRealm = channel.peerNode.remoteRealm(realm);
+                RouteEntryCodec.read(body, route -> applyRouteUpdate(remoteRealm, realm, route));
             }
-            case FrameType.ROUTE_DIGEST ->
-                    channel.antiEntropy()
-                            .check(
-                                    peerNode.remoteRealm(realm),
-                                    new RouteDigest.Snapshot(
-                                            ByteArrayAccess.getLong(data, offset),
-                                            ByteArrayAccess.getLong(data, offset + Long.BYTES)));
+            case FrameType.ROUTE_DIGEST -> {
+                var digest = new RouteDigest.Snapshot(body.getLong(), body.getLong());
+                channel.antiEntropy.check(channel.peerNode.remoteRealm(realm), digest);
+            }
             case FrameType.VERIFY_ROUTES -> {
-                var actualRoutes = new ArrayList<RouteEntry>();
+                var routes = new ArrayList<RouteEntry>();
                 RouteEntryCodec.read(
-                        data,
-                        offset,
-                        end,
-                        entry -> actualRoutes.add(RouteAntiEntropy.actualRoute(realm, entry)));
-                channel.writer().sendRoutes(realm, actualRoutes);
+                        body, route -> routes.add(RouteAntiEntropy.actualRoute(realm, route)));
+                channel.writer.sendRoutes(realm, routes);
             }
-            case FrameType.PAUSE -> pause(realm, ByteArrayAccess.getLong(data, offset));
-            default -> resume(ByteArrayAccess.getLong(data, offset));
+            case FrameType.PAUSE -> pause(realm, body.getLong());
+            default -> resume(body.getLong());
         }
     }
 
     private void applyRouteUpdate(PeerRealm remoteRealm, Realm realm, RouteEntry route) {
         boolean isApplied =
                 route.isRegistration()
-                        ? realm.dealer().applyRouteUpdate(remoteRealm, route)
+                        ? realm.dealer().registrations().applyRouteUpdate(remoteRealm, route)
                         : realm.broker().applyRouteUpdate(remoteRealm, route);
         if (!isApplied) {
             channel.counters().routesRejected.increment();
@@ -134,7 +122,7 @@ final class ChannelReader {
         if (remoteCaller != null) {
             remoteCaller.setPaused(true);
         } else if (session != null) {
-            channel.flow().pause(session);
+            channel.flow.pause(session);
         }
     }
 
@@ -143,7 +131,7 @@ final class ChannelReader {
         if (remoteCaller != null) {
             remoteCaller.setPaused(false);
         } else {
-            channel.flow().resume(id);
+            channel.flow.resume(id);
         }
     }
 
@@ -152,23 +140,23 @@ final class ChannelReader {
         Uri realmUri = symbols.resolve(ByteArrayAccess.getInt(data, offset + 3));
         long session = ByteArrayAccess.getLong(data, offset + 7);
         Format format = serializer(serializer.toString());
-        Realm realm = protocol.realm(realmUri);
+        Realm realm = channel.protocol.realm(realmUri);
         int bodyOffset = offset + ChannelWriter.HEADER_BYTES;
         int bodyLength = length - ChannelWriter.HEADER_BYTES;
         if (frameType == FrameType.CALLER_OPEN) {
             if (realm != null) {
                 ValueReader body = format.newReader();
                 body.reset(data, bodyOffset, bodyLength);
+                Dict details = Dict.of(body.readMap());
                 remoteCallers.put(
-                        session,
-                        new RemoteCallerSession(channel, realm, session, Dict.of(body.readMap())));
+                        session, new RemoteCallerSession(channel, realm, session, details));
             }
             return;
         }
         Message message =
-                channel.loopState().codecs().of(format).decodeTrusted(data, bodyOffset, bodyLength);
+                channel.loopState.codecs().of(format).decodeTrusted(data, bodyOffset, bodyLength);
         if (frameType == FrameType.QUERY_RESULT) {
-            channel.pendingRequests().onResponse(message);
+            channel.pendingQueries.onResponse(message);
         } else if (realm == null) {
             rejectUnknownRealm(frameType, realmUri, session, message);
         } else if (frameType == FrameType.QUERY) {
@@ -181,7 +169,7 @@ final class ChannelReader {
     }
 
     private Format serializer(String name) {
-        Format found = protocol.host().serializer(name);
+        Format found = channel.protocol.host.serializer(name);
         if (found == null) {
             throw new ProtocolViolationException("serializer " + name + " is no longer available");
         }
@@ -191,56 +179,45 @@ final class ChannelReader {
     /** Replies with ERROR to a call or query for a realm that no longer exists on this node. */
     private void rejectUnknownRealm(int frameType, Uri realm, long session, Message message) {
         if (message instanceof Message.Call call) {
-            channel.writer()
-                    .send(
-                            frameType == FrameType.QUERY
-                                    ? FrameType.QUERY_RESULT
-                                    : FrameType.MESSAGE,
-                            realm,
-                            session,
-                            new Message.Error(
-                                    Message.CALL,
-                                    call.request(),
-                                    Dict.EMPTY,
-                                    WampError.NO_SUCH_PROCEDURE,
-                                    Payload.of("the realm no longer exists")));
+            int replyType =
+                    frameType == FrameType.QUERY ? FrameType.QUERY_RESULT : FrameType.MESSAGE;
+            String text = "the realm no longer exists on the node that received the call";
+            var error =
+                    Message.Error.of(
+                            Message.CALL, call.request(), WampError.NO_SUCH_PROCEDURE, text);
+            channel.writer.send(replyType, realm, session, error);
         }
     }
 
     private void handleQuery(Realm realm, long session, Message.Call query) {
+        Consumer<Message.ToClient> reply =
+                response ->
+                        channel.writer.send(FrameType.QUERY_RESULT, realm.uri(), session, response);
         RouterSession surrogate =
                 SurrogateSession.open(
-                        channel.context(),
-                        channel.loopState(),
+                        channel.protocol.context,
+                        channel.loopState,
                         realm.policy(),
-                        channel.info(),
+                        channel.connection.info(),
                         session,
-                        response ->
-                                channel.writer()
-                                        .send(
-                                                FrameType.QUERY_RESULT,
-                                                realm.uri(),
-                                                session,
-                                                response));
+                        SurrogateSession.NODE_IDENTITY,
+                        reply);
         realm.meta().handleNodeQuery(surrogate, query);
     }
 
     private void handle(Realm realm, long session, Message message) {
         switch (message) {
-            case Message.Publish m ->
-                    realm.broker()
-                            .receive(
-                                    channel.counters(),
-                                    new RemoteFlowControl(channel, realm, session),
-                                    m,
-                                    channel.index() == 0);
+            case Message.Publish m -> {
+                var publisher = new RemoteFlowControl(channel, realm, session);
+                realm.broker().receive(channel.counters(), publisher, m, channel.index == 0);
+            }
             case Message.Call m -> realm.dealer().receive(remoteCaller(session), m);
             case Message.Cancel m -> realm.dealer().receive(remoteCaller(session), m);
             case Message.Result m -> {
                 DealerSession proxy = findAwaitingProxy(realm, m.request());
                 if (proxy != null) {
-                    realm.dealer()
-                            .yield(proxy, new Message.Yield(m.request(), m.details(), m.payload()));
+                    var response = new Message.Yield(m.request(), m.details(), m.payload());
+                    realm.dealer().yield(proxy, response);
                 }
             }
             case Message.Error m -> {
@@ -249,20 +226,16 @@ final class ChannelReader {
                     realm.dealer().fail(proxy, m);
                 }
             }
-            default -> throw new ProtocolViolationException("unexpected message " + message.type());
+            default ->
+                    throw new ProtocolViolationException(
+                            "unexpected message type " + message.type() + " on a routing channel");
         }
     }
 
     private void onCallRejected(Realm realm, Message.Error rejection) {
         DealerSession proxy = findAwaitingProxy(realm, rejection.request());
         if (proxy != null) {
-            realm.dealer()
-                    .onCallReturned(
-                            proxy,
-                            rejection.request(),
-                            rejection.payload(),
-                            rejection.error(),
-                            rejection.details().string("message", ""));
+            realm.dealer().onCallReturned(proxy, rejection);
         }
     }
 
@@ -271,7 +244,7 @@ final class ChannelReader {
         if (remoteCaller == null) {
             throw new ProtocolViolationException("unknown remote caller session " + session);
         }
-        return remoteCaller.dealerSession();
+        return remoteCaller.dealerSession;
     }
 
     /**
@@ -279,7 +252,7 @@ final class ChannelReader {
      * expected.
      */
     private @Nullable DealerSession findAwaitingProxy(Realm realm, long request) {
-        PeerProxySession proxy = peerNode.remoteRealm(realm).proxyAt(channel.index());
+        PeerProxySession proxy = channel.peerNode.remoteRealm(realm).proxyAt(channel.index);
         return proxy == null || !proxy.dealerSession().invocations().expectsResponse(request)
                 ? null
                 : proxy.dealerSession();

@@ -3,13 +3,12 @@ package io.patchbay.core.cluster;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
-import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.registry.LongMap;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.session.RouterSession;
-import io.patchbay.core.session.SessionContext;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.Format;
@@ -18,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.Iterator;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -30,17 +29,20 @@ import java.util.function.Consumer;
 final class PeerChannel implements ConnectionHandler {
     private static final Logger LOG = LoggerFactory.getLogger(PeerChannel.class);
 
-    private final RoutingProtocol protocol;
-    private final PeerNode peerNode;
-    private final int index;
-    private final Connection connection;
-    private final LoopState loopState;
-    private final RouteAdvertiser advertiser = new RouteAdvertiser(this);
-    private final RouteAntiEntropy antiEntropy = new RouteAntiEntropy(this);
+    final RoutingProtocol protocol;
+    final PeerNode peerNode;
+    final int index;
+    final Connection connection;
+    final LoopState loopState;
+    final ChannelWriter writer;
+    final ChannelFlowControl flow;
+    final PendingNodeRequests pendingQueries;
+
+    // Used only on the control channel, which has index 0.
+    final RouteAdvertiser advertiser = new RouteAdvertiser(this);
+    final RouteAntiEntropy antiEntropy = new RouteAntiEntropy(this);
+
     private final ChannelReader reader;
-    private final ChannelWriter writer;
-    private final ChannelFlowControl flow;
-    private final PendingNodeRequests pendingRequests;
     private final LongMap<AnnouncedCaller> announcedCallers = new LongMap<>();
 
     /**
@@ -48,7 +50,11 @@ final class PeerChannel implements ConnectionHandler {
      *
      * @param closeListener notifies the peer when the session ends
      */
-    private record AnnouncedCaller(RouterSession caller, Runnable closeListener) {}
+    private record AnnouncedCaller(RouterSession caller, Runnable closeListener) {
+        void removeListener() {
+            caller.loop().execute(() -> caller.removeCloseListener(closeListener));
+        }
+    }
 
     PeerChannel(
             RoutingProtocol protocol,
@@ -62,55 +68,34 @@ final class PeerChannel implements ConnectionHandler {
         this.connection = connection;
         this.loopState = loopState;
         var symbols = new SymbolTable();
-        this.reader = new ChannelReader(this, protocol, peerNode, symbols);
+        this.reader = new ChannelReader(this, symbols);
         this.writer = new ChannelWriter(connection, loopState, symbols);
-        this.flow = new ChannelFlowControl(connection, protocol.context());
-        this.pendingRequests = new PendingNodeRequests(writer, loopState.loop());
+        this.flow = new ChannelFlowControl(connection, protocol.context);
+        this.pendingQueries = new PendingNodeRequests(writer, loopState.loop());
     }
 
-    int index() {
-        return index;
+    EventLoopExecutor loop() {
+        return loopState.loop();
     }
 
-    LoopState loopState() {
-        return loopState;
-    }
-
-    ChannelWriter writer() {
-        return writer;
-    }
-
-    ChannelFlowControl flow() {
-        return flow;
-    }
-
-    PendingNodeRequests pendingRequests() {
-        return pendingRequests;
-    }
-
-    RouteAntiEntropy antiEntropy() {
-        return antiEntropy;
-    }
-
-    /** Returns the route advertiser, which is used only on the control channel (index 0). */
-    RouteAdvertiser advertiser() {
-        return advertiser;
-    }
-
-    SessionContext context() {
-        return protocol.context();
+    /**
+     * Runs one batch per event-loop iteration, and waits while the channel is congested.
+     *
+     * @param batch sends one batch and returns whether more remain
+     */
+    void sendInBatches(BooleanSupplier batch) {
+        BooleanSupplier step =
+                () -> {
+                    if (batch.getAsBoolean()) {
+                        flow.whenDrained(() -> sendInBatches(batch));
+                    }
+                    return false;
+                };
+        loopState.incrementalTasks().add(step);
     }
 
     RouterCounters counters() {
-        return protocol.host().counters();
-    }
-
-    ConnectionInfo info() {
-        return connection.info();
-    }
-
-    void sendInit() {
-        writer.sendInit(protocol.serializerNames());
+        return protocol.host.counters();
     }
 
     /**
@@ -136,28 +121,15 @@ final class PeerChannel implements ConnectionHandler {
         }
     }
 
-    /** Returns a weakly consistent iterator over the local realms. */
-    Iterator<Realm> realms() {
-        return protocol.realms();
-    }
-
-    /** Sends a topic's retained events, which the peer may have missed before it connected. */
-    void sendRetained(Realm realm, Uri topic) {
-        realm.broker()
-                .retained(topic, loopState.loop().nanoTime())
-                .forEach(event -> writer.send(realm.uri(), 0, event));
-    }
-
     /** Sends a caller's session details to the peer, once per session. */
     void announceCaller(Realm realm, RouterSession caller) {
         if (announcedCallers.get(caller.id()) != null) {
             return;
         }
-        Runnable closeListener =
-                () -> loopState.loop().execute(() -> onCallerClosed(realm, caller));
+        Runnable closeListener = () -> loop().execute(() -> onCallerClosed(realm, caller));
         announcedCallers.put(caller.id(), new AnnouncedCaller(caller, closeListener));
         writer.sendCallerOpen(realm.uri(), caller.id(), RemoteCallerSession.callerDetails(caller));
-        caller.loopState().loop().execute(() -> caller.addCloseListener(closeListener));
+        caller.loop().execute(() -> caller.addCloseListener(closeListener));
     }
 
     private void onCallerClosed(Realm realm, RouterSession caller) {
@@ -183,7 +155,7 @@ final class PeerChannel implements ConnectionHandler {
         if (peerNode.isClosed()) {
             callback.accept(null);
         } else {
-            pendingRequests.send(realm, session, request, callback);
+            pendingQueries.send(realm, session, request, callback);
         }
     }
 
@@ -228,18 +200,9 @@ final class PeerChannel implements ConnectionHandler {
         antiEntropy.stop();
         peerNode.close();
         reader.close();
-        announcedCallers.drain(
-                announced ->
-                        announced
-                                .caller
-                                .loopState()
-                                .loop()
-                                .execute(
-                                        () ->
-                                                announced.caller.removeCloseListener(
-                                                        announced.closeListener)));
+        announcedCallers.drain(AnnouncedCaller::removeListener);
         flow.close();
-        pendingRequests.close();
+        pendingQueries.close();
         protocol.onChannelClosed(peerNode, loopState.loop());
     }
 }

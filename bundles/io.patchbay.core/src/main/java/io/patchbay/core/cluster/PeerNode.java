@@ -1,7 +1,11 @@
 package io.patchbay.core.cluster;
 
 import io.patchbay.api.cluster.Node;
+import io.patchbay.core.broker.Broker;
+import io.patchbay.core.dealer.Dealer;
 import io.patchbay.core.realm.Realm;
+import io.patchbay.core.runtime.IncrementalTaskQueue;
+import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.session.RouterSession;
 
 import org.jspecify.annotations.Nullable;
@@ -57,16 +61,12 @@ final class PeerNode {
             return 0;
         }
         for (int i = 1; i <= dataChannels; i++) {
-            if (isOnLoopOf(session, i)) {
+            PeerChannel channel = channels.get(i);
+            if (channel != null && channel.loopState == session.loopState()) {
                 return i;
             }
         }
         return 1 + (int) (session.id() % dataChannels);
-    }
-
-    private boolean isOnLoopOf(RouterSession session, int index) {
-        PeerChannel channel = channels.get(index);
-        return channel != null && channel.loopState() == session.loopState();
     }
 
     /** Returns whether all channels are ready for calls and events. */
@@ -95,7 +95,7 @@ final class PeerNode {
 
     /** Adds a channel. Returns {@code false} if its index is in use or this peer is closed. */
     synchronized boolean add(PeerChannel channel) {
-        return !closed && channels.compareAndSet(channel.index(), null, channel);
+        return !closed && channels.compareAndSet(channel.index, null, channel);
     }
 
     /** Records that a channel has received INIT. Runs on the channel's event loop. */
@@ -109,8 +109,8 @@ final class PeerNode {
         if (closed) {
             return false;
         }
-        if (channel.index() == 0) {
-            peerNodes.add(this, channel.advertiser());
+        if (channel.index == 0) {
+            peerNodes.add(this, channel.advertiser);
         }
         reachable = ++openChannels == channels.length();
         return reachable;
@@ -135,19 +135,20 @@ final class PeerNode {
         }
         PeerChannel controlChannel = channels.get(0);
         if (controlChannel != null) {
-            controlChannel
-                    .loopState()
-                    .loop()
-                    .execute(
-                            () ->
-                                    remoteRealms
-                                            .values()
-                                            .forEach(
-                                                    remote -> purgeRoutes(controlChannel, remote)));
+            controlChannel.loop().execute(() -> purgeRoutes(controlChannel.loopState));
         }
     }
 
-    private static void purgeRoutes(PeerChannel channel, PeerRealm remoteRealm) {
-        channel.loopState().incrementalTasks().add(new RoutePurgeTask(remoteRealm));
+    /** Incrementally removes this node's routes from the registries of all realms. */
+    private void purgeRoutes(LoopState loopState) {
+        IncrementalTaskQueue tasks = loopState.incrementalTasks();
+        for (PeerRealm remote : remoteRealms.values()) {
+            Dealer dealer = remote.realm().dealer();
+            Broker broker = remote.realm().broker();
+            tasks.addForEach(
+                    dealer.registry().from(1),
+                    entry -> dealer.registrations().removeRoute(remote, entry));
+            tasks.addForEach(broker.registry().from(1), entry -> broker.removeRoute(remote, entry));
+        }
     }
 }

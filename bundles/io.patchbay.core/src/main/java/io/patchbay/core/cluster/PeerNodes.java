@@ -4,14 +4,14 @@ import io.patchbay.api.cluster.Node;
 import io.patchbay.core.realm.ClusterPeerView;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmRegistry;
+import io.patchbay.core.remote.RegistryEntry;
 import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.remote.RouteDigest;
-import io.patchbay.core.remote.RouteEntry;
+import io.patchbay.core.runtime.CopyOnWriteArrays;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -42,8 +42,7 @@ public final class PeerNodes implements ClusterPeerView {
     /** Adds a peer and starts sending it a snapshot of every realm. */
     synchronized void add(PeerNode peer, RouteAdvertiser advertiser) {
         peers.add(peer);
-        advertisers = Arrays.copyOf(advertisers, peers.size());
-        advertisers[peers.size() - 1] = advertiser;
+        advertisers = CopyOnWriteArrays.with(advertisers, advertiser);
         realms.get().all().forEach(advertiser::scheduleSnapshot);
         advertiser.start();
     }
@@ -77,14 +76,12 @@ public final class PeerNodes implements ClusterPeerView {
         int index = peers.indexOf(peer);
         if (index >= 0) {
             peers.remove(index);
-            var remaining = new ArrayList<>(Arrays.asList(advertisers));
-            remaining.remove(index);
-            advertisers = remaining.toArray(RouteAdvertiser[]::new);
+            advertisers = CopyOnWriteArrays.without(advertisers, advertisers[index]);
         }
     }
 
     @Override
-    public void onRouteChanged(Realm realm, RouteEntry.Source entry, int delta) {
+    public void onRouteChanged(Realm realm, RegistryEntry entry, int delta) {
         RouteDigest digest = realm.routeDigest();
         synchronized (digest) {
             digest.add(entry.localRoute(), delta);

@@ -1,30 +1,26 @@
 package io.patchbay.core.cluster;
 
 import io.patchbay.api.realm.Feature;
-import io.patchbay.api.session.Identity;
 import io.patchbay.core.dealer.DealerSession;
 import io.patchbay.core.dealer.RemoteDealer;
+import io.patchbay.core.meta.SurrogateSession;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.session.ClientFeatures;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.RouterSession;
-import io.patchbay.core.session.SessionOutput;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.Message.Call;
 import io.patchbay.wamp.Message.Cancel;
 import io.patchbay.wamp.Message.Publish;
 import io.patchbay.wamp.Message.ToClient;
-import io.patchbay.wamp.Uri;
 
 /**
  * A proxy session that forwards a realm's calls and events to a peer node over one channel.
  * Confined to the channel's event loop unless noted otherwise.
  */
-final class PeerProxySession implements SessionOutput, RemoteDealer.Proxy {
-    private static final Identity IDENTITY =
-            new Identity("node", Identity.TRUSTED, "cluster", "cluster", Dict.EMPTY);
+final class PeerProxySession extends ChannelSession implements RemoteDealer.Proxy {
 
     /** The features assumed for remote callees. The peer checks those of the actual callee. */
     private static final ClientFeatures FEATURES =
@@ -37,26 +33,15 @@ final class PeerProxySession implements SessionOutput, RemoteDealer.Proxy {
                             Feature.PROGRESSIVE_CALL_RESULTS,
                             Feature.PROGRESSIVE_CALL_INVOCATIONS);
 
-    private final PeerChannel channel;
-    private final Realm realm;
-    private final RouterSession session;
-    private final DealerSession dealerSession;
-
     PeerProxySession(PeerChannel channel, Realm realm) {
-        this.channel = channel;
-        this.realm = realm;
-        this.session =
-                new RouterSession(
-                        Ids.random(),
-                        realm.policy(),
-                        IDENTITY,
-                        channel.info(),
-                        FEATURES,
-                        Dict.EMPTY,
-                        channel.context(),
-                        channel.loopState(),
-                        this);
-        this.dealerSession = new DealerSession(session);
+        super(
+                channel,
+                realm,
+                Ids.random(),
+                SurrogateSession.NODE_IDENTITY,
+                channel.connection.info(),
+                FEATURES,
+                Dict.EMPTY);
     }
 
     @Override
@@ -64,33 +49,23 @@ final class PeerProxySession implements SessionOutput, RemoteDealer.Proxy {
         return dealerSession;
     }
 
-    /** Ends the session and its pending calls. */
-    void close() {
-        session.close(() -> realm.dealer().leave(dealerSession));
-    }
-
-    /** Thread-safe. */
-    RouterSession session() {
-        return session;
-    }
-
     @Override
     public boolean forward(RouterSession caller, Call call) {
         channel.announceCaller(realm, caller);
-        boolean sent = channel.writer().send(realm.uri(), caller.id(), call);
+        boolean sent = channel.writer.send(realm.uri(), caller.id(), call);
         session.queued(call.payload());
         return sent;
     }
 
     @Override
     public void cancel(RouterSession caller, long request, Dict options) {
-        channel.writer().send(realm.uri(), caller.id(), new Cancel(request, options));
+        channel.writer.send(realm.uri(), caller.id(), new Cancel(request, options));
     }
 
     /** Forwards an event, or drops it if the channel is overloaded or the event is too large. */
     void publish(RouterSession publisher, Publish event) {
         if (!session.tryAdmit(publisher, event.payload())
-                || !channel.writer().send(realm.uri(), publisher.id(), event)) {
+                || !channel.writer.send(realm.uri(), publisher.id(), event)) {
             channel.counters().nodeEventsDropped.increment();
         } else {
             session.queued(event.payload());
@@ -106,42 +81,19 @@ final class PeerProxySession implements SessionOutput, RemoteDealer.Proxy {
         return true;
     }
 
-    @Override
-    public long pendingBytes() {
-        return channel.flow().pendingBytes(session);
-    }
-
-    @Override
-    public long writtenBytes() {
-        return channel.flow().writtenBytes();
-    }
-
     /** Stops reading from the peer while this node cannot keep up. */
     @Override
     public void pause() {
-        channel.flow().setReading(false);
+        channel.flow.setReading(false);
     }
 
     @Override
     public void resume() {
-        channel.flow().setReading(true);
+        channel.flow.setReading(true);
     }
 
     @Override
     public FlowControlled resultFlowControl(RouterSession caller) {
         return new RemoteFlowControl(channel, realm, caller.id());
-    }
-
-    @Override
-    public void shutDown(Uri reason, Dict details) {}
-
-    @Override
-    public void failed(RuntimeException e) {
-        channel.failed(e);
-    }
-
-    @Override
-    public void closeSlowConsumer() {
-        channel.closeSlowConsumer();
     }
 }

@@ -107,7 +107,7 @@ final class PeerRealm implements RemoteDealer {
         closed = true;
         for (PeerProxySession proxy : proxies) {
             if (proxy != null) {
-                proxy.session().loopState().loop().execute(proxy::close);
+                proxy.session.loop().execute(proxy::close);
             }
         }
     }
@@ -122,9 +122,9 @@ final class PeerRealm implements RemoteDealer {
         int size = message.payload().length();
         Runnable task = () -> proxy.publish(publisher, message);
         if (ordered) {
-            proxy.session().loopState().enqueue(publisher, size, task);
+            proxy.session.loopState().enqueue(publisher, size, task);
         } else {
-            proxy.session().loopState().run(publisher, size, task);
+            proxy.session.handOff(publisher, size, task);
         }
     }
 
@@ -134,9 +134,7 @@ final class PeerRealm implements RemoteDealer {
         if (channel == null || !isReachable()) {
             callback.accept(null);
         } else {
-            channel.loopState()
-                    .loop()
-                    .execute(() -> channel.query(realm, caller.id(), request, callback));
+            channel.loop().execute(() -> channel.query(realm, caller.id(), request, callback));
         }
     }
 

@@ -4,13 +4,11 @@ import io.patchbay.api.realm.Feature;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.core.dealer.CallOrigin;
-import io.patchbay.core.dealer.DealerSession;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.session.ClientFeatures;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionDetails;
-import io.patchbay.core.session.SessionOutput;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.ToClient;
@@ -25,7 +23,7 @@ import java.util.List;
  * A proxy session for a caller on another node. Responses are sent to the realm's {@link
  * PeerProxySession} on that node. Confined to the channel's event loop.
  */
-final class RemoteCallerSession implements SessionOutput, CallOrigin {
+final class RemoteCallerSession extends ChannelSession implements CallOrigin {
     /** Inter-node detail that indicates whether the caller supports payload passthru mode. */
     private static final String PASSTHRU = "payload_passthru_mode";
 
@@ -35,44 +33,27 @@ final class RemoteCallerSession implements SessionOutput, CallOrigin {
                     Feature.PROGRESSIVE_CALL_RESULTS,
                     Feature.PROGRESSIVE_CALL_INVOCATIONS);
 
-    private final PeerChannel channel;
-    private final Realm realm;
-    private final long id;
-    private final RouterSession session;
-    private final DealerSession dealerSession;
     private int pauseCount;
 
     /**
      * @param details the result of {@link #callerDetails} on the caller's node
      */
     RemoteCallerSession(PeerChannel channel, Realm realm, long id, Dict details) {
-        this.channel = channel;
-        this.realm = realm;
-        this.id = id;
+        super(
+                channel,
+                realm,
+                id,
+                identity(details),
+                connection(details.dict("transport")),
+                features(details),
+                attributes(details));
+    }
+
+    private static Dict attributes(Dict details) {
         var attributes = new LinkedHashMap<>(details.asMap());
         attributes.keySet().removeAll(SessionDetails.RESERVED_KEYS);
         attributes.remove(PASSTHRU);
-        this.session =
-                new RouterSession(
-                        id,
-                        realm.policy(),
-                        identity(details),
-                        connection(details.dict("transport")),
-                        features(details),
-                        Dict.of(attributes),
-                        channel.context(),
-                        channel.loopState(),
-                        this);
-        this.dealerSession = new DealerSession(session, this);
-    }
-
-    DealerSession dealerSession() {
-        return dealerSession;
-    }
-
-    /** Ends the session and its pending calls. */
-    void close() {
-        session.close(() -> realm.dealer().leave(dealerSession));
+        return Dict.of(attributes);
     }
 
     /** Returns the details that a peer needs to create a proxy session for the caller. */
@@ -133,14 +114,15 @@ final class RemoteCallerSession implements SessionOutput, CallOrigin {
     /** Sends a RESULT or ERROR, the only messages that a caller receives. */
     @Override
     public boolean send(ToClient message) {
-        return channel.writer().send(realm.uri(), id, message);
+        return channel.writer.send(realm.uri(), session.id(), message);
     }
 
     @Override
     public boolean returnCall(long request, Payload payload, Uri error, String text) {
         var rejection =
                 new Message.Error(Message.CALL, request, Dict.of("message", text), error, payload);
-        boolean sent = channel.writer().send(FrameType.CALL_REJECTED, realm.uri(), id, rejection);
+        boolean sent =
+                channel.writer.send(FrameType.CALL_REJECTED, realm.uri(), session.id(), rejection);
         session.queued(payload);
         return sent;
     }
@@ -155,13 +137,8 @@ final class RemoteCallerSession implements SessionOutput, CallOrigin {
 
     @Override
     public long pendingBytes() {
-        long pending = channel.flow().pendingBytes(session);
+        long pending = super.pendingBytes();
         return pauseCount > 0 ? Math.max(pending, session.limits().throttleBytes() + 1) : pending;
-    }
-
-    @Override
-    public long writtenBytes() {
-        return channel.flow().writtenBytes();
     }
 
     @Override
@@ -171,24 +148,11 @@ final class RemoteCallerSession implements SessionOutput, CallOrigin {
 
     @Override
     public void pause() {
-        channel.writer().sendControl(FrameType.PAUSE, realm, id);
+        channel.writer.sendControl(FrameType.PAUSE, realm, session.id());
     }
 
     @Override
     public void resume() {
-        channel.writer().sendControl(FrameType.RESUME, realm, id);
-    }
-
-    @Override
-    public void shutDown(Uri reason, Dict details) {}
-
-    @Override
-    public void failed(RuntimeException e) {
-        channel.failed(e);
-    }
-
-    @Override
-    public void closeSlowConsumer() {
-        channel.closeSlowConsumer();
+        channel.writer.sendControl(FrameType.RESUME, realm, session.id());
     }
 }

@@ -13,18 +13,16 @@ import io.patchbay.core.runtime.LoopState;
 record RemoteFlowControl(PeerChannel channel, Realm realm, long session) implements FlowControlled {
     @Override
     public LoopState loopState() {
-        return channel.loopState();
+        return channel.loopState;
     }
 
     @Override
     public void pause() {
-        loopState()
-                .loop()
-                .execute(() -> channel.writer().sendControl(FrameType.PAUSE, realm, session));
+        loop().execute(() -> channel.writer.sendControl(FrameType.PAUSE, realm, session));
     }
 
     @Override
     public void resume() {
-        channel.writer().sendControl(FrameType.RESUME, realm, session);
+        channel.writer.sendControl(FrameType.RESUME, realm, session);
     }
 }

@@ -1,6 +1,7 @@
 package io.patchbay.core.cluster;
 
 import io.patchbay.core.realm.Realm;
+import io.patchbay.core.remote.RegistryEntry;
 import io.patchbay.core.remote.RouteDigest;
 import io.patchbay.core.remote.RouteEntry;
 import io.patchbay.wamp.Uri;
@@ -37,7 +38,7 @@ final class RouteAdvertiser {
 
     private boolean started;
 
-    private record Change(Realm realm, RouteEntry.Source entry) {}
+    private record Change(Realm realm, RegistryEntry entry) {}
 
     RouteAdvertiser(PeerChannel channel) {
         this.channel = channel;
@@ -46,14 +47,14 @@ final class RouteAdvertiser {
     /**
      * Queues a route update. Thread-safe, but must be called in the order of each entry's changes.
      */
-    void add(Realm realm, RouteEntry.Source entry) {
+    void add(Realm realm, RegistryEntry entry) {
         boolean isFirst;
         synchronized (changes) {
             isFirst = changes.isEmpty();
             changes.add(new Change(realm, entry));
         }
         if (isFirst) {
-            channel.loopState().loop().execute(() -> channel.flow().whenDrained(this::sendChanges));
+            channel.loop().execute(() -> channel.flow.whenDrained(this::sendChanges));
         }
     }
 
@@ -64,7 +65,7 @@ final class RouteAdvertiser {
             Change change = batch.get(i);
             routes.add(change.entry.localRoute());
             if (i + 1 == batch.size() || batch.get(i + 1).realm != change.realm) {
-                channel.writer().sendRoutes(change.realm, routes);
+                channel.writer.sendRoutes(change.realm, routes);
                 routes.clear();
             }
         }
@@ -73,7 +74,7 @@ final class RouteAdvertiser {
                 return;
             }
         }
-        channel.flow().whenDrained(() -> channel.loopState().loop().execute(this::sendChanges));
+        channel.flow.whenDrained(() -> channel.loop().execute(this::sendChanges));
     }
 
     private List<Change> pollBatch() {
@@ -86,46 +87,43 @@ final class RouteAdvertiser {
 
     /** Sends all local routes and retained events of a realm, in batches. Thread-safe. */
     void scheduleSnapshot(Realm realm) {
-        channel.loopState().loop().execute(() -> sendSnapshot(realm));
+        channel.loop().execute(() -> sendSnapshot(realm));
     }
 
     private void sendSnapshot(Realm realm) {
         activeSnapshots += 2;
         sendEntries(realm, realm.dealer().registry().from(1));
         sendEntries(realm, realm.broker().registry().from(1));
-        sendRetained(realm, realm.broker().retainedTopics());
+        Iterator<Uri> topics = realm.broker().retainedTopics();
+        channel.sendInBatches(() -> sendRetained(realm, topics));
     }
 
-    private void sendEntries(Realm realm, Iterator<? extends RouteEntry.Source> entries) {
-        channel.loopState()
-                .incrementalTasks()
-                .add(
-                        () -> {
-                            sendBatch(realm, entries);
-                            if (entries.hasNext()) {
-                                channel.flow().whenDrained(() -> sendEntries(realm, entries));
-                            } else {
-                                activeSnapshots--;
-                                sendSyncCompleteIfDone();
-                            }
-                            return false;
-                        });
+    private void sendEntries(Realm realm, Iterator<? extends RegistryEntry> entries) {
+        channel.sendInBatches(
+                () -> {
+                    sendBatch(realm, entries);
+                    boolean hasMore = entries.hasNext();
+                    if (!hasMore) {
+                        activeSnapshots--;
+                        sendSyncCompleteIfDone();
+                    }
+                    return hasMore;
+                });
     }
 
     /** Signals that all initial snapshots have been scheduled. Thread-safe. */
     void start() {
-        channel.loopState()
-                .loop()
-                .execute(
-                        () -> {
-                            started = true;
-                            sendSyncCompleteIfDone();
-                        });
+        channel.loop().execute(this::onStarted);
+    }
+
+    private void onStarted() {
+        started = true;
+        sendSyncCompleteIfDone();
     }
 
     private void sendSyncCompleteIfDone() {
         if (started && activeSnapshots == 0) {
-            channel.writer().sendSyncComplete(syncRequestsReceived);
+            channel.writer.sendSyncComplete(syncRequestsReceived);
         }
     }
 
@@ -158,10 +156,10 @@ final class RouteAdvertiser {
         return syncRequestsCompleted == syncRequestsSent.get();
     }
 
-    private void sendBatch(Realm realm, Iterator<? extends RouteEntry.Source> entries) {
+    private void sendBatch(Realm realm, Iterator<? extends RegistryEntry> entries) {
         var routes = new ArrayList<RouteEntry>();
         for (int i = 0; i < BATCH_SIZE && entries.hasNext(); i++) {
-            RouteEntry.Source entry = entries.next();
+            RegistryEntry entry = entries.next();
             if (entry.hasLocalSessions()) {
                 RouteEntry route = entry.localRoute();
                 if (route.count() > 0) {
@@ -170,26 +168,22 @@ final class RouteAdvertiser {
             }
         }
         if (!routes.isEmpty()) {
-            channel.writer().sendRoutes(realm, routes);
+            channel.writer.sendRoutes(realm, routes);
         }
     }
 
-    private void sendRetained(Realm realm, Iterator<Uri> topics) {
-        channel.loopState()
-                .incrementalTasks()
-                .add(
-                        () -> {
-                            for (int i = 0; i < BATCH_SIZE && topics.hasNext(); i++) {
-                                if (channel.flow().isCongested()) {
-                                    break;
-                                }
-                                channel.sendRetained(realm, topics.next());
-                            }
-                            if (topics.hasNext()) {
-                                channel.flow().whenDrained(() -> sendRetained(realm, topics));
-                            }
-                            return false;
-                        });
+    /**
+     * Sends a batch of retained events, which the peer may have missed before it connected.
+     *
+     * @return whether more remain
+     */
+    private boolean sendRetained(Realm realm, Iterator<Uri> topics) {
+        for (int i = 0; i < BATCH_SIZE && topics.hasNext() && !channel.flow.isCongested(); i++) {
+            realm.broker()
+                    .retained(topics.next(), channel.loop().nanoTime())
+                    .forEach(event -> channel.writer.send(realm.uri(), 0, event));
+        }
+        return topics.hasNext();
     }
 
     /**
@@ -210,8 +204,6 @@ final class RouteAdvertiser {
     /** Requests a snapshot of the peer's routes in a realm. Thread-safe. */
     void requestSync(Realm realm) {
         syncRequestsSent.incrementAndGet();
-        channel.loopState()
-                .loop()
-                .execute(() -> channel.writer().sendControl(FrameType.SYNC_REQUEST, realm, 0));
+        channel.loop().execute(() -> channel.writer.sendControl(FrameType.SYNC_REQUEST, realm, 0));
     }
 }

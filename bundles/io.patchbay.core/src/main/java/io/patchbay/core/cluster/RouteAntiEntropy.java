@@ -3,6 +3,7 @@ package io.patchbay.core.cluster;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.registry.UriRegistry;
+import io.patchbay.core.remote.RegistryEntry;
 import io.patchbay.core.remote.RouteDigest;
 import io.patchbay.core.remote.RouteEntry;
 
@@ -14,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
-import java.util.List;
 
 /**
  * Anti-entropy for routing tables. Peers periodically exchange a route digest per realm. On a
@@ -41,7 +41,7 @@ final class RouteAntiEntropy {
     }
 
     void start() {
-        timer = channel.loopState().loop().schedule(this::sendDigests, PERIOD);
+        timer = channel.loop().schedule(this::sendDigests, PERIOD);
     }
 
     void stop() {
@@ -52,13 +52,13 @@ final class RouteAntiEntropy {
 
     private void sendDigests() {
         if (!realms.hasNext()) {
-            realms = channel.realms();
+            realms = channel.protocol.realms.all().iterator();
         }
         for (int i = 0; i < REALMS_PER_ROUND && realms.hasNext(); i++) {
             Realm realm = realms.next();
-            RouteDigest.Snapshot digest = channel.advertiser().advertisedDigest(realm);
+            RouteDigest.Snapshot digest = channel.advertiser.advertisedDigest(realm);
             if (digest != null) {
-                channel.writer().sendDigest(realm, digest);
+                channel.writer.sendDigest(realm, digest);
             }
         }
         start();
@@ -75,7 +75,7 @@ final class RouteAntiEntropy {
                     remoteRealm.node(),
                     remoteRealm.realm().uri());
             Realm realm = remoteRealm.realm();
-            channel.advertiser().requestSync(realm);
+            channel.advertiser.requestSync(realm);
             requestVerification(remoteRealm, realm.dealer().registry().from(1));
             requestVerification(remoteRealm, realm.broker().registry().from(1));
         }
@@ -83,51 +83,29 @@ final class RouteAntiEntropy {
 
     /** Asks the peer to verify the routes recorded for it, which may be stale. */
     private void requestVerification(
-            PeerRealm remoteRealm, Iterator<? extends RouteEntry.Source> entries) {
-        channel.loopState()
-                .incrementalTasks()
-                .add(
-                        () -> {
-                            channel.writer()
-                                    .sendRoutes(
-                                            FrameType.VERIFY_ROUTES,
-                                            remoteRealm.realm(),
-                                            nextBatch(remoteRealm, entries));
-                            if (entries.hasNext()) {
-                                channel.flow()
-                                        .whenDrained(
-                                                () -> requestVerification(remoteRealm, entries));
-                            }
-                            return false;
-                        });
+            PeerRealm remoteRealm, Iterator<? extends RegistryEntry> entries) {
+        channel.sendInBatches(() -> sendBatch(remoteRealm, entries));
     }
 
-    private static List<RouteEntry> nextBatch(
-            PeerRealm remoteRealm, Iterator<? extends RouteEntry.Source> entries) {
+    /** Sends one batch of routes for verification and returns whether more remain. */
+    private boolean sendBatch(PeerRealm remoteRealm, Iterator<? extends RegistryEntry> entries) {
         var batch = new ArrayList<RouteEntry>();
         for (int i = 0; i < BATCH_SIZE && entries.hasNext(); i++) {
-            RouteEntry.Source entry = entries.next();
+            RegistryEntry entry = entries.next();
             if (entry.hasRouteTo(remoteRealm)) {
                 batch.add(entry.localRoute());
             }
         }
-        return batch;
+        channel.writer.sendRoutes(FrameType.VERIFY_ROUTES, remoteRealm.realm(), batch);
+        return entries.hasNext();
     }
 
     /** Returns the current local state of a route that the peer asked to verify. */
     static RouteEntry actualRoute(Realm realm, RouteEntry route) {
-        RouteEntry.@Nullable Source entry =
-                route.isRegistration()
-                        ? findUnderLock(realm.dealer().registry(), route)
-                        : findUnderLock(realm.broker().registry(), route);
+        UriRegistry<? extends RegistryEntry> registry =
+                route.isRegistration() ? realm.dealer().registry() : realm.broker().registry();
+        // Takes the lock, because an entry still being created may already have been advertised.
+        RegistryEntry entry = registry.compute(route.match(), route.uri(), (found, ids) -> found);
         return entry == null ? route.withdrawn() : entry.localRoute();
-    }
-
-    /**
-     * Looks up an entry under its lock, because an entry still being created may already have been
-     * advertised.
-     */
-    private static <E> @Nullable E findUnderLock(UriRegistry<E> registry, RouteEntry route) {
-        return registry.compute(route.match(), route.uri(), (entry, ids) -> entry);
     }
 }

@@ -43,8 +43,7 @@ final class RouteEntryCodec {
         }
     }
 
-    static void read(byte[] data, int offset, int end, Consumer<RouteEntry> consumer) {
-        var buffer = ByteBuffer.wrap(data, offset, end - offset);
+    static void read(ByteBuffer buffer, Consumer<RouteEntry> consumer) {
         while (buffer.hasRemaining()) {
             int flags = buffer.get();
             InvocationPolicy policy = POLICIES[buffer.get()];
@@ -58,15 +57,11 @@ final class RouteEntryCodec {
                     keys.add(readString(buffer));
                 }
             }
+            boolean isRegistration = (flags & REGISTRATION_FLAG) != 0;
+            MatchPolicy match = MATCHES[flags & 0xf];
             consumer.accept(
                     new RouteEntry(
-                            (flags & REGISTRATION_FLAG) != 0,
-                            MATCHES[flags & 0xf],
-                            uri,
-                            policy,
-                            count,
-                            registeredMicros,
-                            keys));
+                            isRegistration, match, uri, policy, count, registeredMicros, keys));
         }
     }
 }

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -30,9 +29,12 @@ public final class RoutingProtocol implements ClusterProtocol {
     /** One control channel, plus data channels for calls and events. */
     private static final int CHANNELS = 3;
 
-    private final RouterHost host;
-    private final SessionContext context;
-    private final RealmRegistry realms;
+    final RouterHost host;
+
+    /** The context of proxy sessions for other nodes. */
+    final SessionContext context;
+
+    final RealmRegistry realms;
     private final PeerNodes peerNodes;
     private final Map<Node, PeerNode> peers = new HashMap<>();
 
@@ -57,7 +59,8 @@ public final class RoutingProtocol implements ClusterProtocol {
     public ConnectionHandler open(Connection connection, Node node, int index) {
         LoopState loopState = host.acquireLoop(connection.loop());
         PeerChannel channel = add(connection, node, index, loopState);
-        channel.sendInit();
+        channel.writer.sendInit(
+                host.serializers().stream().map(Format::name).collect(Collectors.joining(" ")));
         return channel;
     }
 
@@ -89,27 +92,9 @@ public final class RoutingProtocol implements ClusterProtocol {
         host.releaseLoop(loop);
     }
 
-    RouterHost host() {
-        return host;
-    }
-
-    /** Returns the context of proxy sessions for other nodes. */
-    SessionContext context() {
-        return context;
-    }
-
-    Iterator<Realm> realms() {
-        return realms.all().iterator();
-    }
-
     /** Returns the realm with the given URI, or {@code null}. */
     @Nullable Realm realm(Uri name) {
         return realms.find(name).orElse(null);
-    }
-
-    /** Returns the local serializer names, separated by spaces. */
-    String serializerNames() {
-        return host.serializers().stream().map(Format::name).collect(Collectors.joining(" "));
     }
 
     /**

@@ -10,6 +10,7 @@ import io.patchbay.api.realm.LoginAttempt;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.core.connection.HandshakeService.NamedMethod;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.runtime.ErrorText;
 import io.patchbay.core.session.ClientFeatures;
@@ -35,6 +36,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -98,8 +100,8 @@ public final class Handshake {
      */
     private void findRealm() {
         realmsLoadedCallback = null;
-        boolean loaded = service.areRealmsLoaded();
-        Optional<Realm> found = service.realm(hello);
+        boolean loaded = service.realms.areLoaded();
+        Optional<Realm> found = service.realms.find(hello.realm());
         if (found.isPresent()) {
             join(found.get());
         } else if (loaded) {
@@ -107,23 +109,16 @@ public final class Handshake {
                     () -> service.autoCreateRealm(hello, client.info()),
                     exists -> joinAutoCreatedRealm());
         } else {
-            realmsLoadedCallback = () -> client.loop().execute(this::retryFindRealm);
-            service.whenRealmsLoaded(realmsLoadedCallback);
+            realmsLoadedCallback = () -> client.loop().execute(() -> runIfActive(this::findRealm));
+            service.realms.whenLoaded(realmsLoadedCallback);
         }
     }
 
     private void joinAutoCreatedRealm() {
-        service.realm(hello)
-                .ifPresentOrElse(
-                        this::join,
-                        () ->
-                                client.abort(
-                                        WampError.NO_SUCH_REALM,
-                                        "there is no realm '" + hello.realm() + "'"));
-    }
-
-    private void retryFindRealm() {
-        runIfActive(this::findRealm);
+        String text = "there is no realm '" + hello.realm() + "'";
+        service.realms
+                .find(hello.realm())
+                .ifPresentOrElse(this::join, () -> client.abort(WampError.NO_SUCH_REALM, text));
     }
 
     /**
@@ -136,7 +131,7 @@ public final class Handshake {
     /** Stops waiting for the realms to load. */
     public void cancel() {
         if (realmsLoadedCallback != null) {
-            service.removeLoadCallback(realmsLoadedCallback);
+            service.realms.removeLoadCallback(realmsLoadedCallback);
         }
     }
 
@@ -158,18 +153,15 @@ public final class Handshake {
         LoginAttempt attempt = found.security().login(details.string("authid"), client.info());
         realm = found;
         login = attempt;
-        Optional<Rejected> rejection = attempt.rejection();
-        if (rejection.isPresent()) {
-            reject(rejection.get());
+        if (abortIfRejected()) {
             return;
         }
-        Optional<HandshakeService.NamedMethod> chosen = selectMethod(attempt);
+        Optional<NamedMethod> chosen = selectMethod(attempt);
         if (chosen.isEmpty()) {
             client.abort(
                     WampError.NO_MATCHING_AUTH_METHOD,
-                    "realm '"
-                            + found.uri()
-                            + "' allows none of the offered authentication methods for this connection");
+                    "realm '%s' allows none of the offered authentication methods for this connection"
+                            .formatted(found.uri()));
         } else if (!chosen.get().method().requiredCredentials().isEmpty()
                 && !details.has("authid")) {
             handleFailure(new InvalidOptionException("authid", null, "a username"));
@@ -182,10 +174,10 @@ public final class Handshake {
      * Selects the first allowed method for which the user has credentials. Falls back to the first
      * allowed method to prevent user enumeration.
      */
-    private Optional<HandshakeService.NamedMethod> selectMethod(LoginAttempt attempt) {
+    private Optional<NamedMethod> selectMethod(LoginAttempt attempt) {
         Uri uri = hello.realm();
         ConnectionInfo connection = client.info();
-        List<HandshakeService.NamedMethod> candidates =
+        List<NamedMethod> candidates =
                 offeredMethods.stream()
                         .distinct()
                         .filter(attempt::allowsMethod)
@@ -193,23 +185,22 @@ public final class Handshake {
                         .flatMap(Optional::stream)
                         .filter(candidate -> candidate.method().supports(uri, connection))
                         .toList();
+        Predicate<NamedMethod> hasCredentials =
+                named -> attempt.hasCredentials(named.name(), named.method().requiredCredentials());
         return candidates.stream()
-                .filter(
-                        candidate ->
-                                attempt.hasCredentials(
-                                        candidate.name(), candidate.method().requiredCredentials()))
+                .filter(hasCredentials)
                 .findFirst()
                 .or(() -> candidates.stream().findFirst());
     }
 
-    private void startAuthentication(HandshakeService.NamedMethod chosen, LoginAttempt attempt) {
+    private void startAuthentication(NamedMethod chosen, LoginAttempt attempt) {
         method = chosen.name();
         runAsyncStep(
                 () -> attempt.principal(method, id, hello.details()),
                 principal -> startAuthentication(chosen, principal));
     }
 
-    private void startAuthentication(HandshakeService.NamedMethod chosen, Principal principal) {
+    private void startAuthentication(NamedMethod chosen, Principal principal) {
         var request = new AuthRequest(hello.realm(), id, hello.details(), client.info(), principal);
         runAsyncStep(
                 () -> {
@@ -240,7 +231,7 @@ public final class Handshake {
     }
 
     /**
-     * Rechecks the login and aborts if it is now rejected, for example because concurrent failures
+     * Checks the login and aborts if it is rejected, for example because concurrent failures
      * triggered throttling.
      */
     private boolean abortIfRejected() {
@@ -264,10 +255,14 @@ public final class Handshake {
         stage.whenComplete(
                 (result, failure) -> {
                     releaseMemory.run();
+                    Runnable next =
+                            result == null
+                                    ? () -> handleFailure(failure)
+                                    : () -> onSuccess.accept(result);
                     if (client.loop().inLoop()) {
-                        onStepComplete(result, failure, onSuccess);
+                        runIfActive(next);
                     } else {
-                        client.loop().execute(() -> onStepComplete(result, failure, onSuccess));
+                        client.loop().execute(() -> runIfActive(next));
                     }
                 });
     }
@@ -276,18 +271,6 @@ public final class Handshake {
     private Dict attributes() {
         String agent = hello.details().string("agent");
         return agent == null ? Dict.EMPTY : Dict.of("agent", ErrorText.truncate(agent));
-    }
-
-    private <T> void onStepComplete(
-            @Nullable T result, @Nullable Throwable failure, Consumer<T> onSuccess) {
-        runIfActive(
-                () -> {
-                    if (result == null) {
-                        handleFailure(failure);
-                    } else {
-                        onSuccess.accept(result);
-                    }
-                });
     }
 
     /** Runs a step unless the handshake has ended in the meantime. */

@@ -2,6 +2,7 @@ package io.patchbay.core.connection;
 
 import io.patchbay.api.auth.AuthMethod;
 import io.patchbay.api.realm.RealmDirectory;
+import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmRegistry;
@@ -28,7 +29,7 @@ public final class HandshakeService {
     private static final BiFunction<Uri, ConnectionInfo, CompletionStage<Boolean>> NO_AUTO_CREATE =
             (realm, client) -> CompletableFuture.completedStage(false);
 
-    private final RealmRegistry realms;
+    final RealmRegistry realms;
     private final String agent;
     private final Providers<AuthMethod> methods = new Providers<>(AuthMethod.class);
     private volatile BiFunction<Uri, ConnectionInfo, CompletionStage<Boolean>> realmCreator =
@@ -63,25 +64,6 @@ public final class HandshakeService {
         return !isolated || realm.uri().equals(RealmDirectory.MASTER);
     }
 
-    Optional<Realm> realm(Hello hello) {
-        return realms.find(hello.realm());
-    }
-
-    /** Returns whether the realms are loaded. Until then, a missing realm may still appear. */
-    boolean areRealmsLoaded() {
-        return realms.areLoaded();
-    }
-
-    /** Runs a task, on any thread, once the realms are loaded. */
-    void whenRealmsLoaded(Runnable task) {
-        realms.whenLoaded(task);
-    }
-
-    /** Removes a callback that has not run yet. */
-    void removeLoadCallback(Runnable task) {
-        realms.removeLoadCallback(task);
-    }
-
     /** Sets the function that creates missing realms on demand, or {@code null} to disable it. */
     public void setRealmCreator(
             @Nullable BiFunction<Uri, ConnectionInfo, CompletionStage<Boolean>> creator) {
@@ -111,12 +93,13 @@ public final class HandshakeService {
         details.put("realm", session.realm().toString());
         details.put("agent", agent);
         details.put("roles", session.policy().announcedRoles());
-        details.put("authid", session.identity().authid());
-        details.put("authrole", session.identity().authrole());
-        details.put("authmethod", session.identity().authmethod());
-        details.put("authprovider", session.identity().authprovider());
-        if (!session.identity().authextra().isEmpty()) {
-            details.put("authextra", session.identity().authextra().asMap());
+        Identity identity = session.identity();
+        details.put("authid", identity.authid());
+        details.put("authrole", identity.authrole());
+        details.put("authmethod", identity.authmethod());
+        details.put("authprovider", identity.authprovider());
+        if (!identity.authextra().isEmpty()) {
+            details.put("authextra", identity.authextra().asMap());
         }
         return Dict.of(details);
     }

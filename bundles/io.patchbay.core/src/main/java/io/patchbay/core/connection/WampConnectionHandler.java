@@ -105,10 +105,6 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
         return connection.info();
     }
 
-    Connection connection() {
-        return connection;
-    }
-
     /** Closes the connection after message handling threw an exception. */
     void failed(Throwable e) {
         if (e instanceof ProtocolViolationException) {
@@ -161,10 +157,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
 
     private void open(Message message) {
         if (!(message instanceof Hello hello)) {
-            throw new ProtocolViolationException(
-                    "received "
-                            + RouterCounters.messageName(message.type())
-                            + " before a session was established");
+            throw unexpected(message, "before a session was established");
         }
         if (!reserveMemory(hello.details())) {
             return;
@@ -176,15 +169,17 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
 
     private void authenticate(Message message) {
         if (!(message instanceof Message.Authenticate response) || handshake == null) {
-            throw new ProtocolViolationException(
-                    "received "
-                            + RouterCounters.messageName(message.type())
-                            + " while the session was being established");
+            throw unexpected(message, "while the session was being established");
         }
         Handshake current = handshake;
         if (reserveMemory(response.extra())) {
             current.authenticate(response);
         }
+    }
+
+    private static ProtocolViolationException unexpected(Message message, String when) {
+        return new ProtocolViolationException(
+                "received " + RouterCounters.messageName(message.type()) + " " + when);
     }
 
     /** Charges a dictionary that the handshake holds; aborts if the budget has no room for it. */
@@ -275,11 +270,8 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
             abort(WampError.UNAVAILABLE, "this node has not loaded its realms yet");
             return;
         }
-        abort(
-                WampError.PROTOCOL_VIOLATION,
-                "no session was established within "
-                        + context.limits().helloTimeout().toMillis()
-                        + " ms");
+        long millis = context.limits().helloTimeout().toMillis();
+        abort(WampError.PROTOCOL_VIOLATION, "no session was established within " + millis + " ms");
     }
 
     /** Sends ABORT and closes the connection. */
@@ -288,22 +280,15 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
         if (state == State.DISCONNECTED) {
             return;
         }
+        String message = ErrorText.truncate(text);
+        boolean isViolation = reason.equals(WampError.PROTOCOL_VIOLATION);
         context.counters().aborted(reason);
-        if (reason.equals(WampError.PROTOCOL_VIOLATION)) {
-            context.counters()
-                    .protocolViolations
-                    .log(info().remote(), ErrorText.truncate(text), loop().nanoTime());
+        if (isViolation) {
+            context.counters().protocolViolations.log(info().remote(), message, loop().nanoTime());
         }
-        LOG.debug(
-                "Aborting connection from {} with {}: {}",
-                connection.info().remote(),
-                reason,
-                ErrorText.truncate(text));
-        output.send(new Abort(Dict.of("message", ErrorText.truncate(text)), reason, Payload.EMPTY));
-        finish(
-                reason.equals(WampError.PROTOCOL_VIOLATION)
-                        ? CloseReason.PROTOCOL_VIOLATION
-                        : CloseReason.REFUSED);
+        LOG.debug("Aborting connection from {} with {}: {}", info().remote(), reason, message);
+        output.send(new Abort(Dict.of("message", message), reason, Payload.EMPTY));
+        finish(isViolation ? CloseReason.PROTOCOL_VIOLATION : CloseReason.REFUSED);
     }
 
     /** Logs an unexpected exception and closes only this connection. */

@@ -1,6 +1,5 @@
 package io.patchbay.core.dealer;
 
-import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Message;
 
@@ -12,5 +11,5 @@ public interface BuiltInProcedures {
      *
      * @return whether the call was handled
      */
-    boolean tryHandle(RouterSession caller, RequestValidator validator, Message.Call message);
+    boolean tryHandle(RouterSession caller, Message.Call message);
 }

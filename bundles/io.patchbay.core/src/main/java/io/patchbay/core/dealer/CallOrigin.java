@@ -3,7 +3,10 @@ package io.patchbay.core.dealer;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
-/** The node of a remote caller. Confined to the event loop of the caller's proxy session. */
+/**
+ * The node of a remote caller, implemented by the output of its proxy session. Confined to the
+ * event loop of the caller's proxy session.
+ */
 public interface CallOrigin {
     /**
      * Returns an undeliverable call so that the node can reroute it.

@@ -79,6 +79,6 @@ final class CallQueue {
     private void dequeue(PendingCall call, Consumer<Payload> action) {
         Payload payload = calls.get(call);
         remove(call);
-        call.caller.loopState().loop().execute(() -> action.accept(payload));
+        call.caller.loop().execute(() -> action.accept(payload));
     }
 }

@@ -1,9 +1,6 @@
 package io.patchbay.core.dealer;
 
-import io.patchbay.core.balance.InvocationPolicy;
-
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -27,33 +24,23 @@ final class CalleeOrder {
      */
     static CallTarget[] of(
             Registration registration, Callee[] callees, RemoteCalleeGroup[] remoteGroups) {
-        if (callees.length == 0 && remoteGroups.length == 1 && remoteGroups[0].count() == 1) {
+        if (callees.length == 0 && remoteGroups.length == 1 && remoteGroups[0].count == 1) {
             return remoteGroups;
         }
         var nodes = new ArrayList<NodeTargets>();
         if (callees.length > 0) {
-            String localNodeName = remoteGroups[0].remoteRealm().localNodeName();
-            nodes.add(
-                    new NodeTargets(
-                            localNodeName,
-                            registration.registeredMicros(),
-                            Arrays.asList(callees)));
+            String node = remoteGroups[0].remoteRealm.localNodeName();
+            nodes.add(new NodeTargets(node, registration.registeredMicros(), List.of(callees)));
         }
         for (RemoteCalleeGroup group : remoteGroups) {
-            nodes.add(
-                    new NodeTargets(
-                            group.remoteRealm().node(),
-                            group.registeredMicros(),
-                            Collections.nCopies(group.count(), group)));
+            List<CallTarget> slots = Collections.nCopies(group.count, group);
+            nodes.add(new NodeTargets(group.remoteRealm.node(), group.registeredMicros, slots));
         }
-        nodes.sort(isByAge(registration.policy()) ? BY_AGE : BY_NAME);
+        nodes.sort(
+                switch (registration.policy()) {
+                    case SINGLE, FIRST, LAST -> BY_AGE;
+                    default -> BY_NAME;
+                });
         return nodes.stream().flatMap(entry -> entry.targets.stream()).toArray(CallTarget[]::new);
-    }
-
-    private static boolean isByAge(InvocationPolicy policy) {
-        return switch (policy) {
-            case SINGLE, FIRST, LAST -> true;
-            default -> false;
-        };
     }
 }

@@ -29,21 +29,16 @@ final class CalleeSide {
     /** Sends the INVOCATION, or returns the call if the callee has left or is overloaded. */
     static void invoke(PendingCall call, Callee callee, Payload payload) {
         RouterSession session = callee.session();
+        PendingInvocations invocations = callee.state().invocations();
         if (!callee.isRegistered()) {
             returnForRerouting(
                     call, callee, payload, WampError.NO_SUCH_PROCEDURE, CallerSide.CALLEE_LEFT);
-        } else if (!session.tryAdmitInvocation(
-                call.caller, payload, callee.state().invocations().size())) {
+        } else if (!session.tryAdmitInvocation(call.caller, payload, invocations.size())) {
             session.counters().invocationsRejected.increment();
             returnForRerouting(call, callee, payload, WampError.UNAVAILABLE, OVERLOADED);
-        } else if (send(
-                call,
-                callee,
-                callee.state().invocations().nextId(),
-                call.options.progress(),
-                payload)) {
-            call.invocation = callee.state().invocations().nextId();
-            callee.state().invocations().add(call);
+        } else if (send(call, callee, invocations.nextId(), call.options.progress(), payload)) {
+            call.invocation = invocations.nextId();
+            invocations.add(call);
         } else {
             callee.onCallEnded();
             fail(call, callee, WampError.PAYLOAD_SIZE_EXCEEDED, TOO_LARGE);
@@ -61,12 +56,10 @@ final class CalleeSide {
             PendingCall call, Callee failedCallee, Payload payload, Uri error, String text) {
         failedCallee.onCallEnded();
         failedCallee.onCallRejected();
-        call.caller
-                .loopState()
-                .run(
-                        failedCallee.session(),
-                        payload.length(),
-                        () -> CallerSide.reroute(call, failedCallee, payload, error, text));
+        call.caller.handOff(
+                failedCallee.session(),
+                payload.length(),
+                () -> CallerSide.reroute(call, failedCallee, payload, error, text));
     }
 
     /** Sends a further chunk of a progressive call. */
@@ -95,7 +88,13 @@ final class CalleeSide {
 
     /** Fails the call with a router error. */
     static void fail(PendingCall call, Callee callee, Uri error, String text) {
-        call.caller.loopState().run(callee.session(), 0, () -> CallerSide.fail(call, error, text));
+        call.caller.handOff(callee.session(), 0, () -> CallerSide.fail(call, error, text));
+    }
+
+    /** Fails a call whose callee's session has ended. */
+    static void onCalleeEnded(PendingCall call) {
+        call.callee.onCallEnded();
+        fail(call, call.callee, WampError.CANCELLED, CallerSide.CALLEE_LEFT);
     }
 
     /** Forwards a final or progressive result to the caller. */
@@ -113,11 +112,8 @@ final class CalleeSide {
         PendingCall call = state.invocations().complete(message.request());
         if (call != null) {
             call.callee.onCallEnded();
-            respond(
-                    call,
-                    callee,
-                    message.payload(),
-                    payload -> new Result(call.request, details, payload));
+            ResponseFactory result = payload -> new Result(call.request, details, payload);
+            respond(call, callee, message.payload(), result);
         }
     }
 
@@ -147,7 +143,10 @@ final class CalleeSide {
         }
         if (call.receivesProgress) {
             Dict details = custom.isEmpty() ? PROGRESS : custom.with("progress", true);
-            progress(call, callee, details, message.payload());
+            boolean isSameLoop = call.caller.loopState() == callee.loopState();
+            Payload payload = isSameLoop ? message.payload() : message.payload().detach();
+            var result = new Result(call.request, details, payload);
+            call.caller.handOff(callee, payload.length(), () -> CallerSide.progress(call, result));
         } else {
             callee.counters().resultsDropped.increment();
         }
@@ -161,27 +160,19 @@ final class CalleeSide {
             return;
         }
         call.callee.onCallEnded();
-        if (message.error().equals(WampError.UNAVAILABLE) && call.callee.supportsReroute()) {
+        Uri error = message.error();
+        if (error.equals(WampError.UNAVAILABLE) && call.callee.supportsReroute()) {
             Callee decliner = call.callee;
-            call.caller.loopState().run(callee, 0, () -> CallerSide.decline(call, decliner));
-        } else if (message.error().isValid(callee.policy().uriRule())) {
-            respond(
-                    call,
-                    callee,
-                    message.payload(),
+            call.caller.handOff(callee, 0, () -> CallerSide.decline(call, decliner));
+        } else if (error.isValid(callee.policy().uriRule())) {
+            Dict details = message.details();
+            ResponseFactory response =
                     payload ->
-                            new Message.Error(
-                                    Message.CALL,
-                                    call.request,
-                                    message.details(),
-                                    message.error(),
-                                    payload));
+                            new Message.Error(Message.CALL, call.request, details, error, payload);
+            respond(call, callee, message.payload(), response);
         } else {
-            fail(
-                    call,
-                    call.callee,
-                    WampError.INVALID_URI,
-                    "the callee failed with '" + message.error() + "', which is not a valid URI");
+            String text = "the callee failed with '" + error + "', which is not a valid URI";
+            fail(call, call.callee, WampError.INVALID_URI, text);
         }
     }
 
@@ -197,24 +188,9 @@ final class CalleeSide {
             CallerSide.forward(call, factory, payload);
         } else {
             Payload detached = payload.detach();
-            call.caller
-                    .loopState()
-                    .run(
-                            callee,
-                            detached.length(),
-                            () -> CallerSide.forward(call, factory, detached));
+            call.caller.handOff(
+                    callee, detached.length(), () -> CallerSide.forward(call, factory, detached));
         }
-    }
-
-    /** Forwards a progressive result to the caller. */
-    private static void progress(
-            PendingCall call, RouterSession callee, Dict details, Payload payload) {
-        Payload detached =
-                call.caller.loopState() == callee.loopState() ? payload : payload.detach();
-        var result = new Message.Result(call.request, details, detached);
-        call.caller
-                .loopState()
-                .run(callee, detached.length(), () -> CallerSide.progress(call, result));
     }
 
     /** Cancels the invocation, if it is still pending. */
@@ -233,9 +209,8 @@ final class CalleeSide {
         }
         if (mode != CancelMode.SKIP
                 && session.supports(ClientRole.CALLEE, Feature.CALL_CANCELING)) {
-            Map<String, Object> options =
-                    Map.of("mode", mode.wireName(), "reason", reason.toString());
-            callee.interrupt(call, Dict.of(options));
+            callee.interrupt(
+                    call, Dict.of(Map.of("mode", mode.wireName(), "reason", reason.toString())));
             callee.state().invocations().onInterruptSent();
         }
     }

@@ -5,7 +5,6 @@ import io.patchbay.core.runtime.ErrorText;
 import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.RouterSession;
-import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.Result;
 import io.patchbay.wamp.Message.ToClient;
@@ -14,6 +13,8 @@ import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.function.Predicate;
 
 /**
  * The half of the call state machine that runs on the caller's event loop: dispatching, queueing,
@@ -25,6 +26,10 @@ final class CallerSide {
     private static final String TOO_LARGE = "the result exceeds the caller's maximum message size";
 
     private static final String SLOW = "the caller is not reading progressive results fast enough";
+
+    private static final String QUEUE_FULL = "the call queue of the registration is full";
+    private static final String CANNOT_QUEUE =
+            "the callee has reached its concurrency limit and the call cannot be queued";
 
     /**
      * Added to the router's timeout so that a callee that enforces the timeout itself can respond
@@ -76,8 +81,8 @@ final class CallerSide {
             call.callerState.calls().savePayload(call, detached);
         }
         callee.session()
-                .loopState()
-                .run(caller, detached.length(), () -> CalleeSide.invoke(call, callee, detached));
+                .handOff(
+                        caller, detached.length(), () -> CalleeSide.invoke(call, callee, detached));
     }
 
     private static boolean receivesProgress(PendingCall call) {
@@ -97,8 +102,7 @@ final class CallerSide {
         } else {
             Payload detached = payload.detach();
             callee.session()
-                    .loopState()
-                    .run(
+                    .handOff(
                             call.caller,
                             detached.length(),
                             () -> CalleeSide.sendContinuation(call, callee, progress, detached));
@@ -121,27 +125,18 @@ final class CallerSide {
     }
 
     /** Cancels the invocation, sending INTERRUPT if the mode and the callee allow it. */
-    static void cancelInvocation(PendingCall call, CancelMode mode, Uri reason) {
+    private static void cancelInvocation(PendingCall call, CancelMode mode, Uri reason) {
         Callee callee = call.callee;
         call.isPinned = true;
         callee.session()
-                .loopState()
-                .run(call.caller, 0, () -> CalleeSide.interrupt(call, callee, mode, reason));
+                .handOff(call.caller, 0, () -> CalleeSide.interrupt(call, callee, mode, reason));
     }
 
     private static void enqueue(PendingCall call, LimitedCallee busy, Payload payload) {
         if (!call.canBeQueued()) {
-            reject(
-                    call,
-                    payload,
-                    WampError.UNAVAILABLE,
-                    "the callee has reached its concurrency limit and the call cannot be queued");
+            reject(call, payload, WampError.UNAVAILABLE, CANNOT_QUEUE);
         } else if (!busy.queue().add(call, payload.detach())) {
-            reject(
-                    call,
-                    payload,
-                    WampError.UNAVAILABLE,
-                    "the call queue of the registration is full");
+            reject(call, payload, WampError.UNAVAILABLE, QUEUE_FULL);
         } else {
             call.callerState.calls().markQueued(call, busy.queue());
             CallTimeout.start(call, call.timeoutMillis());
@@ -206,18 +201,14 @@ final class CallerSide {
     /** Returns an available callee, otherwise a busy one to queue for, or {@code null}. */
     private static @Nullable Callee findAlternative(PendingCall call, Callee failedCallee) {
         Registration registration = failedCallee.registration();
+        Predicate<Callee> isAvailable =
+                callee -> callee.acceptsCalls() && call.canRerouteTo(callee);
+        Predicate<Callee> isBusy = callee -> callee.isBusy() && call.canRerouteTo(callee);
         Callee available =
                 registration.selectAlternative(
-                        failedCallee,
-                        call.caller,
-                        call.options,
-                        callee -> callee.acceptsCalls() && call.canRerouteTo(callee));
+                        failedCallee, call.caller, call.options, isAvailable);
         return available == null
-                ? registration.selectAlternative(
-                        failedCallee,
-                        call.caller,
-                        call.options,
-                        callee -> callee.isBusy() && call.canRerouteTo(callee))
+                ? registration.selectAlternative(failedCallee, call.caller, call.options, isBusy)
                 : available;
     }
 
@@ -225,10 +216,11 @@ final class CallerSide {
      * Fails the call, or returns it to the caller's node if it can still be rerouted from there.
      */
     private static void reject(PendingCall call, Payload payload, Uri error, String text) {
-        if (call.caller.isRemote() && !call.isPinned) {
-            returnToOrigin(call, payload, error, text);
-        } else {
+        if (!call.caller.isRemote() || call.isPinned) {
             fail(call, error, text);
+        } else if (call.callerState.calls().close(call)) {
+            cleanUp(call);
+            returnToOrigin(call.caller, call.request, payload, error, text);
         }
     }
 
@@ -252,12 +244,18 @@ final class CallerSide {
         }
         cleanUp(call);
         if (!caller.send(response)) {
-            caller.send(error(call, WampError.PAYLOAD_SIZE_EXCEEDED, TOO_LARGE));
+            caller.send(error(call.request, WampError.PAYLOAD_SIZE_EXCEEDED, TOO_LARGE));
         }
     }
 
+    /** Cancels a call whose caller's session has ended. */
+    static void onCallerEnded(PendingCall call) {
+        cleanUp(call);
+        cancelInvocation(call, CancelMode.KILL_NO_WAIT, WampError.CANCELED);
+    }
+
     /** Releases the resources of a closed call. */
-    static void cleanUp(PendingCall call) {
+    private static void cleanUp(PendingCall call) {
         call.callerState.calls().cleanUp(call);
         call.caller.counters().callsClosed.increment();
         if (call.timeout != null) {
@@ -267,43 +265,31 @@ final class CallerSide {
 
     /** Completes the call with a cancellation error. */
     private static void completeCanceled(PendingCall call) {
-        complete(call, error(call, WampError.CANCELED, "the call was canceled"));
+        complete(call, error(call.request, WampError.CANCELED, "the call was canceled"));
     }
 
     /** Fails the call with a router error. */
     static void fail(PendingCall call, Uri error, String text) {
         call.caller.counters().rejected(error);
-        complete(call, error(call, error, text));
-    }
-
-    /** Returns an undeliverable call to the caller's node, which may retry it on another node. */
-    static void returnToOrigin(PendingCall call, Payload payload, Uri error, String text) {
-        if (call.callerState.calls().close(call)) {
-            cleanUp(call);
-            returnToOrigin(call.callerState, call.request, payload, error, text);
-        }
+        complete(call, error(call.request, error, text));
     }
 
     /**
-     * Returns a call together with the error to report if rerouting fails. Sends only the error if
-     * the call is too large to return.
+     * Returns an undeliverable call to the caller's node, which may retry it elsewhere, together
+     * with the error to report if that fails. Sends only the error if the call is too large to
+     * return.
      */
     static void returnToOrigin(
-            DealerSession remoteCaller, long request, Payload payload, Uri error, String text) {
-        remoteCaller.session().counters().callsUndeliverable.increment();
-        CallOrigin origin = remoteCaller.origin();
-        if (origin == null || !origin.returnCall(request, payload, error, text)) {
-            remoteCaller.session().send(error(request, error, text));
+            RouterSession caller, long request, Payload payload, Uri error, String text) {
+        caller.counters().callsUndeliverable.increment();
+        if (!(caller.output() instanceof CallOrigin origin
+                && origin.returnCall(request, payload, error, text))) {
+            caller.send(error(request, error, text));
         }
     }
 
-    private static Message.Error error(PendingCall call, Uri error, String text) {
-        return error(call.request, error, text);
-    }
-
     private static Message.Error error(long request, Uri error, String text) {
-        return new Message.Error(
-                Message.CALL, request, Dict.EMPTY, error, Payload.of(ErrorText.truncate(text)));
+        return Message.Error.of(Message.CALL, request, error, ErrorText.truncate(text));
     }
 
     /** Fails the call with a router error and interrupts the callee. */

@@ -1,12 +1,13 @@
 package io.patchbay.core.dealer;
 
+import static io.patchbay.core.dealer.CallerSide.CALLEE_LEFT;
+
 import io.patchbay.api.access.Decision;
 import io.patchbay.api.permission.Action;
-import io.patchbay.api.realm.DisclosurePolicy;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.core.registry.UriRegistry;
 import io.patchbay.core.remote.RealmPeers;
-import io.patchbay.core.remote.RouteEntry;
+import io.patchbay.core.remote.RouteRegistry;
 import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.Passthru;
@@ -17,8 +18,6 @@ import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.Call;
 import io.patchbay.wamp.Message.Cancel;
-import io.patchbay.wamp.Message.Register;
-import io.patchbay.wamp.Message.Unregister;
 import io.patchbay.wamp.Message.Yield;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -39,7 +38,7 @@ public final class Dealer {
 
     private static final String SHUTTING_DOWN = "the router is shutting down";
 
-    private final UriRegistry<Registration> registry;
+    private final RouteRegistry<Registration> registry;
     private final RegistrationTable registrations;
     private final BuiltInProcedures builtIns;
 
@@ -48,7 +47,7 @@ public final class Dealer {
             RealmPeers peers,
             RegistrationListener listener,
             BuiltInProcedures builtIns) {
-        this.registry = new UriRegistry<>(realm);
+        this.registry = new RouteRegistry<>(realm);
         this.registrations = new RegistrationTable(registry, peers, listener);
         this.builtIns = builtIns;
     }
@@ -61,30 +60,8 @@ public final class Dealer {
         return registry.size();
     }
 
-    public void register(DealerSession state, Register message) {
-        registrations.register(state, message);
-    }
-
-    public void unregister(DealerSession state, Unregister message) {
-        registrations.unregister(state, message);
-    }
-
-    /** Returns the best matching registration for a procedure, or {@code null}. Thread-safe. */
-    public @Nullable Registration find(Uri procedure) {
-        return registrations.find(procedure);
-    }
-
-    /**
-     * Revokes a session's registration and notifies the client if it supports revocation. Runs on
-     * the session's event loop.
-     *
-     * <p>Specification: Advanced Profile, "Registration Revocation".
-     *
-     * @param reason the reason sent to the client, or {@code null}
-     * @return whether the session had the registration
-     */
-    public boolean revoke(DealerSession state, long registration, @Nullable String reason) {
-        return registrations.revoke(state, registration, reason);
+    public RegistrationTable registrations() {
+        return registrations;
     }
 
     /**
@@ -105,7 +82,9 @@ public final class Dealer {
         if (!validator.authorizeOrReject(Action.CALL, procedure)) {
             return;
         }
-        if (options.disclosesMe() && !authorizeDisclosureOrReject(caller, procedure, validator)) {
+        if (options.disclosesMe()
+                && !validator.authorizeDisclosureOrReject(
+                        Action.DISCLOSE_CALLER, procedure, caller.policy().callerDisclosure())) {
             return;
         }
         String unavailable = unavailableReason(state, options);
@@ -114,7 +93,7 @@ public final class Dealer {
             return;
         }
 
-        if (builtIns.tryHandle(caller, validator, message)) {
+        if (builtIns.tryHandle(caller, message)) {
             return;
         }
         Registration registration = registrations.find(procedure);
@@ -125,20 +104,17 @@ public final class Dealer {
             return;
         }
 
-        invoke(state, message, options, callee, validator);
+        invoke(state, message, options, callee);
     }
 
     private static void invoke(
-            DealerSession state,
-            Call message,
-            CallOptions options,
-            Callee chosen,
-            RequestValidator validator) {
+            DealerSession state, Call message, CallOptions options, Callee chosen) {
         Callee callee = chosen.registration().selectCapable(chosen, state.session(), options);
         if (callee == null) {
-            validator.reject(
-                    WampError.FEATURE_NOT_SUPPORTED,
-                    "the callee does not support " + options.unsupportedFeature(chosen.session()));
+            String text =
+                    "the callee does not support " + options.unsupportedFeature(chosen.session());
+            RequestValidator.of(state.session(), message)
+                    .reject(WampError.FEATURE_NOT_SUPPORTED, text);
             return;
         }
         CallerSide.start(new PendingCall(state, message, options, callee), message.payload());
@@ -159,34 +135,18 @@ public final class Dealer {
     private static @Nullable String unavailableReason(DealerSession state, CallOptions options) {
         PendingCalls calls = state.calls();
         SessionLimits limits = state.session().limits();
-        if (state.session().isDraining()) {
+        if (state.session().context().isDraining()) {
             return SHUTTING_DOWN;
         }
         if (calls.size() >= limits.maxPendingCalls()) {
-            return "pending call limit reached: this session has "
-                    + calls.size()
-                    + " pending calls";
+            return "pending call limit reached: this session has %s pending calls"
+                    .formatted(calls.size());
         }
         if (options.customBytes() > 0 && calls.optionsBytes() > limits.outboundBytes()) {
-            return "size limit exceeded: the options of this session's pending calls use "
-                    + calls.optionsBytes()
-                    + " bytes";
+            return "size limit exceeded: the options of this session's pending calls use %s bytes"
+                    .formatted(calls.optionsBytes());
         }
         return null;
-    }
-
-    private static boolean authorizeDisclosureOrReject(
-            RouterSession caller, Uri procedure, RequestValidator validator) {
-        return caller.policy().callerDisclosure() == DisclosurePolicy.NEVER
-                ? validator.reject(
-                        WampError.DISCLOSE_ME_DISALLOWED,
-                        "option 'disclose_me' is not allowed: caller disclosure is"
-                                + " disabled in this realm")
-                : validator.authorizeOrReject(
-                        Action.DISCLOSE_CALLER,
-                        procedure,
-                        MatchPolicy.EXACT,
-                        WampError.DISCLOSE_ME_DISALLOWED);
     }
 
     /**
@@ -194,34 +154,30 @@ public final class Dealer {
      * Runs on the channel's event loop.
      */
     public void receive(DealerSession state, Call message) {
-        RouterSession remoteCaller = state.session();
         PendingCall pending = state.calls().get(message.request());
         if (pending != null) {
             continueCall(pending, message);
         } else if (state.calls().recordRequestId(message.request())) {
-            if (remoteCaller.isDraining()) {
-                CallerSide.returnToOrigin(
-                        state,
-                        message.request(),
-                        message.payload(),
-                        WampError.UNAVAILABLE,
-                        SHUTTING_DOWN);
-                return;
-            }
-            CallOptions options = CallOptions.of(message.options());
-            Registration registration = findForwardedRegistration(message);
-            Callee callee =
-                    registration == null ? null : registration.selectLocal(remoteCaller, options);
-            if (callee == null) {
-                CallerSide.returnToOrigin(
-                        state,
-                        message.request(),
-                        message.payload(),
-                        WampError.NO_SUCH_PROCEDURE,
-                        CallerSide.CALLEE_LEFT);
-            } else {
-                invoke(state, message, options, callee, RequestValidator.of(remoteCaller, message));
-            }
+            startForwardedCall(state, message);
+        }
+    }
+
+    private void startForwardedCall(DealerSession state, Call message) {
+        RouterSession caller = state.session();
+        long request = message.request();
+        if (caller.context().isDraining()) {
+            CallerSide.returnToOrigin(
+                    caller, request, message.payload(), WampError.UNAVAILABLE, SHUTTING_DOWN);
+            return;
+        }
+        CallOptions options = CallOptions.of(message.options());
+        Registration registration = findForwardedRegistration(message);
+        Callee callee = registration == null ? null : registration.selectLocal(caller, options);
+        if (callee == null) {
+            CallerSide.returnToOrigin(
+                    caller, request, message.payload(), WampError.NO_SUCH_PROCEDURE, CALLEE_LEFT);
+        } else {
+            invoke(state, message, options, callee);
         }
     }
 
@@ -229,13 +185,13 @@ public final class Dealer {
      * Reroutes a call that another node returned as undeliverable. Runs on the channel's event
      * loop.
      */
-    public void onCallReturned(
-            DealerSession proxy, long request, Payload payload, Uri error, String text) {
-        PendingCall call = proxy.invocations().complete(request);
+    public void onCallReturned(DealerSession proxy, Message.Error rejection) {
+        PendingCall call = proxy.invocations().complete(rejection.request());
         if (call != null) {
             boolean isSameLoop = call.caller.loopState() == proxy.session().loopState();
-            CalleeSide.returnForRerouting(
-                    call, call.callee, isSameLoop ? payload : payload.detach(), error, text);
+            Payload payload = isSameLoop ? rejection.payload() : rejection.payload().detach();
+            String text = rejection.details().string("message", "");
+            CalleeSide.returnForRerouting(call, call.callee, payload, rejection.error(), text);
         }
     }
 
@@ -260,29 +216,14 @@ public final class Dealer {
     }
 
     /**
-     * Applies a registration route advertised by another node. Thread-safe.
-     *
-     * @return {@code false} if the route exceeds the registry's limits
-     */
-    public boolean applyRouteUpdate(RemoteDealer remoteRealm, RouteEntry route) {
-        return registrations.applyRouteUpdate(remoteRealm, route);
-    }
-
-    /** Removes a disconnected node from the registration. Thread-safe. */
-    public void removeRoute(RemoteDealer remoteRealm, Registration registration) {
-        if (registration.hasRouteTo(remoteRealm)) {
-            registrations.applyRouteUpdate(remoteRealm, registration.withdrawnRoute());
-        }
-    }
-
-    /**
      * Handles a CALL that continues a pending progressive call.
      *
      * <p>Specification: Advanced Profile, "Progressive Call Invocations".
      */
     public void continueCall(PendingCall call, Call message) {
         if (!call.expectsMore || !call.procedure.equals(message.procedure())) {
-            throw new ProtocolViolationException("request id " + message.request() + " is in use");
+            throw new ProtocolViolationException(
+                    "request id " + message.request() + " is in use by a pending call");
         }
         try {
             call.expectsMore = CallOptions.isProgress(message.options());
@@ -322,19 +263,7 @@ public final class Dealer {
      */
     public void leave(DealerSession state) {
         state.session().releaseAll(state.registrations(), registrations::leave);
-        state.invocations()
-                .drain(
-                        call -> {
-                            call.callee.onCallEnded();
-                            CalleeSide.fail(
-                                    call, call.callee, WampError.CANCELLED, "the callee has left");
-                        });
-        state.calls()
-                .drain(
-                        call -> {
-                            CallerSide.cleanUp(call);
-                            CallerSide.cancelInvocation(
-                                    call, CancelMode.KILL_NO_WAIT, WampError.CANCELED);
-                        });
+        state.invocations().drain(CalleeSide::onCalleeEnded);
+        state.calls().drain(CallerSide::onCallerEnded);
     }
 }

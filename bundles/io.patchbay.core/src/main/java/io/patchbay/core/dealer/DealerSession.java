@@ -3,31 +3,17 @@ package io.patchbay.core.dealer;
 import io.patchbay.core.registry.LongMap;
 import io.patchbay.core.session.RouterSession;
 
-import org.jspecify.annotations.Nullable;
-
 /** The dealer's state for one session. Confined to the session's event loop. */
 public final class DealerSession {
     private final RouterSession session;
     private final LongMap<Callee> registrations = new LongMap<>();
     private final PendingCalls calls = new PendingCalls();
     private final PendingInvocations invocations;
-    private final @Nullable CallOrigin origin;
 
+    /** Creates the state of a client, or of a proxy for another node. */
     public DealerSession(RouterSession session) {
-        this(session, null);
-    }
-
-    /**
-     * @param origin the node of a remote caller, or {@code null} for any other session
-     */
-    public DealerSession(RouterSession session, @Nullable CallOrigin origin) {
-        this.origin = origin;
         this.session = session;
         this.invocations = new PendingInvocations(session);
-    }
-
-    @Nullable CallOrigin origin() {
-        return origin;
     }
 
     /** Thread-safe. */

@@ -1,14 +1,11 @@
 package io.patchbay.core.dealer;
 
 import io.patchbay.api.realm.DisclosurePolicy;
-import io.patchbay.api.session.Identity;
-import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionDetails;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 
 import java.util.LinkedHashMap;
-import java.util.Map;
 
 /** Builds {@code INVOCATION.Details}, which are empty for most calls. */
 final class InvocationDetails {
@@ -43,7 +40,9 @@ final class InvocationDetails {
             details.put("procedure", call.procedure.toString());
         }
         if (isDisclosed) {
-            disclose(call.caller, details);
+            details.put("caller", call.caller.id());
+            details.put("caller_authid", call.caller.identity().authid());
+            details.put("caller_authrole", call.caller.identity().authrole());
         }
         if (includesSessionInfo) {
             details.put(SESSION_INFO, SessionDetails.of(call.caller));
@@ -72,12 +71,5 @@ final class InvocationDetails {
             case NEVER -> call.callee.disclosesCaller() && call.callee.session().isTrusted();
             case ON_REQUEST -> call.options.disclosesMe() || call.callee.disclosesCaller();
         };
-    }
-
-    private static void disclose(RouterSession caller, Map<String, Object> details) {
-        Identity identity = caller.identity();
-        details.put("caller", caller.id());
-        details.put("caller_authid", identity.authid());
-        details.put("caller_authrole", identity.authrole());
     }
 }

@@ -77,7 +77,7 @@ public final class PendingInvocations {
 
     private void checkKnown(long id, @Nullable PendingCall call) {
         if (call == null && !(allowLateResponses && id <= lastId)) {
-            throw new ProtocolViolationException("unknown invocation " + id);
+            throw new ProtocolViolationException("received a response to unknown invocation " + id);
         }
     }
 

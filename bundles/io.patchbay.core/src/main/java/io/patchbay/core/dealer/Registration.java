@@ -3,8 +3,10 @@ package io.patchbay.core.dealer;
 import io.patchbay.core.balance.Balancer;
 import io.patchbay.core.balance.BalancerState;
 import io.patchbay.core.balance.InvocationPolicy;
+import io.patchbay.core.remote.RegistryEntry;
 import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.remote.RouteEntry;
+import io.patchbay.core.runtime.CopyOnWriteArrays;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.MatchPolicy;
@@ -12,7 +14,6 @@ import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -23,11 +24,9 @@ import java.util.function.Predicate;
  * A registered procedure or pattern with its callees on all nodes. Writes require the registry
  * entry lock; reads are thread-safe.
  */
-public final class Registration implements RouteEntry.Source {
+public final class Registration extends RegistryEntry {
     private static final Callee[] NO_CALLEES = new Callee[0];
     private static final RemoteCalleeGroup[] NO_GROUPS = new RemoteCalleeGroup[0];
-
-    private final long id;
 
     /**
      * Stored as a string, because {@link Uri} objects would account for a tenth of the memory of a
@@ -35,8 +34,6 @@ public final class Registration implements RouteEntry.Source {
      */
     private final String procedure;
 
-    private final MatchPolicy match;
-    private final long createdMillis;
     private volatile BalancerState balancerState;
     private volatile Callee[] callees = NO_CALLEES;
     private volatile RemoteCalleeGroup[] remoteGroups = NO_GROUPS;
@@ -46,10 +43,8 @@ public final class Registration implements RouteEntry.Source {
     private volatile CallTarget[] targets = NO_CALLEES;
 
     Registration(long id, Uri procedure, MatchPolicy match, InvocationPolicy policy, long created) {
-        this.id = id;
+        super(id, match, created);
         this.procedure = procedure.toString();
-        this.match = match;
-        this.createdMillis = created;
         this.balancerState = policy.balancerState();
     }
 
@@ -58,24 +53,13 @@ public final class Registration implements RouteEntry.Source {
         this(id, route.uri(), route.match(), route.policy(), route.registeredMicros() / 1000);
     }
 
-    public long id() {
-        return id;
-    }
-
-    public Uri procedure() {
+    @Override
+    public Uri uri() {
         return Uri.of(procedure);
-    }
-
-    public MatchPolicy match() {
-        return match;
     }
 
     public InvocationPolicy policy() {
         return balancerState.policy();
-    }
-
-    public Instant created() {
-        return Instant.ofEpochMilli(createdMillis);
     }
 
     /** Returns the local callees in registration order. */
@@ -87,19 +71,17 @@ public final class Registration implements RouteEntry.Source {
     public int calleeCount() {
         int count = callees.length;
         for (RemoteCalleeGroup group : remoteGroups) {
-            count += group.count();
+            count += group.count;
         }
         return count;
     }
 
-    /** Returns the names of the other nodes that have callees. */
+    @Override
     public List<String> remoteNodes() {
-        return Arrays.stream(remoteGroups)
-                .map(group -> group.remoteRealm().node())
-                .sorted()
-                .toList();
+        return Arrays.stream(remoteGroups).map(group -> group.remoteRealm.node()).sorted().toList();
     }
 
+    @Override
     public boolean isEmpty() {
         return callees.length == 0 && remoteGroups.length == 0;
     }
@@ -108,13 +90,13 @@ public final class Registration implements RouteEntry.Source {
     boolean isOrphaned() {
         return callees.length == 0
                 && Arrays.stream(remoteGroups)
-                        .allMatch(group -> group.remoteRealm().isDisconnected());
+                        .allMatch(group -> group.remoteRealm.isDisconnected());
     }
 
     /** Subtracts the remote routes from their digests before this registration is replaced. */
     void discardRemoteRoutes() {
         for (RemoteCalleeGroup group : remoteGroups) {
-            group.remoteRealm().digest().add(withdrawnRoute(), -group.count());
+            group.remoteRealm.digest().add(localRoute(), -group.count);
         }
     }
 
@@ -149,15 +131,13 @@ public final class Registration implements RouteEntry.Source {
         adoptPolicy(options.policy());
         Callee callee = newCallee(session, options);
         for (RemoteCalleeGroup group : remoteGroups) {
-            callee.backdate(Math.min(callee.registeredMicros(), group.registeredMicros() - 1));
+            callee.backdate(Math.min(callee.registeredMicros(), group.registeredMicros - 1));
         }
         return join(callee);
     }
 
     private Callee join(Callee callee) {
-        Callee[] grown = Arrays.copyOf(callees, callees.length + 1);
-        grown[callees.length] = callee;
-        callees = grown;
+        callees = CopyOnWriteArrays.with(callees, callee);
         rebuildTargets();
         dispatchQueuedCalls();
         return callee;
@@ -165,11 +145,11 @@ public final class Registration implements RouteEntry.Source {
 
     /** Removes a callee and returns whether it was present. */
     boolean leave(Callee leaving) {
-        var remaining = new ArrayList<>(Arrays.asList(callees));
-        if (!remaining.remove(leaving)) {
+        Callee[] remaining = CopyOnWriteArrays.without(callees, leaving);
+        if (remaining.length == callees.length) {
             return false;
         }
-        callees = remaining.toArray(NO_CALLEES);
+        callees = remaining;
         rebuildTargets();
         if (leaving instanceof LimitedCallee limited) {
             limited.leave();
@@ -180,12 +160,8 @@ public final class Registration implements RouteEntry.Source {
 
     /** Returns whether a concurrency-limited local callee could eventually serve the call. */
     boolean canServeLater(PendingCall call) {
-        for (Callee callee : callees) {
-            if (callee instanceof LimitedCallee && call.canBeServedBy(callee)) {
-                return true;
-            }
-        }
-        return false;
+        return Arrays.stream(callees)
+                .anyMatch(callee -> callee instanceof LimitedCallee && call.canBeServedBy(callee));
     }
 
     /** Assigns free permits to queued calls. */
@@ -218,9 +194,9 @@ public final class Registration implements RouteEntry.Source {
      */
     @Override
     public RouteEntry localRoute() {
-        Uri uri = procedure();
+        Uri uri = uri();
         int count = uri.isReserved() ? 0 : callees.length;
-        return new RouteEntry(true, match, uri, policy(), count, registeredMicros());
+        return new RouteEntry(true, match(), uri, policy(), count, registeredMicros(), List.of());
     }
 
     @Override
@@ -230,17 +206,7 @@ public final class Registration implements RouteEntry.Source {
 
     @Override
     public boolean hasRouteTo(RemoteRealm remoteRealm) {
-        for (RemoteCalleeGroup group : remoteGroups) {
-            if (group.remoteRealm() == remoteRealm) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Returns a route entry without callees. */
-    RouteEntry withdrawnRoute() {
-        return new RouteEntry(true, match, procedure(), policy(), 0, 0);
+        return Arrays.stream(remoteGroups).anyMatch(group -> group.remoteRealm == remoteRealm);
     }
 
     /**
@@ -253,8 +219,8 @@ public final class Registration implements RouteEntry.Source {
         var groups = new ArrayList<RemoteCalleeGroup>(remoteGroups.length + 1);
         int previousCount = 0;
         for (RemoteCalleeGroup group : remoteGroups) {
-            if (group.remoteRealm() == remoteRealm) {
-                previousCount = group.count();
+            if (group.remoteRealm == remoteRealm) {
+                previousCount = group.count;
             } else {
                 groups.add(group);
             }
@@ -275,8 +241,8 @@ public final class Registration implements RouteEntry.Source {
         if (callees.length > 0 && !oldest.isBefore(registeredMicros())) {
             return false;
         }
-        boolean isShared = policy() == oldest.policy() && policy() != InvocationPolicy.SINGLE;
-        adoptPolicy(oldest.policy());
+        boolean isShared = policy() == oldest.policy && policy() != InvocationPolicy.SINGLE;
+        adoptPolicy(oldest.policy);
         return callees.length > 0 && !isShared;
     }
 
@@ -328,7 +294,7 @@ public final class Registration implements RouteEntry.Source {
                         && local.length > 0
                         && !options.isPartitioned()
                         && policy().allowsAnyCallee()
-                        && caller.prefersLocalCallees()
+                        && caller.context().prefersLocalCallees()
                 ? local
                 : all;
     }
@@ -360,15 +326,11 @@ public final class Registration implements RouteEntry.Source {
         if (options.unsupportedFeature(chosen.session()) == null) {
             return chosen;
         }
-        return isKeyed(options)
-                ? null
-                : selectAlternative(
-                        chosen,
-                        caller,
-                        options,
-                        callee ->
-                                callee.acceptsCalls()
-                                        && options.unsupportedFeature(callee.session()) == null);
+        Predicate<Callee> isCapable =
+                callee ->
+                        callee.acceptsCalls()
+                                && options.unsupportedFeature(callee.session()) == null;
+        return isKeyed(options) ? null : selectAlternative(chosen, caller, options, isCapable);
     }
 
     /** Returns the first suitable callee in the policy's failover order, or {@code null}. */
@@ -399,12 +361,8 @@ public final class Registration implements RouteEntry.Source {
                 index == candidates.length
                         ? choose(candidates, balancer, options)
                         : balancer.next(index, candidates.length);
-        return search(
-                candidates,
-                balancer,
-                next,
-                caller,
-                callee -> callee != failedCallee && suitable.test(callee));
+        Predicate<Callee> isAlternative = callee -> callee != failedCallee && suitable.test(callee);
+        return search(candidates, balancer, next, caller, isAlternative);
     }
 
     private static int choose(CallTarget[] candidates, Balancer balancer, CallOptions options) {

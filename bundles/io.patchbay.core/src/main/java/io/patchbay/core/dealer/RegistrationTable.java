@@ -6,6 +6,7 @@ import io.patchbay.core.balance.InvocationPolicy;
 import io.patchbay.core.registry.UriRegistry;
 import io.patchbay.core.remote.RealmPeers;
 import io.patchbay.core.remote.RouteEntry;
+import io.patchbay.core.remote.RouteRegistry;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 
 /**
  * Manages the registrations of a realm. Requests run on their session's event loop.
@@ -29,41 +31,47 @@ import java.util.Objects;
  * <p>Specification: Basic Profile, "Registering and Unregistering"; Advanced Profile,
  * "Pattern-based Registrations" and "Shared Registration".
  */
-final class RegistrationTable {
+public final class RegistrationTable {
     /** A URI, because some clients accept no other kind of revocation reason. */
     private static final String SUPERSEDED_REASON = WampError.PROCEDURE_ALREADY_EXISTS.toString();
 
-    private final UriRegistry<Registration> registry;
+    private final RouteRegistry<Registration> registry;
     private final RealmPeers peers;
     private final RegistrationListener listener;
 
     RegistrationTable(
-            UriRegistry<Registration> registry, RealmPeers peers, RegistrationListener listener) {
+            RouteRegistry<Registration> registry, RealmPeers peers, RegistrationListener listener) {
         this.registry = registry;
         this.peers = peers;
         this.listener = listener;
     }
 
-    void register(DealerSession state, Register message) {
+    public void register(DealerSession state, Register message) {
         RouterSession session = state.session();
+        Uri procedure = message.procedure();
         var validator = RequestValidator.of(session, message);
         RegisterOptions options = RegisterOptions.of(message.options());
-        if (!validator.validateOrReject(message.procedure(), options.match())
-                || !validator.checkUnreservedOrReject(message.procedure())
-                || !validator.authorizeOrReject(
-                        Action.REGISTER, message.procedure(), options.match())
-                || !authorizeOptionsOrReject(message.procedure(), options, validator)
-                || !checkSessionLimitOrReject(state, validator)
-                || !checkPatternLimitOrReject(message.procedure(), options.match(), validator)) {
+        if (!validator.validateOrReject(procedure, options.match())
+                || !validator.checkUnreservedOrReject(procedure)
+                || !authorizeOrReject(procedure, options, validator)) {
             return;
         }
-        var operation = new RegisterOperation(state, message.procedure(), options);
-        Registration entry =
-                Objects.requireNonNull(
-                        registry.compute(options.match(), message.procedure(), operation::join));
+        int count = state.registrations().size();
+        if (count >= session.limits().maxRegistrations()) {
+            validator.reject(
+                    WampError.UNAVAILABLE,
+                    "registration limit reached: this session has " + count + " registrations");
+            return;
+        }
+        if (!registry.accepts(options.match(), procedure)) {
+            validator.reject(WampError.UNAVAILABLE, UriRegistry.PATTERN_LIMIT_MESSAGE);
+            return;
+        }
+        var operation = new RegisterOperation(state, procedure, options);
+        Registration entry = registry.compute(options.match(), procedure, operation::join);
         Callee callee = operation.callee;
         if (callee == null) {
-            rejectConflict(validator, entry, options.policy());
+            rejectConflict(validator, Objects.requireNonNull(entry), options.policy());
         } else {
             state.registrations().put(callee.registration().id(), callee);
             session.send(new Registered(message.request(), callee.registration().id()));
@@ -71,50 +79,17 @@ final class RegistrationTable {
         }
     }
 
-    /** Checks the permissions required by the REGISTER options. */
-    private static boolean authorizeOptionsOrReject(
+    /** Checks the permission to register, and the permissions that the options require. */
+    private static boolean authorizeOrReject(
             Uri procedure, RegisterOptions options, RequestValidator validator) {
-        return authorizeOptionOrReject(
-                        options.disclosesCaller(),
-                        Action.DISCLOSE_CALLER,
-                        options,
-                        procedure,
-                        validator)
-                && authorizeOptionOrReject(
-                        options.disclosesSession(),
-                        Action.DISCLOSE_SESSION_INFO,
-                        options,
-                        procedure,
-                        validator)
-                && authorizeOptionOrReject(
-                        options.isForced(), Action.FORCE_REREGISTER, options, procedure, validator);
-    }
-
-    private static boolean authorizeOptionOrReject(
-            boolean isRequested,
-            Action action,
-            RegisterOptions options,
-            Uri procedure,
-            RequestValidator validator) {
-        return !isRequested
-                || validator.authorizeOrReject(
-                        action, procedure, options.match(), WampError.OPTION_NOT_ALLOWED);
-    }
-
-    private static boolean checkSessionLimitOrReject(
-            DealerSession state, RequestValidator validator) {
-        RouterSession session = state.session();
-        int count = state.registrations().size();
-        return count < session.limits().maxRegistrations()
-                || validator.reject(
-                        WampError.UNAVAILABLE,
-                        "registration limit reached: this session has " + count + " registrations");
-    }
-
-    private boolean checkPatternLimitOrReject(
-            Uri procedure, MatchPolicy match, RequestValidator validator) {
-        return registry.accepts(match, procedure)
-                || validator.reject(WampError.UNAVAILABLE, UriRegistry.PATTERN_LIMIT_MESSAGE);
+        Predicate<Action> isGranted =
+                action ->
+                        validator.authorizeOrReject(
+                                action, procedure, options.match(), WampError.OPTION_NOT_ALLOWED);
+        return validator.authorizeOrReject(Action.REGISTER, procedure, options.match())
+                && (!options.disclosesCaller() || isGranted.test(Action.DISCLOSE_CALLER))
+                && (!options.disclosesSession() || isGranted.test(Action.DISCLOSE_SESSION_INFO))
+                && (!options.isForced() || isGranted.test(Action.FORCE_REREGISTER));
     }
 
     /** The atomic registry update for one REGISTER request. */
@@ -134,7 +109,7 @@ final class RegistrationTable {
         Registration join(@Nullable Registration entry, UriRegistry<Registration>.IdSource ids) {
             if (entry != null && !entry.isOrphaned()) {
                 if (canShare(entry)) {
-                    join(entry, false);
+                    onJoined(entry.join(state, options), false);
                 } else if (options.isForced() && canReplace(entry)) {
                     replaceCallees(entry);
                 }
@@ -145,12 +120,8 @@ final class RegistrationTable {
                 ids.release(entry.id());
             }
             Registration created = ids.create(this::registration);
-            join(created, true);
+            onJoined(created.join(state, options), true);
             return created;
-        }
-
-        private void join(Registration registration, boolean isNew) {
-            onJoined(registration.join(state, options), isNew);
         }
 
         /**
@@ -192,19 +163,16 @@ final class RegistrationTable {
         if (entry.policy() == InvocationPolicy.SINGLE || entry.policy() == policy) {
             validator.reject(
                     WampError.PROCEDURE_ALREADY_EXISTS,
-                    "'" + entry.procedure() + "' is already registered");
+                    "'" + entry.uri() + "' is already registered");
         } else {
             validator.reject(
                     WampError.INVOCATION_POLICY_CONFLICT,
-                    "option 'invoke' is \""
-                            + policy.wireName()
-                            + "\", but the procedure is already registered with \""
-                            + entry.policy().wireName()
-                            + '"');
+                    "option 'invoke' is \"%s\", but the procedure is already registered with \"%s\""
+                            .formatted(policy.wireName(), entry.policy().wireName()));
         }
     }
 
-    void unregister(DealerSession state, Unregister message) {
+    public void unregister(DealerSession state, Unregister message) {
         RouterSession session = state.session();
         Callee callee = state.registrations().get(message.registration());
         var validator = RequestValidator.of(session, message);
@@ -213,16 +181,23 @@ final class RegistrationTable {
                     WampError.NO_SUCH_REGISTRATION,
                     "this session has no registration " + message.registration());
         } else if (validator.authorizeOrReject(
-                Action.UNREGISTER,
-                callee.registration().procedure(),
-                callee.registration().match())) {
+                Action.UNREGISTER, callee.registration().uri(), callee.registration().match())) {
             state.registrations().remove(message.registration());
             leave(callee);
             session.send(new Unregistered(message.request(), Dict.EMPTY));
         }
     }
 
-    boolean revoke(DealerSession state, long registration, @Nullable String reason) {
+    /**
+     * Revokes a session's registration and notifies the client if it supports revocation. Runs on
+     * the session's event loop.
+     *
+     * <p>Specification: Advanced Profile, "Registration Revocation".
+     *
+     * @param reason the reason sent to the client, or {@code null}
+     * @return whether the session had the registration
+     */
+    public boolean revoke(DealerSession state, long registration, @Nullable String reason) {
         RouterSession session = state.session();
         Callee callee = state.registrations().remove(registration);
         if (callee == null) {
@@ -239,96 +214,71 @@ final class RegistrationTable {
 
     /**
      * Returns the best matching registration, or {@code null}. Application patterns never match
-     * reserved procedures.
+     * reserved procedures. Thread-safe.
      */
-    @Nullable Registration find(Uri procedure) {
+    public @Nullable Registration find(Uri procedure) {
         Registration found = registry.bestMatch(procedure);
         return found == null
                         || found.match() == MatchPolicy.EXACT
                         || !procedure.isReserved()
-                        || found.procedure().isReserved()
+                        || found.uri().isReserved()
                 ? found
                 : null;
     }
 
     /**
-     * Applies a route advertised by another node. Returns {@code false} if it exceeds the
-     * registry's limits.
+     * Applies a route advertised by another node. Thread-safe.
+     *
+     * @return {@code false} if the route exceeds the registry's limits
      */
-    boolean applyRouteUpdate(RemoteDealer remoteRealm, RouteEntry route) {
-        if (!registry.accepts(route.match(), route.uri())) {
-            return false;
-        }
-        registry.compute(
-                route.match(),
-                route.uri(),
-                (entry, ids) -> {
-                    if (entry == null && route.count() == 0) {
-                        return null;
+    public boolean applyRouteUpdate(RemoteDealer remoteRealm, RouteEntry route) {
+        return registry.update(
+                route,
+                id -> new Registration(id, route),
+                registration -> {
+                    if (registration.applyRouteUpdate(remoteRealm, route)) {
+                        registration.callees().forEach(this::revokeSuperseded);
                     }
-                    Registration target =
-                            entry == null ? ids.create(id -> new Registration(id, route)) : entry;
-                    if (target.applyRouteUpdate(remoteRealm, route)) {
-                        target.callees().forEach(this::revokeSuperseded);
-                    }
-                    if (!target.isEmpty()) {
-                        return target;
-                    }
-                    ids.release(target.id());
-                    return null;
                 });
-        return true;
+    }
+
+    /** Removes a disconnected node from the registration. Thread-safe. */
+    public void removeRoute(RemoteDealer remoteRealm, Registration registration) {
+        if (registration.hasRouteTo(remoteRealm)) {
+            applyRouteUpdate(remoteRealm, registration.localRoute().withdrawn());
+        }
     }
 
     /** Revokes a callee that was superseded by a conflicting registration. Thread-safe. */
     private void revokeSuperseded(Callee callee) {
-        long registration = callee.registration().id();
-        RouterSession session = callee.session();
-        session.counters().registrationsSuperseded.increment();
-        session.loopState()
-                .loop()
-                .execute(
-                        () -> {
-                            if (callee.isRegistered()) {
-                                revoke(callee.state(), registration, SUPERSEDED_REASON);
-                            }
-                        });
+        callee.session().counters().registrationsSuperseded.increment();
+        callee.session().loop().execute(() -> revokeIfRegistered(callee));
+    }
+
+    private void revokeIfRegistered(Callee callee) {
+        if (callee.isRegistered()) {
+            revoke(callee.state(), callee.registration().id(), SUPERSEDED_REASON);
+        }
     }
 
     /**
      * Removes a callee from its registration. It must already have been removed from its session.
      */
     void leave(Callee callee) {
-        Registration registration = callee.registration();
-        registry.compute(
-                registration.match(),
-                registration.procedure(),
-                (entry, ids) -> {
-                    if (!removeCallee(callee, callee.session())) {
-                        return entry; // already removed by a forced registration
-                    }
-                    if (!registration.isEmpty()) {
-                        return registration;
-                    }
-                    ids.release(registration.id());
-                    return null;
-                });
+        registry.update(callee.registration(), () -> removeCallee(callee, callee.session()));
     }
 
     /**
-     * Removes a callee and announces the change. Requires the registry entry lock.
+     * Removes a callee and announces the change, unless a forced registration has already removed
+     * it. Requires the registry entry lock.
      *
      * @param initiator the session on whose event loop this runs
-     * @return whether the callee was present
      */
-    private boolean removeCallee(Callee callee, RouterSession initiator) {
+    private void removeCallee(Callee callee, RouterSession initiator) {
         Registration registration = callee.registration();
-        RouterSession session = callee.session();
-        if (!registration.leave(callee)) {
-            return false;
+        if (registration.leave(callee)) {
+            peers.onRouteChanged(registration, -1);
+            listener.unregistered(initiator, callee.session(), registration);
         }
-        peers.onRouteChanged(registration, -1);
-        listener.unregistered(initiator, session, registration);
-        return true;
     }
 }

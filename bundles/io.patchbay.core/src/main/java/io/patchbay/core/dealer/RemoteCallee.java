@@ -34,7 +34,7 @@ final class RemoteCallee extends Callee {
     }
 
     private long now() {
-        return session().loopState().loop().nanoTime();
+        return session().loop().nanoTime();
     }
 
     @Override
@@ -68,7 +68,7 @@ final class RemoteCallee extends Callee {
         return registration().match() == MatchPolicy.EXACT
                 ? options
                 : options.with("match", registration().match().wireName())
-                        .with(Dealer.PATTERN, registration().procedure().toString());
+                        .with(Dealer.PATTERN, registration().uri().toString());
     }
 
     @Override

@@ -2,11 +2,10 @@ package io.patchbay.core.dealer;
 
 import io.patchbay.core.balance.InvocationPolicy;
 import io.patchbay.core.remote.RouteEntry;
+import io.patchbay.core.runtime.CopyOnWriteArrays;
 import io.patchbay.core.session.RouterSession;
 
 import org.jspecify.annotations.Nullable;
-
-import java.util.Arrays;
 
 /**
  * The callees of one registration on one peer node. The peer selects the actual callee for each
@@ -16,10 +15,10 @@ final class RemoteCalleeGroup implements CallTarget {
     private static final Callee[] NONE = new Callee[0];
 
     private final Registration registration;
-    private final RemoteDealer remoteRealm;
-    private final InvocationPolicy policy;
-    private final int count;
-    private final long registeredMicros;
+    final RemoteDealer remoteRealm;
+    final InvocationPolicy policy;
+    final int count;
+    final long registeredMicros;
     private volatile Callee[] callees = NONE;
 
     RemoteCalleeGroup(Registration registration, RemoteDealer remoteRealm, RouteEntry route) {
@@ -28,22 +27,6 @@ final class RemoteCalleeGroup implements CallTarget {
         this.policy = route.policy();
         this.count = route.count();
         this.registeredMicros = route.registeredMicros();
-    }
-
-    RemoteDealer remoteRealm() {
-        return remoteRealm;
-    }
-
-    InvocationPolicy policy() {
-        return policy;
-    }
-
-    int count() {
-        return count;
-    }
-
-    long registeredMicros() {
-        return registeredMicros;
     }
 
     /** Compares by registration time, then by node name. */
@@ -90,10 +73,8 @@ final class RemoteCalleeGroup implements CallTarget {
                 return callee;
             }
         }
-        Callee[] grown = Arrays.copyOf(callees, callees.length + 1);
         Callee created = new RemoteCallee(registration, proxy);
-        grown[callees.length] = created;
-        callees = grown;
+        callees = CopyOnWriteArrays.with(callees, created);
         return created;
     }
 }

@@ -1,18 +1,13 @@
 package io.patchbay.core.local;
 
-import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.realm.Realm;
-import io.patchbay.core.realm.RealmSession;
-import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.session.ClientFeatures;
 import io.patchbay.core.session.RouterHost;
-import io.patchbay.core.session.RouterSession;
-import io.patchbay.core.session.SessionOutput;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.Message;
@@ -40,16 +35,12 @@ import java.util.function.LongFunction;
  * The client side of an in-process session. Messages are passed as objects, without serialization.
  * Mutable state is confined to the session's event loop.
  */
-final class LocalClient implements LocalSession, SessionOutput {
+final class LocalClient extends InProcessSession implements LocalSession {
     private static final Logger LOG = LoggerFactory.getLogger(LocalClient.class);
     private static final Uri RUNTIME_ERROR = Uri.of("wamp.error.runtime_error");
     private static final WampException SESSION_CLOSED =
             new WampException(WampError.CANCELED, Payload.of("the session has left its realm"));
 
-    private final RouterHost host;
-    private final RouterSession session;
-    private final RealmSession member;
-    private final LoopState loopState;
     private final Map<Long, CompletableFuture<Message>> requests = new HashMap<>();
     private final Map<Long, OngoingCall> calls = new HashMap<>();
     private final Map<Long, List<Listener>> subscriptions = new HashMap<>();
@@ -67,50 +58,7 @@ final class LocalClient implements LocalSession, SessionOutput {
             Identity identity,
             ConnectionInfo connection,
             Dict attributes) {
-        this.host = host;
-        this.loopState = host.acquireLoop(loop);
-        this.session =
-                new RouterSession(
-                        id,
-                        realm.policy(),
-                        identity,
-                        connection,
-                        ClientFeatures.LOCAL,
-                        attributes,
-                        host,
-                        loopState,
-                        this);
-        this.member = new RealmSession(realm, session);
-    }
-
-    /** Joins the realm. Runs on the session's event loop. */
-    void join() {
-        member.join();
-    }
-
-    @Override
-    public long id() {
-        return session.id();
-    }
-
-    @Override
-    public Uri realm() {
-        return session.realm();
-    }
-
-    @Override
-    public Identity identity() {
-        return session.identity();
-    }
-
-    @Override
-    public ConnectionInfo connection() {
-        return session.connection();
-    }
-
-    @Override
-    public SessionPermissions permissions() {
-        return session.permissions();
+        super(host, loop, realm, id, identity, connection, ClientFeatures.LOCAL, attributes);
     }
 
     @Override
@@ -125,7 +73,7 @@ final class LocalClient implements LocalSession, SessionOutput {
     public Call startCall(
             Uri procedure, Dict options, Payload payload, ProgressHandler progressHandler) {
         var call = new OngoingCall(progressHandler);
-        loopState.loop().execute(() -> call.start(procedure, options, payload));
+        session.loop().execute(() -> call.start(procedure, options, payload));
         return call;
     }
 
@@ -168,7 +116,7 @@ final class LocalClient implements LocalSession, SessionOutput {
 
         @Override
         public void cancel() {
-            loopState.loop().execute(this::interrupt);
+            session.loop().execute(this::interrupt);
         }
 
         private void interrupt() {
@@ -181,8 +129,9 @@ final class LocalClient implements LocalSession, SessionOutput {
     @Override
     public CompletionStage<Long> publish(Uri topic, Dict options, Payload payload) {
         Dict acknowledged = options.with("acknowledge", true);
-        return request(id -> new Message.Publish(id, acknowledged, topic, payload))
-                .thenApply(response -> ((Message.Published) response).publication());
+        return request(
+                id -> new Message.Publish(id, acknowledged, topic, payload),
+                response -> ((Message.Published) response).publication());
     }
 
     @Override
@@ -217,7 +166,7 @@ final class LocalClient implements LocalSession, SessionOutput {
         public CompletionStage<Void> release() {
             var response = new CompletableFuture<Message>();
             CompletionStage<Void> released = response.thenAccept(done -> removeListener(this));
-            loopState.loop().execute(() -> unsubscribe(this, response));
+            session.loop().execute(() -> unsubscribe(this, response));
             return released;
         }
     }
@@ -260,14 +209,10 @@ final class LocalClient implements LocalSession, SessionOutput {
 
             @Override
             public CompletionStage<Void> release() {
-                return request(id -> new Message.Unregister(id, registration))
+                return request(id -> new Message.Unregister(id, registration), Function.identity())
                         .thenAccept(done -> registrations.remove(registration));
             }
         };
-    }
-
-    private CompletionStage<Message> request(LongFunction<Message> message) {
-        return request(message, Function.identity());
     }
 
     /**
@@ -277,7 +222,7 @@ final class LocalClient implements LocalSession, SessionOutput {
             LongFunction<Message> message, Function<Message, T> onResponse) {
         var response = new CompletableFuture<Message>();
         CompletionStage<T> result = response.thenApply(onResponse);
-        loopState.loop().execute(() -> send(message, response));
+        session.loop().execute(() -> send(message, response));
         return result;
     }
 
@@ -301,7 +246,7 @@ final class LocalClient implements LocalSession, SessionOutput {
     public boolean send(ToClient message) {
         switch (message) {
             case Message.Result m when m.details().bool("progress", false) -> deliver(m);
-            case Message.Result m -> complete(m.request(), detach(m));
+            case Message.Result m -> complete(m.request(), m.detach());
             case Message.Error m -> fail(m);
             case Message.Published m -> complete(m.request(), m);
             case Message.Subscribed m -> complete(m.request(), m);
@@ -314,10 +259,6 @@ final class LocalClient implements LocalSession, SessionOutput {
             default -> {} // only relevant to network clients
         }
         return true;
-    }
-
-    private static Message.Result detach(Message.Result result) {
-        return new Message.Result(result.request(), result.details(), result.payload().detach());
     }
 
     private void complete(long request, Message response) {
@@ -343,7 +284,10 @@ final class LocalClient implements LocalSession, SessionOutput {
         try {
             call.progressHandler.onProgress(result.details(), result.payload().detach());
         } catch (RuntimeException e) {
-            LOG.error("Progress handler of an in-process caller threw an exception", e);
+            LOG.error(
+                    "Progress handler of in-process session {} failed; the call continues",
+                    id(),
+                    e);
         }
     }
 
@@ -353,7 +297,10 @@ final class LocalClient implements LocalSession, SessionOutput {
             try {
                 listener.handler.onEvent(event.publication(), event.details(), payload);
             } catch (RuntimeException e) {
-                LOG.error("Event handler of an in-process subscriber threw an exception", e);
+                LOG.error(
+                        "Event handler of in-process session {} failed; skipping the event",
+                        id(),
+                        e);
             }
         }
     }
@@ -362,7 +309,7 @@ final class LocalClient implements LocalSession, SessionOutput {
         CallHandler handler = registrations.get(invocation.registration());
         Payload payload = invocation.payload().detach();
         // Deferred because the dealer records the invocation only after this method returns.
-        loopState.loop().execute(() -> invoke(invocation, handler, payload));
+        session.loop().execute(() -> invoke(invocation, handler, payload));
     }
 
     private void invoke(
@@ -376,7 +323,7 @@ final class LocalClient implements LocalSession, SessionOutput {
             invocations.put(request, response);
             response.whenComplete(
                     (result, failure) ->
-                            loopState.loop().execute(() -> respond(request, result, failure)));
+                            session.loop().execute(() -> respond(request, result, failure)));
         } catch (RuntimeException e) {
             respond(invocation.request(), null, e);
         }
@@ -459,7 +406,7 @@ final class LocalClient implements LocalSession, SessionOutput {
 
     @Override
     public void close() {
-        loopState.loop().execute(this::end);
+        session.loop().execute(this::end);
     }
 
     private void end() {
@@ -472,6 +419,6 @@ final class LocalClient implements LocalSession, SessionOutput {
         requests.clear();
         subscriptions.clear();
         registrations.clear();
-        host.releaseLoop(loopState.loop());
+        releaseLoop();
     }
 }

@@ -121,7 +121,7 @@ final class LocalHandshakeClient implements HandshakeClient {
     public void admit(
             Realm realm, long id, Identity identity, ClientFeatures features, Dict attributes) {
         client = new LocalClient(host, loop, realm, id, identity, connection, attributes);
-        client.join();
+        client.member.join();
     }
 
     @Override

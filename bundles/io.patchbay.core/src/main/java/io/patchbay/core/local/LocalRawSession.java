@@ -1,17 +1,13 @@
 package io.patchbay.core.local;
 
-import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.RawSession;
 import io.patchbay.api.session.RawSessionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.realm.Realm;
-import io.patchbay.core.realm.RealmSession;
 import io.patchbay.core.session.ClientFeatures;
 import io.patchbay.core.session.RouterHost;
-import io.patchbay.core.session.RouterSession;
-import io.patchbay.core.session.SessionOutput;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.Message;
@@ -22,17 +18,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** An in-process session with a message-level API. Confined to the session's event loop. */
-final class LocalRawSession implements RawSession, SessionOutput {
+final class LocalRawSession extends InProcessSession implements RawSession {
     private static final Logger LOG = LoggerFactory.getLogger(LocalRawSession.class);
 
-    private final RouterHost host;
     private final RawSessionHandler client;
-    private final RouterSession session;
-    private final RealmSession member;
     private int pauseCount;
     private boolean isClosed;
 
-    private LocalRawSession(
+    LocalRawSession(
             RouterHost host,
             Realm realm,
             Identity identity,
@@ -40,34 +33,16 @@ final class LocalRawSession implements RawSession, SessionOutput {
             Dict roles,
             EventLoopExecutor loop,
             RawSessionHandler client) {
-        this.host = host;
+        super(
+                host,
+                loop,
+                realm,
+                Ids.random(),
+                identity,
+                connection,
+                ClientFeatures.of(roles),
+                Dict.EMPTY);
         this.client = client;
-        this.session =
-                new RouterSession(
-                        Ids.random(),
-                        realm.policy(),
-                        identity,
-                        connection,
-                        ClientFeatures.of(roles),
-                        Dict.EMPTY,
-                        host,
-                        host.acquireLoop(loop),
-                        this);
-        this.member = new RealmSession(realm, session);
-    }
-
-    static RawSession open(
-            RouterHost host,
-            Realm realm,
-            Identity identity,
-            ConnectionInfo connection,
-            Dict roles,
-            EventLoopExecutor loop,
-            RawSessionHandler client) {
-        var rawSession =
-                new LocalRawSession(host, realm, identity, connection, roles, loop, client);
-        rawSession.member.join();
-        return rawSession;
     }
 
     @Override
@@ -87,7 +62,7 @@ final class LocalRawSession implements RawSession, SessionOutput {
         try {
             client.receive(message);
         } catch (RuntimeException e) {
-            session.loopState().loop().execute(() -> failed(e));
+            session.loop().execute(() -> failed(e));
         }
         return true;
     }
@@ -149,32 +124,7 @@ final class LocalRawSession implements RawSession, SessionOutput {
         if (!isClosed) {
             isClosed = true;
             member.end();
-            host.releaseLoop(session.loopState().loop());
+            releaseLoop();
         }
-    }
-
-    @Override
-    public long id() {
-        return session.id();
-    }
-
-    @Override
-    public Uri realm() {
-        return session.realm();
-    }
-
-    @Override
-    public Identity identity() {
-        return session.identity();
-    }
-
-    @Override
-    public ConnectionInfo connection() {
-        return session.connection();
-    }
-
-    @Override
-    public SessionPermissions permissions() {
-        return session.permissions();
     }
 }

@@ -12,6 +12,7 @@ import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.connection.HandshakeService;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmRegistry;
+import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.RouterHost;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
@@ -24,6 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Opens in-process sessions, on a shared event loop unless another is specified. Thread-safe. */
 public final class LocalRealmSessions implements LocalSessions {
@@ -36,11 +39,8 @@ public final class LocalRealmSessions implements LocalSessions {
                     List.of());
 
     private static final Map<String, Object> ROLES =
-            Map.of(
-                    "caller", Map.of(),
-                    "callee", Map.of(),
-                    "publisher", Map.of(),
-                    "subscriber", Map.of());
+            Stream.of(ClientRole.values())
+                    .collect(Collectors.toUnmodifiableMap(ClientRole::wireName, role -> Map.of()));
 
     private final RealmRegistry realms;
     private final HandshakeService handshakeService;
@@ -87,11 +87,13 @@ public final class LocalRealmSessions implements LocalSessions {
             Dict roles,
             EventLoopExecutor loop,
             RawSessionHandler client) {
-        return realms.find(realm)
-                .map(
-                        found ->
-                                LocalRawSession.open(
-                                        host, found, identity, CONNECTION, roles, loop, client));
+        Realm found = realms.find(realm).orElse(null);
+        if (found == null) {
+            return Optional.empty();
+        }
+        var session = new LocalRawSession(host, found, identity, CONNECTION, roles, loop, client);
+        session.member.join();
+        return Optional.of(session);
     }
 
     @Override
@@ -102,7 +104,7 @@ public final class LocalRealmSessions implements LocalSessions {
     private LocalSession open(Realm realm, Identity identity) {
         LocalClient client =
                 new LocalClient(host, loop, realm, Ids.random(), identity, CONNECTION, Dict.EMPTY);
-        loop.execute(client::join);
+        loop.execute(client.member::join);
         return client;
     }
 }

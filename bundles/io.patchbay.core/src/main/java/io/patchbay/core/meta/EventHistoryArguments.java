@@ -1,5 +1,7 @@
 package io.patchbay.core.meta;
 
+import static io.patchbay.core.meta.MetaCallException.invalidArgument;
+
 import io.patchbay.core.broker.EventPosition;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.IntegerCoercion;
@@ -11,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.EnumMap;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -31,20 +33,24 @@ record EventHistoryArguments(
         int limit,
         EventPosition from,
         EventPosition to,
-        List<PublicationBound> bounds) {
+        Map<PublicationBound, Long> bounds) {
     /** The maximum number of events per response, regardless of the requested limit. */
     private static final int MAX_EVENTS = 1000;
 
     private static final long MICROS_PER_MILLI = 1000;
     private static final int MAX_YEAR = 9999;
 
-    /**
-     * A range bound given as a publication ID.
-     *
-     * @param keyword the name of the keyword argument
-     */
-    record PublicationBound(
-            String keyword, long publication, boolean isLowerBound, boolean isInclusive) {}
+    /** The keyword arguments that bound the range by a publication ID. */
+    enum PublicationBound {
+        FROM_PUBLICATION,
+        AFTER_PUBLICATION,
+        BEFORE_PUBLICATION,
+        UNTIL_PUBLICATION;
+
+        String keyword() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
 
     static EventHistoryArguments of(MetaCall call) {
         EventPosition from = EventPosition.FIRST;
@@ -53,11 +59,7 @@ record EventHistoryArguments(
         from = EventPosition.max(from, timeBound(call, "after_time", false, from));
         to = EventPosition.min(to, timeBound(call, "before_time", true, to));
         to = EventPosition.min(to, timeBound(call, "until_time", false, to));
-        var bounds = new ArrayList<PublicationBound>();
-        add(bounds, call, "from_publication", true, true);
-        add(bounds, call, "after_publication", true, false);
-        add(bounds, call, "before_publication", false, false);
-        add(bounds, call, "until_publication", false, true);
+        Map<PublicationBound, Long> bounds = bounds(call);
         return new EventHistoryArguments(
                 topic(call), isReverse(call), limit(call), from, to, bounds);
     }
@@ -66,7 +68,7 @@ record EventHistoryArguments(
         return switch (call.get("topic")) {
             case null -> null;
             case String text when Uri.of(text).isValid(UriRule.LOOSE) -> Uri.of(text);
-            case Object other -> throw new InvalidArgumentException("topic", other, "a URI");
+            case Object other -> throw invalidArgument("topic", other, "a URI");
         };
     }
 
@@ -74,8 +76,7 @@ record EventHistoryArguments(
         return switch (call.get("reverse")) {
             case null -> false;
             case Boolean value -> value;
-            case Object other ->
-                    throw new InvalidArgumentException("reverse", other, "true or false");
+            case Object other -> throw invalidArgument("reverse", other, "true or false");
         };
     }
 
@@ -83,8 +84,7 @@ record EventHistoryArguments(
         return switch (call.get("limit")) {
             case null -> MAX_EVENTS;
             case Long number when number > 0 -> (int) Math.min(number, MAX_EVENTS);
-            case Object other ->
-                    throw new InvalidArgumentException("limit", other, "a positive integer");
+            case Object other -> throw invalidArgument("limit", other, "a positive integer");
         };
     }
 
@@ -119,25 +119,21 @@ record EventHistoryArguments(
         } catch (DateTimeParseException e) {
             // reported below
         }
-        throw new InvalidArgumentException(
-                keyword, value, "a timestamp such as 2006-01-02T15:04:05.000Z");
+        throw invalidArgument(keyword, value, "a timestamp such as 2006-01-02T15:04:05.000Z");
     }
 
-    private static void add(
-            List<PublicationBound> bounds,
-            MetaCall call,
-            String keyword,
-            boolean isLowerBound,
-            boolean isInclusive) {
-        Object value = call.get(keyword);
-        if (value == null) {
-            return;
+    private static Map<PublicationBound, Long> bounds(MetaCall call) {
+        var bounds = new EnumMap<PublicationBound, Long>(PublicationBound.class);
+        for (PublicationBound bound : PublicationBound.values()) {
+            Object value = call.get(bound.keyword());
+            Long publication = IntegerCoercion.toLong(value);
+            if (publication != null && Ids.isValid(publication)) {
+                bounds.put(bound, publication);
+            } else if (value != null) {
+                throw invalidArgument(bound.keyword(), value, "a publication ID");
+            }
         }
-        Long publication = IntegerCoercion.toLong(value);
-        if (publication == null || !Ids.isValid(publication)) {
-            throw new InvalidArgumentException(keyword, value, "a publication ID");
-        }
-        bounds.add(new PublicationBound(keyword, publication, isLowerBound, isInclusive));
+        return bounds;
     }
 
     /**
@@ -148,20 +144,19 @@ record EventHistoryArguments(
     EventHistoryArguments resolveBounds(Map<Long, EventPosition> positions) {
         EventPosition first = from;
         EventPosition end = to;
-        for (PublicationBound bound : bounds) {
-            EventPosition position = positions.get(bound.publication);
+        for (var bound : bounds.entrySet()) {
+            EventPosition position = positions.get(bound.getValue());
             if (position == null) {
-                throw new InvalidArgumentException(
-                        bound.keyword,
-                        bound.publication,
-                        "the ID of a publication in the event history");
+                String expected = "the ID of a publication in the event history";
+                throw invalidArgument(bound.getKey().keyword(), bound.getValue(), expected);
             }
-            if (bound.isLowerBound) {
-                first = EventPosition.max(first, bound.isInclusive ? position : position.next());
-            } else {
-                end = EventPosition.min(end, bound.isInclusive ? position.next() : position);
+            switch (bound.getKey()) {
+                case FROM_PUBLICATION -> first = EventPosition.max(first, position);
+                case AFTER_PUBLICATION -> first = EventPosition.max(first, position.next());
+                case BEFORE_PUBLICATION -> end = EventPosition.min(end, position);
+                case UNTIL_PUBLICATION -> end = EventPosition.min(end, position.next());
             }
         }
-        return new EventHistoryArguments(topic, isReverse, limit, first, end, List.of());
+        return new EventHistoryArguments(topic, isReverse, limit, first, end, Map.of());
     }
 }

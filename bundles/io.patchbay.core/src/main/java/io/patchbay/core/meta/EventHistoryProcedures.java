@@ -8,7 +8,6 @@ import io.patchbay.core.broker.HistoryQuery;
 import io.patchbay.core.broker.Subscription;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.session.IdentityCodec;
-import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
@@ -36,11 +35,11 @@ final class EventHistoryProcedures {
     private static final Uri POSITIONS = Uri.of("wamp.subscription.places");
 
     private final Realm realm;
-    private final RegistryQueries<Subscription> queries;
+    private final SubscriptionProcedures subscriptions;
 
-    EventHistoryProcedures(Realm realm, RegistryQueries<Subscription> queries) {
+    EventHistoryProcedures(Realm realm, SubscriptionProcedures subscriptions) {
         this.realm = realm;
-        this.queries = queries;
+        this.subscriptions = subscriptions;
     }
 
     /** Returns the inter-node query handlers. */
@@ -54,22 +53,17 @@ final class EventHistoryProcedures {
 
     void getEvents(MetaCall call) {
         EventHistoryArguments filter = EventHistoryArguments.of(call);
-        Subscription subscription = queries.find(call);
-        if (subscription == null) {
-            return;
-        }
+        Subscription subscription = subscriptions.find(call);
+        Runnable query = () -> getEvents(call, subscription, filter);
         call.caller()
                 .whenAuthorizationReady(
-                        Action.SUBSCRIBE,
-                        subscription.topic(),
-                        subscription.match(),
-                        () -> getEvents(call, subscription, filter));
+                        Action.SUBSCRIBE, subscription.uri(), subscription.match(), query);
     }
 
     /** Runs the query if the caller is authorized to subscribe to the topic. */
     private void getEvents(MetaCall call, Subscription subscription, EventHistoryArguments filter) {
         if (call.validator()
-                .authorizeOrReject(Action.SUBSCRIBE, subscription.topic(), subscription.match())) {
+                .authorizeOrReject(Action.SUBSCRIBE, subscription.uri(), subscription.match())) {
             resolveBounds(call, filter, resolved -> gather(call, subscription, resolved));
         }
     }
@@ -81,24 +75,19 @@ final class EventHistoryProcedures {
             callback.accept(filter);
             return;
         }
-        List<Object> ids = new ArrayList<>();
-        filter.bounds().forEach(bound -> ids.add(bound.publication()));
+        List<Object> ids = List.copyOf(filter.bounds().values());
         List<Long> localTimestamps = timestamps(ids);
-        RouterSession caller = call.caller();
-        Runnable resume = caller.suspend();
-        ScatterGather.query(caller, realm, POSITIONS, Payload.of((Object) ids))
-                .thenAccept(
-                        query -> {
-                            resume.run();
-                            var positions = new HashMap<Long, EventPosition>();
-                            add(positions, ids, localTimestamps);
-                            query.numericResults().forEach(result -> add(positions, ids, result));
-                            try {
-                                callback.accept(filter.resolveBounds(positions));
-                            } catch (InvalidArgumentException e) {
-                                call.reject(e.error(), String.valueOf(e.getMessage()));
-                            }
-                        });
+        ScatterGather.query(
+                call,
+                realm,
+                POSITIONS,
+                ids,
+                remote -> {
+                    var positions = new HashMap<Long, EventPosition>();
+                    add(positions, ids, localTimestamps);
+                    remote.numericResults().forEach(result -> add(positions, ids, result));
+                    callback.accept(filter.resolveBounds(positions));
+                });
     }
 
     private static void add(
@@ -126,32 +115,23 @@ final class EventHistoryProcedures {
     private void gather(MetaCall call, Subscription subscription, EventHistoryArguments filter) {
         RouterSession caller = call.caller();
         Uri topic = filter.topic();
-        Message.Call query =
-                call.toNodeQuery(
-                        EVENTS,
-                        Payload.of(
-                                subscription.id(),
-                                subscription.match().wireName(),
-                                subscription.topic().toString(),
-                                topic == null ? "" : topic.toString(),
-                                IdentityCodec.encode(caller.identity()),
-                                filter.from().timestampMicros(),
-                                filter.from().publication(),
-                                filter.to().timestampMicros(),
-                                filter.to().publication(),
-                                filter.isReverse(),
-                                (long) filter.limit()));
+        Payload arguments =
+                Payload.of(
+                        subscription.id(),
+                        subscription.match().wireName(),
+                        subscription.uri().toString(),
+                        topic == null ? "" : topic.toString(),
+                        IdentityCodec.encode(caller.identity()),
+                        filter.from().timestampMicros(),
+                        filter.from().publication(),
+                        filter.to().timestampMicros(),
+                        filter.to().publication(),
+                        filter.isReverse(),
+                        (long) filter.limit());
+        var query = new Message.Call(call.validator().id(), Dict.EMPTY, EVENTS, arguments);
+        var strategy = filter.isReverse() ? MergeStrategy.LATEST : MergeStrategy.EARLIEST;
         ScatterGather.call(
-                caller,
-                query,
-                filter.isReverse() ? MergeStrategy.LATEST : MergeStrategy.EARLIEST,
-                new PageRequest(filter.limit(), 0),
-                realm.remoteRealms(),
-                callback -> {
-                    RouterSession surrogate = SurrogateSession.open(caller, callback);
-                    queryLocal(
-                            new MetaCall(surrogate, RequestValidator.of(surrogate, query), query));
-                });
+                caller, query, strategy, filter.limit(), realm.remoteRealms(), this::queryLocal);
     }
 
     /** Responds with the matching events in this node's history. */
@@ -165,41 +145,37 @@ final class EventHistoryProcedures {
                         Uri.of(call.string(2, "uri")),
                         topic.isEmpty() ? null : Uri.of(topic),
                         IdentityCodec.decode(MetaCall.dict("identity", call.get(4))),
-                        new EventPosition(
-                                (Long) call.required(5, "from"), (Long) call.required(6, "from")),
-                        new EventPosition(
-                                (Long) call.required(7, "to"), (Long) call.required(8, "to")),
+                        position(call, 5, "from"),
+                        position(call, 7, "to"),
                         (Boolean) call.required(9, "reverse"),
                         ((Number) call.required(10, "limit")).intValue());
         realm.broker()
                 .history()
-                .find(
-                        call.caller(),
-                        query,
-                        events ->
-                                answer(
-                                        call,
-                                        events.stream().limit(query.limit()).toList(),
-                                        subscription,
-                                        match));
+                .find(call.caller(), query, events -> respond(call, query, subscription, events));
+    }
+
+    /** Reads a position from two consecutive arguments. */
+    private static EventPosition position(MetaCall call, int index, String name) {
+        return new EventPosition(
+                (Long) call.required(index, name), (Long) call.required(index + 1, name));
     }
 
     /** Decodes all events of the result within one budget. */
-    private static void answer(
-            MetaCall call, List<HistoryEvent> events, long subscription, MatchPolicy match) {
+    private static void respond(
+            MetaCall call, HistoryQuery query, long subscription, List<HistoryEvent> events) {
         var budget = new DecodeBudget();
         var page = new ArrayList<Object>();
         try {
-            for (HistoryEvent event : events) {
-                Object decoded = EventHistoryResults.toNodeResult(event, subscription, match);
+            for (HistoryEvent event : events.subList(0, Math.min(events.size(), query.limit()))) {
+                Object decoded =
+                        EventHistoryResults.toNodeResult(event, subscription, query.match());
                 budget.charge(DecodeBudget.sizeOf(decoded));
                 page.add(decoded);
             }
         } catch (DecodeLimitException e) {
-            call.validator()
-                    .reject(
-                            WampError.PAYLOAD_SIZE_EXCEEDED,
-                            "the decoded events are too large; use a lower limit");
+            call.reject(
+                    WampError.PAYLOAD_SIZE_EXCEEDED,
+                    "the decoded events are too large; use a lower limit");
             return;
         }
         call.respond(page.toArray());

@@ -7,20 +7,15 @@ import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
 
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 
 /** Formats and merges the results of event history queries. */
 final class EventHistoryResults {
-    private static final DateTimeFormatter TIMESTAMP_FORMAT =
-            DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSX").withZone(ZoneOffset.UTC);
 
     /**
      * Internal fields for ordering and size-limiting the merged result. They are not sent to
@@ -52,10 +47,8 @@ final class EventHistoryResults {
             HistoryEvent event, long subscription, MatchPolicy match) {
         long timestampMicros = event.position().timestampMicros();
         var fields = new LinkedHashMap<String, Object>();
-        fields.put(
-                "timestamp",
-                TIMESTAMP_FORMAT.format(
-                        Instant.ofEpochMilli(TimeUnit.MICROSECONDS.toMillis(timestampMicros))));
+        Instant time = Instant.ofEpochMilli(timestampMicros / 1000);
+        fields.put("timestamp", RegistryProcedures.formatTime(time));
         fields.put("subscription", subscription);
         fields.put("publication", event.position().publication());
         fields.put("details", event.details(match).asMap());

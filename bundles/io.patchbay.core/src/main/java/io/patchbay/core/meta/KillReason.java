@@ -1,5 +1,7 @@
 package io.patchbay.core.meta;
 
+import static io.patchbay.core.meta.MetaCallException.invalidArgument;
+
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
@@ -25,7 +27,7 @@ record KillReason(Uri reason, Dict details) {
                 && Uri.of(text).isValid(call.caller().policy().uriRule())) {
             return Uri.of(text);
         }
-        throw new InvalidArgumentException(WampError.INVALID_URI, "reason", value, "a URI");
+        throw invalidArgument(WampError.INVALID_URI, "reason", value, "a URI");
     }
 
     private static Dict details(MetaCall call) {

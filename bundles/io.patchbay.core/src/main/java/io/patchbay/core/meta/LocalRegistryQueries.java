@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Queries for a realm's callees and subscribers on this node. Management procedures merge the
@@ -29,32 +30,21 @@ record LocalRegistryQueries(Realm realm) {
     /** Returns the inter-node query handlers, each of which responds with a list of numbers. */
     Map<Uri, MetaProcedure> nodeQueries() {
         return Map.of(
-                CALLEES,
-                call ->
-                        respondAsync(
-                                call,
-                                () -> callees(call.required(0, "procedure"), call.id(1, "limit"))),
+                CALLEES, async(call -> callees(call.required(0, "procedure"), call.id(1, "limit"))),
                 REGISTRATIONS,
-                call ->
-                        respondAsync(
-                                call,
-                                () -> registrations(call.id(0, "session"), call.id(1, "limit"))),
-                SUBSCRIBERS,
-                call ->
-                        respondAsync(
-                                call,
-                                () -> subscribers((List<?>) call.required(0, "subscriptions"))),
-                ALL_SUBSCRIBERS,
-                call -> respondAsync(call, () -> List.of(subscribers())));
+                        async(call -> registrations(call.id(0, "session"), call.id(1, "limit"))),
+                SUBSCRIBERS, async(call -> subscribers(call.list(0, "subscriptions"))),
+                ALL_SUBSCRIBERS, async(call -> List.of(subscribers())));
     }
 
     /**
      * Runs a query off the event loop. If it fails, no response is sent and the requesting node
      * times out.
      */
-    private static void respondAsync(MetaCall call, Supplier<List<Long>> query) {
-        CompletableFuture.supplyAsync(query)
-                .thenAcceptAsync(call::respondWith, call.caller().loopState().loop());
+    private static MetaProcedure async(Function<MetaCall, List<Long>> query) {
+        return call ->
+                CompletableFuture.supplyAsync(() -> query.apply(call))
+                        .thenAcceptAsync(call::respondWith, call.caller().loop());
     }
 
     /**
@@ -94,15 +84,11 @@ record LocalRegistryQueries(Realm realm) {
 
     /** Returns the IDs of a session's registrations. */
     List<Long> registrations(long session, long limit) {
-        var registrations = new ArrayList<Long>();
-        Iterator<Registration> all = realm.dealer().registry().from(1);
-        while (registrations.size() < limit && all.hasNext()) {
-            Registration registration = all.next();
-            if (sessions(registration).contains(session)) {
-                registrations.add(registration.id());
-            }
-        }
-        return registrations;
+        Stream<Registration> all = realm.dealer().registry().streamFrom(1);
+        return all.filter(entry -> sessions(entry).contains(session))
+                .limit(limit)
+                .map(Registration::id)
+                .toList();
     }
 
     /** Returns the local subscriber count of each subscription. */
@@ -117,11 +103,10 @@ record LocalRegistryQueries(Realm realm) {
 
     /** Returns the total number of local subscribers. */
     long subscribers() {
-        long subscribers = 0;
-        Iterator<Subscription> all = realm.broker().registry().from(1);
-        while (all.hasNext()) {
-            subscribers += all.next().subscriberCount();
-        }
-        return subscribers;
+        return realm.broker()
+                .registry()
+                .streamFrom(1)
+                .mapToLong(Subscription::subscriberCount)
+                .sum();
     }
 }

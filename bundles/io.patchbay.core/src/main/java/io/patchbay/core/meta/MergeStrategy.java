@@ -12,49 +12,15 @@ import java.util.stream.Stream;
  */
 enum MergeStrategy {
     /** Adds up the counts. */
-    SUM {
-        @Override
-        Payload merge(List<Payload> results, PageRequest page) {
-            return Payload.of(
-                    results.stream()
-                            .mapToLong(result -> ((Number) result.args().get(0)).longValue())
-                            .sum());
-        }
-    },
+    SUM,
     /** Merges the ID lists in ascending order. */
-    UNION {
-        @Override
-        Payload merge(List<Payload> results, PageRequest page) {
-            Stream<Long> ids =
-                    results.stream()
-                            .flatMap(result -> ((List<?>) result.args().get(0)).stream())
-                            .map(id -> ((Number) id).longValue())
-                            .distinct()
-                            .sorted();
-            return Payload.of(ids.limit(page.limit()).toList());
-        }
-    },
+    UNION,
     /** Merges history events, oldest first. */
-    EARLIEST {
-        @Override
-        Payload merge(List<Payload> results, PageRequest page) {
-            return EventHistoryResults.merge(results, page.limit(), false);
-        }
-    },
+    EARLIEST,
     /** Merges history events, newest first. */
-    LATEST {
-        @Override
-        Payload merge(List<Payload> results, PageRequest page) {
-            return EventHistoryResults.merge(results, page.limit(), true);
-        }
-    },
+    LATEST,
     /** Uses the first successful result, because only one node hosts the session. */
-    ANY {
-        @Override
-        Payload merge(List<Payload> results, PageRequest page) {
-            return results.get(0);
-        }
-    };
+    ANY;
 
     static final Map<String, MergeStrategy> BY_PROCEDURE =
             Map.ofEntries(
@@ -74,6 +40,20 @@ enum MergeStrategy {
 
     /**
      * @param results at least one result
+     * @param limit the maximum number of IDs or events
      */
-    abstract Payload merge(List<Payload> results, PageRequest page);
+    Payload merge(List<Payload> results, int limit) {
+        Stream<Object> values = results.stream().map(result -> result.args().get(0));
+        return switch (this) {
+            case SUM -> Payload.of(values.mapToLong(count -> ((Number) count).longValue()).sum());
+            case UNION -> {
+                Stream<Long> ids =
+                        values.flatMap(list -> ((List<?>) list).stream())
+                                .map(id -> ((Number) id).longValue());
+                yield Payload.of(ids.distinct().sorted().limit(limit).toList());
+            }
+            case EARLIEST, LATEST -> EventHistoryResults.merge(results, limit, this == LATEST);
+            case ANY -> results.get(0);
+        };
+    }
 }

@@ -46,13 +46,11 @@ public final class MetaApi implements RealmMeta {
         nodeQueries.put(Testaments.REPLICATE, testaments::storeReplica);
         add(Feature.SESSION_META_API, "wamp.session.", new SessionProcedures(realm).byName());
         add(Feature.TESTAMENT_META_API, "wamp.session.", testaments.byName());
-        add(
-                Feature.REGISTRATION_META_API,
-                "wamp.registration.",
-                new RegistrationProcedures(realm).byName());
+        var registrations = new RegistrationProcedures(realm);
+        add(Feature.REGISTRATION_META_API, "wamp.registration.", registrations.byName());
         var subscriptions = new SubscriptionProcedures(realm);
         add(Feature.SUBSCRIPTION_META_API, "wamp.subscription.", subscriptions.byName());
-        EventHistoryProcedures history = subscriptions.history();
+        var history = new EventHistoryProcedures(realm, subscriptions);
         add(Feature.EVENT_HISTORY, "wamp.subscription.", Map.of("get_events", history::getEvents));
         nodeQueries.putAll(history.nodeQueries());
         add(Feature.REFLECTION, "wamp.", reflection.byName());
@@ -70,96 +68,64 @@ public final class MetaApi implements RealmMeta {
 
     private void add(Feature feature, String prefix, Map<String, MetaProcedure> byName) {
         byName.forEach(
-                (name, procedure) ->
-                        procedures.put(Uri.of(prefix + name), new Entry(feature, procedure)));
+                (name, handler) ->
+                        procedures.put(Uri.of(prefix + name), new Entry(feature, handler)));
     }
 
     @Override
-    public boolean tryHandle(
-            RouterSession caller, RequestValidator validator, Message.Call message) {
-        MetaProcedure procedure = find(message.procedure());
+    public boolean tryHandle(RouterSession caller, Message.Call message) {
+        Uri uri = message.procedure();
+        MetaProcedure procedure = find(uri);
         if (procedure == null) {
             return false;
         }
+        var validator = RequestValidator.of(caller, message);
         if (message.options().bool("progress", false)) {
             validator.reject(
                     WampError.FEATURE_NOT_SUPPORTED,
-                    "'" + message.procedure() + "' does not support progressive calls");
-            return true;
-        }
-        if (Passthru.isUsed(message.options())) {
+                    "'" + uri + "' does not support progressive calls");
+        } else if (Passthru.isUsed(message.options())) {
             validator.reject(
                     WampError.FEATURE_NOT_SUPPORTED,
-                    "'" + message.procedure() + "' does not support payload passthru mode");
-            return true;
-        }
-        if (message.payload().length() > MAX_ARGUMENT_BYTES) {
+                    "'" + uri + "' does not support payload passthru mode");
+        } else if (message.payload().length() > MAX_ARGUMENT_BYTES) {
             validator.reject(
                     WampError.PAYLOAD_SIZE_EXCEEDED,
                     "the arguments are larger than " + MAX_ARGUMENT_BYTES + " bytes");
-            return true;
-        }
-        MergeStrategy mergeStrategy =
-                MergeStrategy.BY_PROCEDURE.get(message.procedure().toString());
-        RemoteRealm[] remoteRealms =
-                mergeStrategy == null ? RemoteRealm.NONE : realm.remoteRealms();
-        if (mergeStrategy == null || remoteRealms.length == 0) {
-            invoke(procedure, caller, validator, message);
         } else {
-            scatterGather(mergeStrategy, remoteRealms, procedure, caller, validator, message);
+            clusterWide(procedure, message).invoke(caller, message);
         }
         return true;
     }
 
-    private static void invoke(
-            MetaProcedure procedure,
-            RouterSession caller,
-            RequestValidator validator,
-            Message.Call message) {
-        try {
-            procedure.handle(new MetaCall(caller, validator, message));
-        } catch (InvalidArgumentException e) {
-            validator.reject(e.error(), String.valueOf(e.getMessage()));
+    /** Returns a procedure that also runs the call on the other nodes, if it needs their state. */
+    private MetaProcedure clusterWide(MetaProcedure local, Message.Call message) {
+        MergeStrategy strategy = MergeStrategy.BY_PROCEDURE.get(message.procedure().toString());
+        RemoteRealm[] peers = strategy == null ? RemoteRealm.NONE : realm.remoteRealms();
+        if (strategy == null || peers.length == 0) {
+            return local;
         }
-    }
-
-    private static void scatterGather(
-            MergeStrategy mergeStrategy,
-            RemoteRealm[] remoteRealms,
-            MetaProcedure procedure,
-            RouterSession caller,
-            RequestValidator validator,
-            Message.Call message) {
-        try {
-            PageRequest page = PageRequest.of(new MetaCall(caller, validator, message));
-            ScatterGather.call(
-                    caller,
-                    message,
-                    mergeStrategy,
-                    page,
-                    remoteRealms,
-                    callback -> {
-                        RouterSession surrogate = SurrogateSession.open(caller, callback);
-                        invoke(
-                                procedure,
-                                surrogate,
-                                RequestValidator.of(surrogate, message),
-                                message);
-                    });
-        } catch (InvalidArgumentException e) {
-            validator.reject(e.error(), String.valueOf(e.getMessage()));
-        }
+        return call ->
+                ScatterGather.call(
+                        call.caller(),
+                        message,
+                        strategy,
+                        PageRequest.of(call).limit(),
+                        peers,
+                        local);
     }
 
     @Override
     public void handleNodeQuery(RouterSession surrogate, Message.Call message) {
-        var validator = RequestValidator.of(surrogate, message);
-        MetaProcedure nodeQuery = nodeQueries.get(message.procedure());
-        MetaProcedure procedure = nodeQuery == null ? find(message.procedure()) : nodeQuery;
+        MetaProcedure procedure =
+                nodeQueries.getOrDefault(message.procedure(), find(message.procedure()));
         if (procedure == null) {
-            validator.reject(WampError.NO_SUCH_PROCEDURE, "this node has no such procedure");
+            RequestValidator.of(surrogate, message)
+                    .reject(
+                            WampError.NO_SUCH_PROCEDURE,
+                            "a cluster node does not provide this meta procedure");
         } else {
-            invoke(procedure, surrogate, validator, message);
+            procedure.invoke(surrogate, message);
         }
     }
 

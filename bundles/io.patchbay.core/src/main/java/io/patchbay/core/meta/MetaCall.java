@@ -1,5 +1,7 @@
 package io.patchbay.core.meta;
 
+import static io.patchbay.core.meta.MetaCallException.invalidArgument;
+
 import io.patchbay.api.permission.Action;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
@@ -27,23 +29,19 @@ final class MetaCall {
 
     private final RouterSession caller;
     private final RequestValidator validator;
-    private final long id;
     private final List<Object> args;
     private final Map<String, Object> kwargs;
 
-    MetaCall(RouterSession caller, RequestValidator validator, Message.Call message) {
+    MetaCall(RouterSession caller, Message.Call message) {
         this.caller = caller;
-        this.validator = validator;
-        this.id = message.request();
+        this.validator = RequestValidator.of(caller, message);
+
         Payload payload;
         try {
             payload = message.payload().decoded();
         } catch (DecodeLimitException e) {
-            throw new InvalidArgumentException(
-                    WampError.PAYLOAD_SIZE_EXCEEDED,
-                    "payload",
-                    message.payload().toString(),
-                    "fewer values");
+            String size = message.payload().toString();
+            throw invalidArgument(WampError.PAYLOAD_SIZE_EXCEEDED, "payload", size, "fewer values");
         }
         this.args = payload.args();
         this.kwargs = payload.kwargs();
@@ -55,11 +53,6 @@ final class MetaCall {
 
     RequestValidator validator() {
         return validator;
-    }
-
-    /** Builds an inter-node query with this call's request ID. */
-    Message.Call toNodeQuery(Uri procedure, Payload payload) {
-        return new Message.Call(id, Dict.EMPTY, procedure, payload);
     }
 
     /** Returns a positional argument, or {@code null} if it is absent. */
@@ -74,25 +67,25 @@ final class MetaCall {
     long id(int index, String name) {
         Long id = IntegerCoercion.toLong(get(index));
         if (id == null || !Ids.isValid(id)) {
-            throw new InvalidArgumentException(name, get(index), "an id");
+            throw invalidArgument(name, get(index), "an id");
         }
         return id;
     }
 
     /** Returns a required positional argument of any type. */
     Object required(int index, String name) {
-        Object value = get(index);
-        if (value == null) {
-            throw new InvalidArgumentException(name, null, "a value");
+        return cast(Object.class, name, get(index), "a value");
+    }
+
+    private static <T> T cast(Class<T> type, String name, @Nullable Object value, String expected) {
+        if (!type.isInstance(value)) {
+            throw invalidArgument(name, value, expected);
         }
-        return value;
+        return type.cast(value);
     }
 
     String string(int index, String name) {
-        if (get(index) instanceof String text) {
-            return text;
-        }
-        throw new InvalidArgumentException(name, get(index), "a string");
+        return cast(String.class, name, get(index), "a string");
     }
 
     /** Returns a positional argument as a list of strings, or {@code null} if it is absent. */
@@ -104,38 +97,26 @@ final class MetaCall {
         if (value instanceof List<?> list && list.stream().allMatch(String.class::isInstance)) {
             return list.stream().map(String.class::cast).toList();
         }
-        throw new InvalidArgumentException(name, value, "a list of strings");
+        throw invalidArgument(name, value, "a list of strings");
     }
 
     /** Returns a positional argument as a list, which is empty if the argument is absent. */
     List<Object> list(int index, String name) {
-        Object value = get(index);
-        if (value == null) {
-            return List.of();
-        }
-        if (value instanceof List<?> list) {
-            return new ArrayList<>(list);
-        }
-        throw new InvalidArgumentException(name, value, "a list");
+        List<?> list =
+                get(index) == null ? List.of() : cast(List.class, name, get(index), "a list");
+        return new ArrayList<>(list);
     }
 
     /** Converts an argument to a dictionary, which is empty if the argument is absent. */
     static Dict dict(String name, @Nullable Object value) {
-        if (value == null) {
-            return Dict.EMPTY;
-        }
-        if (value instanceof Map<?, ?> map) {
-            return Dict.copyOf(map);
-        }
-        throw new InvalidArgumentException(name, value, "a dictionary");
+        return value == null
+                ? Dict.EMPTY
+                : Dict.copyOf(cast(Map.class, name, value, "a dictionary"));
     }
 
     /** Returns a required dictionary argument, whose values may be {@code null}. */
     Map<?, ?> dict(int index, String name) {
-        if (get(index) instanceof Map<?, ?> map) {
-            return map;
-        }
-        throw new InvalidArgumentException(name, get(index), "a dictionary");
+        return cast(Map.class, name, get(index), "a dictionary");
     }
 
     /**
@@ -145,14 +126,10 @@ final class MetaCall {
      */
     @Nullable String string(String keyword, int maxLength) {
         Object value = get(keyword);
-        if (value == null) {
-            return null;
+        if (value == null || (value instanceof String text && text.length() <= maxLength)) {
+            return (String) value;
         }
-        if (value instanceof String text && text.length() <= maxLength) {
-            return text;
-        }
-        throw new InvalidArgumentException(
-                keyword, value, "a string of at most " + maxLength + " characters");
+        throw invalidArgument(keyword, value, "a string of at most " + maxLength + " characters");
     }
 
     /** Responds with a single result, which may be {@code null}. */
@@ -162,7 +139,7 @@ final class MetaCall {
     }
 
     void respond(Object... results) {
-        if (!caller.send(new Message.Result(id, Dict.EMPTY, Payload.of(results)))) {
+        if (!caller.send(new Message.Result(validator.id(), Dict.EMPTY, Payload.of(results)))) {
             reject(WampError.PAYLOAD_SIZE_EXCEEDED, TOO_LARGE);
         }
     }

@@ -1,10 +1,16 @@
 package io.patchbay.core.meta;
 
+import static io.patchbay.api.realm.Feature.REGISTRATION_META_API;
+import static io.patchbay.api.realm.Feature.SESSION_META_API;
+import static io.patchbay.api.realm.Feature.SUBSCRIPTION_META_API;
+
 import io.patchbay.api.realm.Feature;
+import io.patchbay.api.session.Identity;
 import io.patchbay.core.broker.Subscription;
 import io.patchbay.core.dealer.Registration;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmEventListener;
+import io.patchbay.core.remote.RegistryEntry;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionDetails;
 import io.patchbay.wamp.Payload;
@@ -44,31 +50,24 @@ public final class MetaEvents implements RealmEventListener {
     /** Publishes {@code wamp.session.on_join}, except for trusted sessions. */
     @Override
     public void joined(RouterSession session) {
-        if (session.isTrusted()) {
-            return;
+        if (!session.isTrusted()) {
+            publish(
+                    session,
+                    SESSION_META_API,
+                    ON_JOIN,
+                    () -> Payload.of(SessionDetails.of(session)));
         }
-        publish(
-                session,
-                Feature.SESSION_META_API,
-                ON_JOIN,
-                () -> Payload.of(SessionDetails.of(session)));
     }
 
     /** Publishes {@code wamp.session.on_leave}, except for trusted sessions. */
     @Override
     public void left(RouterSession session) {
-        if (session.isTrusted()) {
-            return;
+        if (!session.isTrusted()) {
+            Identity identity = session.identity();
+            Supplier<Payload> payload =
+                    () -> Payload.of(session.id(), identity.authid(), identity.authrole());
+            publish(session, SESSION_META_API, ON_LEAVE, payload);
         }
-        publish(
-                session,
-                Feature.SESSION_META_API,
-                ON_LEAVE,
-                () ->
-                        Payload.of(
-                                session.id(),
-                                session.identity().authid(),
-                                session.identity().authrole()));
     }
 
     @Override
@@ -76,24 +75,20 @@ public final class MetaEvents implements RealmEventListener {
         if (isNew) {
             publish(
                     session,
-                    Feature.REGISTRATION_META_API,
+                    REGISTRATION_META_API,
                     ON_CREATE_REGISTRATION,
-                    () -> Payload.of(session.id(), RegistrationProcedures.details(registration)));
+                    details(session, registration));
         }
-        publish(
-                session,
-                Feature.REGISTRATION_META_API,
-                ON_REGISTER,
-                ids(session, registration.id()));
+        publish(session, REGISTRATION_META_API, ON_REGISTER, ids(session, registration.id()));
     }
 
     @Override
     public void unregistered(
             RouterSession initiator, RouterSession session, Registration registration) {
         Supplier<Payload> ids = ids(session, registration.id());
-        publish(initiator, Feature.REGISTRATION_META_API, ON_UNREGISTER, ids);
+        publish(initiator, REGISTRATION_META_API, ON_UNREGISTER, ids);
         if (registration.isEmpty()) {
-            publish(initiator, Feature.REGISTRATION_META_API, ON_DELETE_REGISTRATION, ids);
+            publish(initiator, REGISTRATION_META_API, ON_DELETE_REGISTRATION, ids);
         }
     }
 
@@ -102,23 +97,19 @@ public final class MetaEvents implements RealmEventListener {
         if (isNew) {
             publish(
                     session,
-                    Feature.SUBSCRIPTION_META_API,
+                    SUBSCRIPTION_META_API,
                     ON_CREATE_SUBSCRIPTION,
-                    () -> Payload.of(session.id(), SubscriptionProcedures.details(subscription)));
+                    details(session, subscription));
         }
-        publish(
-                session,
-                Feature.SUBSCRIPTION_META_API,
-                ON_SUBSCRIBE,
-                ids(session, subscription.id()));
+        publish(session, SUBSCRIPTION_META_API, ON_SUBSCRIBE, ids(session, subscription.id()));
     }
 
     @Override
     public void unsubscribed(RouterSession session, Subscription subscription, boolean isLast) {
         Supplier<Payload> ids = ids(session, subscription.id());
-        publish(session, Feature.SUBSCRIPTION_META_API, ON_UNSUBSCRIBE, ids);
+        publish(session, SUBSCRIPTION_META_API, ON_UNSUBSCRIBE, ids);
         if (isLast) {
-            publish(session, Feature.SUBSCRIPTION_META_API, ON_DELETE_SUBSCRIPTION, ids);
+            publish(session, SUBSCRIPTION_META_API, ON_DELETE_SUBSCRIPTION, ids);
         }
     }
 
@@ -126,15 +117,16 @@ public final class MetaEvents implements RealmEventListener {
      * Publishes {@code on_define}, or {@code on_undefine} when a URI's last definition is removed.
      */
     void definitionChanged(RouterSession session, ReflectionEntry entry, boolean isDefined) {
-        publish(
-                session,
-                Feature.REFLECTION,
-                isDefined ? ON_DEFINE : ON_UNDEFINE,
-                () -> Payload.of(entry.uri(), entry.kind().wireName()));
+        Supplier<Payload> payload = () -> Payload.of(entry.uri(), entry.kind().wireName());
+        publish(session, Feature.REFLECTION, isDefined ? ON_DEFINE : ON_UNDEFINE, payload);
     }
 
     private static Supplier<Payload> ids(RouterSession session, long entry) {
         return () -> Payload.of(session.id(), entry);
+    }
+
+    private static Supplier<Payload> details(RouterSession session, RegistryEntry entry) {
+        return () -> Payload.of(session.id(), RegistryProcedures.details(entry));
     }
 
     private void publish(

@@ -26,18 +26,9 @@ final class PageCollector {
         if (id <= page.after()) {
             return;
         }
-        if (isLimited && collected.size() == page.limit()) {
-            replaceLargest(id);
-        } else {
-            collected.add(id);
-        }
-    }
-
-    private void replaceLargest(long id) {
-        var heap = (PriorityQueue<Long>) collected;
-        if (id < heap.element()) {
-            heap.remove();
-            heap.add(id);
+        collected.add(id);
+        if (collected instanceof PriorityQueue<Long> heap && heap.size() > page.limit()) {
+            heap.remove(); // the largest ID
         }
     }
 

@@ -1,5 +1,7 @@
 package io.patchbay.core.meta;
 
+import static io.patchbay.core.meta.MetaCallException.invalidArgument;
+
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.IntegerCoercion;
@@ -34,7 +36,7 @@ record PageRequest(int limit, long after) {
         if (number != null && number >= min) {
             return number;
         }
-        throw new InvalidArgumentException(keyword, value, "an integer of at least " + min);
+        throw invalidArgument(keyword, value, "an integer of at least " + min);
     }
 
     /** Returns the lowest ID that the page can contain. */

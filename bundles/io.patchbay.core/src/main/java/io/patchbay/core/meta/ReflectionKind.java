@@ -1,5 +1,7 @@
 package io.patchbay.core.meta;
 
+import static io.patchbay.core.meta.MetaCallException.invalidArgument;
+
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.core.session.RouterSession;
@@ -43,7 +45,7 @@ enum ReflectionKind {
                 return kind;
             }
         }
-        throw new InvalidArgumentException("type", type, "\"procedure\", \"topic\" or \"error\"");
+        throw invalidArgument("type", type, "\"procedure\", \"topic\" or \"error\"");
     }
 
     boolean isVisibleTo(RouterSession session, Uri uri) {

@@ -2,7 +2,6 @@ package io.patchbay.core.meta;
 
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.runtime.SizeEstimator;
-import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
@@ -10,7 +9,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -90,53 +88,40 @@ final class ReflectionProcedures {
     }
 
     private void list(MetaCall call, ReflectionKind kind) {
-        gather(
+        List<String> local = registry.uris(kind);
+        ScatterGather.query(
                 call,
+                realm,
                 LIST_QUERY,
                 kind.wireName(),
-                registry.uris(kind),
-                uris ->
-                        call.respond(
-                                uris.map(Object::toString)
-                                        .distinct()
-                                        .sorted()
-                                        .filter(uri -> kind.isVisibleTo(call.caller(), Uri.of(uri)))
-                                        .toList()));
+                remote -> {
+                    Stream<String> uris =
+                            Stream.concat(local.stream(), remote.values()).map(Object::toString);
+                    Predicate<String> isVisible =
+                            uri -> kind.isVisibleTo(call.caller(), Uri.of(uri));
+                    call.respond(uris.distinct().sorted().filter(isVisible).toList());
+                });
     }
 
     private void describe(MetaCall call, Predicate<ReflectionKind> filter) {
         String uri = call.string(0, "uri");
-        gather(
+        List<?> local = content(uri);
+        ScatterGather.query(
                 call,
+                realm,
                 DESCRIBE_QUERY,
                 uri,
-                content(uri),
-                contents ->
-                        call.respondWith(
-                                contents.filter(content -> isVisible(call, filter, uri, content))
-                                        .findFirst()
-                                        .orElse(null)));
+                remote -> {
+                    Stream<Object> visible =
+                            Stream.concat(local.stream(), remote.values())
+                                    .filter(content -> isVisible(call, filter, uri, content));
+                    call.respondWith(visible.findFirst().orElse(null));
+                });
     }
 
     private static boolean isVisible(
             MetaCall call, Predicate<ReflectionKind> filter, String uri, Object content) {
         ReflectionKind kind = ReflectionKind.of(((Map<?, ?>) content).get(ReflectionEntry.TYPE));
         return filter.test(kind) && kind.isVisibleTo(call.caller(), Uri.of(uri));
-    }
-
-    /** Queries the other nodes and appends their results to the local ones. */
-    private void gather(
-            MetaCall call,
-            Uri procedure,
-            String argument,
-            List<?> localResults,
-            Consumer<Stream<?>> callback) {
-        Runnable resume = call.caller().suspend();
-        ScatterGather.query(call.caller(), realm, procedure, Payload.of(argument))
-                .thenAccept(
-                        query -> {
-                            resume.run();
-                            callback.accept(Stream.concat(localResults.stream(), query.values()));
-                        });
     }
 }

@@ -6,7 +6,8 @@ import io.patchbay.core.realm.RealmSession;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
-import java.util.LinkedHashMap;
+import org.jspecify.annotations.Nullable;
+
 import java.util.Map;
 
 /**
@@ -14,74 +15,45 @@ import java.util.Map;
  *
  * <p>Specification: Advanced Profile, "Registration Meta API".
  */
-final class RegistrationProcedures {
-    private final Realm realm;
-    private final RegistryQueries<Registration> queries;
-
+final class RegistrationProcedures extends RegistryProcedures<Registration> {
     RegistrationProcedures(Realm realm) {
-        this.realm = realm;
-        this.queries =
-                new RegistryQueries<>(
-                        realm.dealer().registry(),
-                        Registration::id,
-                        Registration::match,
-                        "registration",
-                        WampError.NO_SUCH_REGISTRATION);
+        super(realm, realm.dealer().registry(), "registration", WampError.NO_SUCH_REGISTRATION);
     }
 
     Map<String, MetaProcedure> byName() {
         return Map.of(
-                "list", queries::list,
-                "lookup", queries::lookup,
-                "match", this::match,
-                "get", this::get,
-                "list_callees", this::listCallees,
-                "count_callees", this::countCallees,
+                "list",
+                this::list,
+                "lookup",
+                this::lookup,
+                "match",
+                this::match,
+                "get",
+                this::get,
+                "list_callees",
+                this::listCallees,
+                "count_callees",
+                call -> call.respond(find(call).calleeCount()),
                 "remove_callee",
-                        new RevocationProcedure(
-                                        realm,
-                                        RealmSession::revokeRegistration,
-                                        "registration",
-                                        WampError.NO_SUCH_REGISTRATION)
-                                ::handle);
+                this::removeSession);
+    }
+
+    @Override
+    boolean revoke(RealmSession member, long entry, @Nullable String reason) {
+        return member.revokeRegistration(entry, reason);
     }
 
     /** Responds with the ID of the best matching registration, or {@code null}. */
     private void match(MetaCall call) {
-        Registration best = realm.dealer().find(Uri.of(call.string(0, "procedure")));
+        Registration best =
+                realm.dealer().registrations().find(Uri.of(call.string(0, "procedure")));
         call.respondWith(best == null ? null : best.id());
     }
 
-    private void get(MetaCall call) {
-        Registration registration = queries.find(call);
-        if (registration != null) {
-            call.respond(details(registration));
-        }
-    }
-
-    static Map<String, Object> details(Registration registration) {
-        var details = new LinkedHashMap<String, Object>();
-        details.put("id", registration.id());
-        details.put("created", RegistryQueries.formatTime(registration.created()));
-        details.put("uri", registration.procedure().toString());
-        details.put("match", registration.match().wireName());
-        details.put("invoke", registration.policy().wireName());
-        return details;
-    }
-
     private void listCallees(MetaCall call) {
-        Registration registration = queries.find(call);
-        if (registration != null) {
-            var collector = new PageCollector(PageRequest.of(call));
-            registration.callees().forEach(callee -> collector.offer(callee.session().id()));
-            call.respond(collector.ids());
-        }
-    }
-
-    private void countCallees(MetaCall call) {
-        Registration registration = queries.find(call);
-        if (registration != null) {
-            call.respond(registration.calleeCount());
-        }
+        Registration registration = find(call);
+        var collector = new PageCollector(PageRequest.of(call));
+        registration.callees().forEach(callee -> collector.offer(callee.session().id()));
+        call.respond(collector.ids());
     }
 }

@@ -55,11 +55,6 @@ final class ScatterGather {
     /** The timeout, which is {@code null} unless responses are awaited. */
     private EventLoopExecutor.@Nullable Timer deadline;
 
-    /** The part of the call that runs on this node. */
-    interface LocalQuery {
-        void execute(Consumer<Message.ToClient> callback);
-    }
-
     private ScatterGather(
             RouterSession caller,
             @Nullable MergeStrategy strategy,
@@ -81,9 +76,32 @@ final class ScatterGather {
         if (peers.length == 0) {
             completion.complete(gather);
         } else {
-            caller.loopState().loop().execute(() -> gather.scatter(peers, procedure, arguments));
+            caller.loop().execute(() -> gather.scatter(peers, procedure, arguments));
         }
         return completion;
+    }
+
+    /**
+     * Sends an internal query for a meta call, and pauses the caller until the callback runs on its
+     * event loop. The callback may throw {@link MetaCallException}.
+     */
+    static void query(
+            MetaCall call,
+            Realm realm,
+            Uri procedure,
+            Object argument,
+            Consumer<ScatterGather> callback) {
+        Runnable resume = call.caller().suspend();
+        Consumer<ScatterGather> onComplete =
+                responses -> {
+                    resume.run();
+                    try {
+                        callback.accept(responses);
+                    } catch (MetaCallException e) {
+                        call.reject(e.error, String.valueOf(e.getMessage()));
+                    }
+                };
+        query(call.caller(), realm, procedure, Payload.of(argument)).thenAccept(onComplete);
     }
 
     /**
@@ -94,33 +112,30 @@ final class ScatterGather {
             RouterSession caller,
             Message.Call call,
             MergeStrategy strategy,
-            PageRequest page,
+            int limit,
             RemoteRealm[] peers,
-            LocalQuery localQuery) {
+            MetaProcedure local) {
         Runnable resume = caller.suspend();
-        var gather =
-                new ScatterGather(
-                        caller,
-                        strategy,
-                        completed -> {
-                            resume.run();
-                            completed.respond(call.request(), strategy, page);
-                        });
+        Consumer<ScatterGather> onComplete =
+                responses -> {
+                    resume.run();
+                    responses.respond(call.request(), strategy, limit);
+                };
+        var gather = new ScatterGather(caller, strategy, onComplete);
         gather.scatter(peers, call.procedure(), call.payload().detach());
         gather.pendingNodes.add(LOCAL_NODE);
-        localQuery.execute(response -> gather.onResponse(LOCAL_NODE, response));
+        Consumer<Message.ToClient> reply = response -> gather.onResponse(LOCAL_NODE, response);
+        local.invoke(SurrogateSession.open(caller, SurrogateSession.NODE_IDENTITY, reply), call);
     }
 
     private void scatter(RemoteRealm[] peers, Uri procedure, Payload arguments) {
-        EventLoopExecutor loop = caller.loopState().loop();
+        EventLoopExecutor loop = caller.loop();
         deadline = loop.schedule(this::complete, TIMEOUT);
         var request = new Message.Call(0, Dict.EMPTY, procedure, arguments);
         for (RemoteRealm peer : peers) {
-            pendingNodes.add(peer.node());
-            peer.query(
-                    caller,
-                    request,
-                    response -> loop.execute(() -> onResponse(peer.node(), response)));
+            String node = peer.node();
+            pendingNodes.add(node);
+            peer.query(caller, request, response -> loop.execute(() -> onResponse(node, response)));
         }
     }
 
@@ -161,25 +176,24 @@ final class ScatterGather {
         }
     }
 
-    private void respond(long request, MergeStrategy strategy, PageRequest page) {
+    private void respond(long request, MergeStrategy strategy, int limit) {
         Dict details =
                 pendingNodes.isEmpty()
                         ? Dict.EMPTY
                         : Dict.of(UNANSWERED_NODES, List.copyOf(pendingNodes));
-        if (!caller.send(merge(request, details, strategy, page))) {
+        if (!caller.send(merge(request, details, strategy, limit))) {
             caller.send(tooLarge(request, details, MetaCall.TOO_LARGE));
         }
     }
 
-    private Message.ToClient merge(
-            long request, Dict details, MergeStrategy strategy, PageRequest page) {
+    private Message.ToClient merge(long request, Dict details, MergeStrategy strategy, int limit) {
         Message.Error failure = errorResponse;
         if (failure != null && (results.isEmpty() || !NOT_FOUND_ERRORS.contains(failure.error()))) {
             return new Message.Error(
                     Message.CALL, request, details, failure.error(), failure.payload());
         }
         try {
-            return new Message.Result(request, details, strategy.merge(results, page));
+            return new Message.Result(request, details, strategy.merge(results, limit));
         } catch (DecodeLimitException e) {
             return tooLarge(request, details, "the decoded result is too large");
         }
@@ -205,7 +219,7 @@ final class ScatterGather {
     }
 
     /** Returns the local results followed by the remote ones. */
-    Stream<Long> mergeWith(List<Long> localResults) {
+    Stream<Long> appendTo(List<Long> localResults) {
         return Stream.concat(Stream.of(localResults), numericResults().stream())
                 .flatMap(List::stream);
     }
@@ -218,10 +232,10 @@ final class ScatterGather {
     }
 
     /** Adds the names of any nodes without a result to the response's keyword arguments. */
-    Payload mergeWith(Payload response) {
-        return unansweredNodes().isEmpty()
+    Payload withUnansweredNodes(Payload response) {
+        List<String> nodes = List.copyOf(unansweredNodes());
+        return nodes.isEmpty()
                 ? response
-                : Payload.of(
-                        response.args(), Map.of(UNANSWERED_NODES, List.copyOf(unansweredNodes())));
+                : Payload.of(response.args(), Map.of(UNANSWERED_NODES, nodes));
     }
 }

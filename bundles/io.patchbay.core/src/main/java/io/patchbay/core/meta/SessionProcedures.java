@@ -1,6 +1,9 @@
 package io.patchbay.core.meta;
 
+import static io.patchbay.core.meta.MetaCallException.invalidArgument;
+
 import io.patchbay.core.realm.Realm;
+import io.patchbay.core.realm.RealmSession;
 import io.patchbay.core.runtime.SizeEstimator;
 import io.patchbay.core.session.AuthNameList;
 import io.patchbay.core.session.RouterSession;
@@ -83,63 +86,53 @@ final class SessionProcedures {
     }
 
     private void get(MetaCall call) {
-        RouterSession session = find(call);
-        if (session != null) {
-            call.respond(SessionDetails.of(session));
-        }
+        call.respond(SessionDetails.of(find(call)));
     }
 
-    /**
-     * Returns the session identified by the first argument, or rejects the call and returns {@code
-     * null}.
-     */
-    private @Nullable RouterSession find(MetaCall call) {
-        long id = call.id(0, "session");
-        RouterSession session = realm.session(id);
-        if (session == null) {
-            call.reject(WampError.NO_SUCH_SESSION, "there is no session " + id);
+    /** Returns the session identified by the first argument, which must exist. */
+    private RouterSession find(MetaCall call) {
+        return find(realm, call.id(0, "session")).session();
+    }
+
+    static RealmSession find(Realm realm, long id) {
+        RealmSession member = realm.realmSession(id);
+        if (member == null) {
+            throw new MetaCallException(WampError.NO_SUCH_SESSION, "there is no session " + id);
         }
-        return session;
+        return member;
     }
 
     private void kill(MetaCall call) {
         KillReason killReason = KillReason.of(call);
         RouterSession session = find(call);
-        if (session == null) {
-            return;
-        }
         if (session.id() == call.caller().id()) {
-            call.reject(
+            throw new MetaCallException(
                     WampError.NO_SUCH_SESSION, "session " + session.id() + " cannot kill itself");
-        } else if (session.isTrusted()) {
-            rejectTrusted(call);
-        } else {
-            killReason.kill(session);
-            call.respond();
         }
+        requireClient(session);
+        killReason.kill(session);
+        call.respond();
     }
 
-    private static void rejectTrusted(MetaCall call) {
-        call.reject(
-                WampError.NOT_AUTHORIZED, "internal router sessions cannot be killed or modified");
+    /** Rejects the call if the session is one of the router's trusted sessions. */
+    static void requireClient(RouterSession session) {
+        if (session.isTrusted()) {
+            throw new MetaCallException(
+                    WampError.NOT_AUTHORIZED,
+                    "internal router sessions cannot be killed or modified");
+        }
     }
 
     private void killByAuthid(MetaCall call) {
         AuthNameList authid = AuthNameList.of(List.of(call.string(0, "authid")));
-        kill(
-                call,
-                session -> authid.hasPrincipal(session.identity()),
-                KillReason.of(call)::kill,
-                call::respond);
+        Predicate<RouterSession> filter = session -> authid.hasPrincipal(session.identity());
+        kill(call, filter, KillReason.of(call)::kill, call::respond);
     }
 
     private void killByAuthrole(MetaCall call) {
         AuthNameList authrole = AuthNameList.of(List.of(call.string(0, "authrole")));
-        kill(
-                call,
-                session -> authrole.hasRole(session.identity()),
-                KillReason.of(call)::kill,
-                killed -> call.respond(killed.size()));
+        Predicate<RouterSession> filter = session -> authrole.hasRole(session.identity());
+        kill(call, filter, KillReason.of(call)::kill, killed -> call.respond(killed.size()));
     }
 
     private void killAll(MetaCall call) {
@@ -161,17 +154,13 @@ final class SessionProcedures {
             Consumer<RouterSession> terminate,
             Consumer<List<Long>> onComplete) {
         var killed = new ArrayList<Long>();
+        Predicate<RouterSession> isOtherClient =
+                session -> session.id() != call.caller().id() && !session.isTrusted();
         forEach(
                 call,
                 PageRequest.ALL,
-                session ->
-                        session.id() != call.caller().id()
-                                && !session.isTrusted()
-                                && filter.test(session),
-                session -> {
-                    killed.add(session.id());
-                    terminate.accept(session);
-                },
+                isOtherClient.and(filter),
+                terminate.andThen(session -> killed.add(session.id())),
                 () -> onComplete.accept(killed));
     }
 
@@ -182,12 +171,9 @@ final class SessionProcedures {
     private void modifyDetails(MetaCall call) {
         Map<?, ?> changes = call.dict(1, "details");
         RouterSession session = find(call);
-        if (session != null && session.isTrusted()) {
-            rejectTrusted(call);
-        } else if (session != null) {
-            session.modifyAttributes(attributes -> modified(attributes, changes));
-            call.respond();
-        }
+        requireClient(session);
+        session.modifyAttributes(attributes -> modified(attributes, changes));
+        call.respond();
     }
 
     private static Dict modified(Dict attributes, Map<?, ?> changes) {
@@ -195,8 +181,7 @@ final class SessionProcedures {
         changes.forEach(
                 (key, value) -> {
                     if (SessionDetails.RESERVED_KEYS.contains(String.valueOf(key))) {
-                        throw new InvalidArgumentException(
-                                "details", key, "a key that is not reserved");
+                        throw invalidArgument("details", key, "a key that is not reserved");
                     }
                     if (value == null) {
                         modified.remove(String.valueOf(key));
@@ -205,7 +190,7 @@ final class SessionProcedures {
                     }
                 });
         if (SizeEstimator.of(modified) > MAX_ATTRIBUTE_BYTES) {
-            throw new InvalidArgumentException(
+            throw invalidArgument(
                     "details", changes, "at most " + MAX_ATTRIBUTE_BYTES + " bytes in total");
         }
         return Dict.of(modified);

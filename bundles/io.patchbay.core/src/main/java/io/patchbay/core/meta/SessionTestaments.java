@@ -1,5 +1,7 @@
 package io.patchbay.core.meta;
 
+import static io.patchbay.core.meta.MetaCallException.invalidArgument;
+
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.core.broker.Broker;
@@ -43,13 +45,13 @@ final class SessionTestaments {
             if (scope.equals("detached")) {
                 return DETACHED;
             }
-            throw new InvalidArgumentException("scope", scope, "\"detached\" or \"destroyed\"");
+            throw invalidArgument("scope", scope, "\"detached\" or \"destroyed\"");
         }
     }
 
     private record Testament(Publish message, long bytes) {}
 
-    private final RouterSession session;
+    final RouterSession session;
     private final Broker broker;
     private final Map<Scope, List<Testament>> testaments = new EnumMap<>(Scope.class);
 
@@ -59,10 +61,6 @@ final class SessionTestaments {
     SessionTestaments(Broker broker, RouterSession session) {
         this.broker = broker;
         this.session = session;
-    }
-
-    RouterSession session() {
-        return session;
     }
 
     /** Adds a testament, or returns {@code false} if it would exceed the size limit. */
@@ -83,10 +81,6 @@ final class SessionTestaments {
 
     void flush(Scope scope) {
         testaments.remove(scope);
-    }
-
-    boolean isEmpty() {
-        return testaments.isEmpty();
     }
 
     private Stream<Testament> all() {
@@ -138,13 +132,11 @@ final class SessionTestaments {
     void decode(List<?> encoded) {
         for (Object item : encoded) {
             List<?> fields = (List<?>) item;
-            add(
-                    Scope.DESTROYED,
-                    message(
-                            Uri.of((String) fields.get(0)),
-                            Dict.copyOf((Map<?, ?>) fields.get(1)),
-                            new ArrayList<>((List<?>) fields.get(2)),
-                            Dict.copyOf((Map<?, ?>) fields.get(3))));
+            Uri topic = Uri.of((String) fields.get(0));
+            Dict options = Dict.copyOf((Map<?, ?>) fields.get(1));
+            List<Object> args = new ArrayList<>((List<?>) fields.get(2));
+            Dict kwargs = Dict.copyOf((Map<?, ?>) fields.get(3));
+            add(Scope.DESTROYED, message(topic, options, args, kwargs));
         }
     }
 

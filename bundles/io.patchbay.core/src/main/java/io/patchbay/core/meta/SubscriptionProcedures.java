@@ -6,7 +6,8 @@ import io.patchbay.core.realm.RealmSession;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
-import java.util.LinkedHashMap;
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Map;
 
@@ -15,42 +16,32 @@ import java.util.Map;
  *
  * <p>Specification: Advanced Profile, "Subscriptions Meta API".
  */
-final class SubscriptionProcedures {
-    private final Realm realm;
-    private final RegistryQueries<Subscription> queries;
-    private final EventHistoryProcedures history;
-
+final class SubscriptionProcedures extends RegistryProcedures<Subscription> {
     SubscriptionProcedures(Realm realm) {
-        this.realm = realm;
-        this.queries =
-                new RegistryQueries<>(
-                        realm.broker().registry(),
-                        Subscription::id,
-                        Subscription::match,
-                        "subscription",
-                        WampError.NO_SUCH_SUBSCRIPTION);
-        this.history = new EventHistoryProcedures(realm, queries);
-    }
-
-    EventHistoryProcedures history() {
-        return history;
+        super(realm, realm.broker().registry(), "subscription", WampError.NO_SUCH_SUBSCRIPTION);
     }
 
     Map<String, MetaProcedure> byName() {
         return Map.of(
-                "list", queries::list,
-                "lookup", queries::lookup,
-                "match", this::match,
-                "get", this::get,
-                "list_subscribers", this::listSubscribers,
-                "count_subscribers", this::countSubscribers,
+                "list",
+                this::list,
+                "lookup",
+                this::lookup,
+                "match",
+                this::match,
+                "get",
+                this::get,
+                "list_subscribers",
+                this::listSubscribers,
+                "count_subscribers",
+                call -> call.respond(find(call).subscriberCount()),
                 "remove_subscriber",
-                        new RevocationProcedure(
-                                        realm,
-                                        RealmSession::revokeSubscription,
-                                        "subscription",
-                                        WampError.NO_SUCH_SUBSCRIPTION)
-                                ::handle);
+                this::removeSession);
+    }
+
+    @Override
+    boolean revoke(RealmSession member, long entry, @Nullable String reason) {
+        return member.revokeSubscription(entry, reason);
     }
 
     /**
@@ -59,36 +50,14 @@ final class SubscriptionProcedures {
      */
     private void match(MetaCall call) {
         var collector = new PageCollector(PageRequest.of(call));
-        realm.broker()
-                .registry()
-                .forEachMatch(
-                        Uri.of(call.string(0, "topic")),
-                        subscription -> collector.offer(subscription.id()));
+        registry.forEachMatch(
+                Uri.of(call.string(0, "topic")), found -> collector.offer(found.id()));
         List<Long> ids = collector.ids();
         call.respondWith(ids.isEmpty() ? null : ids);
     }
 
-    private void get(MetaCall call) {
-        Subscription subscription = queries.find(call);
-        if (subscription != null) {
-            call.respond(details(subscription));
-        }
-    }
-
-    static Map<String, Object> details(Subscription subscription) {
-        var details = new LinkedHashMap<String, Object>();
-        details.put("id", subscription.id());
-        details.put("created", RegistryQueries.formatTime(subscription.created()));
-        details.put("uri", subscription.topic().toString());
-        details.put("match", subscription.match().wireName());
-        return details;
-    }
-
     private void listSubscribers(MetaCall call) {
-        Subscription subscription = queries.find(call);
-        if (subscription == null) {
-            return;
-        }
+        Subscription subscription = find(call);
         var collector = new PageCollector(PageRequest.of(call));
         Runnable resume = call.caller().suspend();
         subscription.visit(
@@ -98,12 +67,5 @@ final class SubscriptionProcedures {
                     resume.run();
                     call.respond(collector.ids());
                 });
-    }
-
-    private void countSubscribers(MetaCall call) {
-        Subscription subscription = queries.find(call);
-        if (subscription != null) {
-            call.respond(subscription.subscriberCount());
-        }
     }
 }

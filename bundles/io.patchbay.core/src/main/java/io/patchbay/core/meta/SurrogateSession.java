@@ -19,7 +19,8 @@ import java.util.function.Consumer;
  * Confined to the event loop it is created for.
  */
 public final class SurrogateSession implements SessionOutput {
-    private static final Identity IDENTITY =
+    /** The identity with which one node acts on another. */
+    public static final Identity NODE_IDENTITY =
             new Identity("node", Identity.TRUSTED, "cluster", "cluster", Dict.EMPTY);
 
     private final Consumer<ToClient> responseHandler;
@@ -28,14 +29,16 @@ public final class SurrogateSession implements SessionOutput {
         this.responseHandler = responseHandler;
     }
 
-    /** Creates a surrogate that queries this node for a local session. */
-    static RouterSession open(RouterSession session, Consumer<ToClient> responseHandler) {
+    /** Creates a surrogate with the ID, connection and event loop of another session. */
+    static RouterSession open(
+            RouterSession session, Identity identity, Consumer<ToClient> responseHandler) {
         return open(
                 session.context(),
                 session.loopState(),
                 session.policy(),
                 session.connection(),
                 session.id(),
+                identity,
                 responseHandler);
     }
 
@@ -44,31 +47,6 @@ public final class SurrogateSession implements SessionOutput {
      * @param responseHandler receives the single response
      */
     public static RouterSession open(
-            SessionContext context,
-            LoopState loopState,
-            RealmPolicy policy,
-            ConnectionInfo connection,
-            long session,
-            Consumer<ToClient> responseHandler) {
-        return open(context, loopState, policy, connection, session, IDENTITY, responseHandler);
-    }
-
-    /**
-     * Creates a surrogate that can act for a remote session after its node has failed. Responses
-     * are discarded.
-     */
-    static RouterSession open(RouterSession session, Identity identity) {
-        return open(
-                session.context(),
-                session.loopState(),
-                session.policy(),
-                session.connection(),
-                session.id(),
-                identity,
-                responseHandler -> {});
-    }
-
-    private static RouterSession open(
             SessionContext context,
             LoopState loopState,
             RealmPolicy policy,

@@ -4,6 +4,7 @@ import io.patchbay.api.cluster.Node;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.core.broker.Broker;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.session.ClientRole;
@@ -47,7 +48,7 @@ final class Testaments {
     /** The replicas whose node is unreachable. */
     private final Map<Long, Replica> orphaned = new ConcurrentHashMap<>();
 
-    private record Replica(Node node, SessionTestaments sessionTestaments) {}
+    private record Replica(Node node, SessionTestaments testaments) {}
 
     Testaments(Realm realm) {
         this.realm = realm;
@@ -61,12 +62,10 @@ final class Testaments {
         RouterSession session = call.caller();
         SessionTestaments.Scope scope = SessionTestaments.Scope.of(call);
         Dict options = MetaCall.dict("publish_options", call.get("publish_options"));
-        Publish message =
-                SessionTestaments.message(
-                        Uri.of(call.string(0, "topic")),
-                        options,
-                        call.list(1, "args"),
-                        MetaCall.dict("kwargs", call.get(2)));
+        Uri topic = Uri.of(call.string(0, "topic"));
+        List<Object> args = call.list(1, "args");
+        Dict kwargs = MetaCall.dict("kwargs", call.get(2));
+        Publish message = SessionTestaments.message(topic, options, args, kwargs);
         Feature missing = realm.policy().findDisabledFeature(Message.PUBLISH, options);
         if (missing != null) {
             call.reject(
@@ -76,11 +75,11 @@ final class Testaments {
             call.reject(
                     WampError.FEATURE_NOT_SUPPORTED,
                     "payload passthru mode was not announced by both client and router");
-        } else if (realm.broker().validatePublishOrReject(session, call.validator(), message)) {
-            SessionTestaments sessionTestaments =
+        } else if (Broker.validatePublishOrReject(call.validator(), message)) {
+            SessionTestaments testaments =
                     bySession.computeIfAbsent(session.id(), id -> open(session));
-            if (sessionTestaments.add(scope, message)) {
-                replicate(sessionTestaments, call::respond);
+            if (testaments.add(scope, message)) {
+                replicate(testaments, call::respond);
             } else {
                 call.reject(
                         WampError.UNAVAILABLE,
@@ -90,30 +89,30 @@ final class Testaments {
     }
 
     private SessionTestaments open(RouterSession session) {
-        var sessionTestaments = new SessionTestaments(realm.broker(), session);
-        session.addCloseListener(() -> onSessionClosed(sessionTestaments));
-        return sessionTestaments;
+        var testaments = new SessionTestaments(realm.broker(), session);
+        session.addCloseListener(() -> onSessionClosed(testaments));
+        return testaments;
     }
 
     private void flush(MetaCall call) {
         SessionTestaments.Scope scope = SessionTestaments.Scope.of(call);
-        SessionTestaments sessionTestaments = bySession.get(call.caller().id());
-        if (sessionTestaments == null) {
+        SessionTestaments testaments = bySession.get(call.caller().id());
+        if (testaments == null) {
             call.respond();
         } else {
-            sessionTestaments.flush(scope);
-            replicate(sessionTestaments, call::respond);
+            testaments.flush(scope);
+            replicate(testaments, call::respond);
         }
     }
 
     /** Publishes the testaments and deletes their replica. Runs on the session's event loop. */
-    private void onSessionClosed(SessionTestaments sessionTestaments) {
-        bySession.remove(sessionTestaments.session().id());
-        if (!sessionTestaments.session().areLeaveEventsSuppressed()) {
-            sessionTestaments.publishAll();
+    private void onSessionClosed(SessionTestaments testaments) {
+        bySession.remove(testaments.session.id());
+        if (!testaments.session.areLeaveEventsSuppressed()) {
+            testaments.publishAll();
         }
-        if (sessionTestaments.backup != null) {
-            sendReplica(sessionTestaments, sessionTestaments.backup, List.of(), () -> {});
+        if (testaments.backup != null) {
+            sendReplica(testaments, testaments.backup, List.of(), () -> {});
         }
     }
 
@@ -123,24 +122,21 @@ final class Testaments {
      *
      * @param onComplete runs when the backup has responded, or immediately if there is none
      */
-    private void replicate(SessionTestaments sessionTestaments, Runnable onComplete) {
-        RemoteRealm backup = sessionTestaments.backup;
+    private void replicate(SessionTestaments testaments, Runnable onComplete) {
+        RemoteRealm backup = testaments.backup;
         if (backup == null || !backup.isReachable()) {
             RemoteRealm[] reachable =
                     Arrays.stream(realm.remoteRealms())
                             .filter(RemoteRealm::isReachable)
                             .toArray(RemoteRealm[]::new);
-            backup =
-                    reachable.length == 0
-                            ? null
-                            : reachable[
-                                    (int) (sessionTestaments.session().id() % reachable.length)];
-            sessionTestaments.backup = backup;
+            long id = testaments.session.id();
+            backup = reachable.length == 0 ? null : reachable[(int) (id % reachable.length)];
+            testaments.backup = backup;
         }
         if (backup == null) {
             onComplete.run();
         } else {
-            sendReplica(sessionTestaments, backup, sessionTestaments.encode(), onComplete);
+            sendReplica(testaments, backup, testaments.encode(), onComplete);
         }
     }
 
@@ -149,22 +145,15 @@ final class Testaments {
      * selects another.
      */
     private void sendReplica(
-            SessionTestaments sessionTestaments,
+            SessionTestaments testaments,
             RemoteRealm backup,
-            List<Object> testaments,
+            List<Object> encoded,
             Runnable onComplete) {
-        RouterSession session = sessionTestaments.session();
-        Identity identity = session.identity();
-        var request =
-                new Message.Call(
-                        1,
-                        Dict.EMPTY,
-                        REPLICATE,
-                        Payload.of(
-                                realm.peers().localNodeName(),
-                                testaments,
-                                IdentityCodec.encode(identity)));
-        backup.query(session, request, response -> session.loopState().loop().execute(onComplete));
+        RouterSession session = testaments.session;
+        String node = realm.peers().localNodeName();
+        Payload arguments = Payload.of(node, encoded, IdentityCodec.encode(session.identity()));
+        var request = new Message.Call(1, Dict.EMPTY, REPLICATE, arguments);
+        backup.query(session, request, response -> session.loop().execute(onComplete));
     }
 
     /** Stores the testaments of a remote session, replacing any earlier replica. */
@@ -172,15 +161,15 @@ final class Testaments {
         RouterSession caller = call.caller();
         orphaned.remove(caller.id());
         Node node = realm.peers().node(call.string(0, "node"));
-        List<Object> testaments = call.list(1, "testaments");
-        if (node == null || testaments.isEmpty()) {
+        List<Object> encoded = call.list(1, "testaments");
+        if (node == null || encoded.isEmpty()) {
             replicas.remove(caller.id());
         } else {
             Identity identity = IdentityCodec.decode(MetaCall.dict("identity", call.get(2)));
-            var sessionTestaments =
-                    new SessionTestaments(realm.broker(), SurrogateSession.open(caller, identity));
-            sessionTestaments.decode(testaments);
-            replicas.put(caller.id(), new Replica(node, sessionTestaments));
+            RouterSession surrogate = SurrogateSession.open(caller, identity, response -> {});
+            var testaments = new SessionTestaments(realm.broker(), surrogate);
+            testaments.decode(encoded);
+            replicas.put(caller.id(), new Replica(node, testaments));
         }
         call.respond();
     }
@@ -208,12 +197,9 @@ final class Testaments {
                 (id, entry) -> {
                     if (entry.node.equals(node) && replicas.remove(id, entry)) {
                         orphaned.put(id, entry);
-                        EventLoopExecutor loop =
-                                entry.sessionTestaments.session().loopState().loop();
-                        loop.execute(
-                                () ->
-                                        loop.schedule(
-                                                () -> publishOrphaned(id, entry), RECONNECT_GRACE));
+                        EventLoopExecutor loop = entry.testaments.session.loop();
+                        Runnable publish = () -> publishOrphaned(id, entry);
+                        loop.execute(() -> loop.schedule(publish, RECONNECT_GRACE));
                     }
                 });
         ensureBackup();
@@ -224,29 +210,21 @@ final class Testaments {
      */
     private void publishOrphaned(long session, Replica entry) {
         if (orphaned.remove(session, entry)) {
-            entry.sessionTestaments
-                    .session()
-                    .loopState()
-                    .loop()
-                    .execute(entry.sessionTestaments::publishAll);
+            entry.testaments.session.loop().execute(entry.testaments::publishAll);
         }
     }
 
     /** Replicates all local testaments that have no reachable backup. */
     private void ensureBackup() {
-        for (SessionTestaments sessionTestaments : bySession.values()) {
-            sessionTestaments
-                    .session()
-                    .loopState()
-                    .loop()
-                    .execute(() -> ensureBackup(sessionTestaments));
+        for (SessionTestaments testaments : bySession.values()) {
+            testaments.session.loop().execute(() -> ensureBackup(testaments));
         }
     }
 
-    private void ensureBackup(SessionTestaments sessionTestaments) {
-        RemoteRealm backup = sessionTestaments.backup;
-        if (sessionTestaments.session().isOpen() && (backup == null || !backup.isReachable())) {
-            replicate(sessionTestaments, () -> {});
+    private void ensureBackup(SessionTestaments testaments) {
+        RemoteRealm backup = testaments.backup;
+        if (testaments.session.isOpen() && (backup == null || !backup.isReachable())) {
+            replicate(testaments, () -> {});
         }
     }
 }

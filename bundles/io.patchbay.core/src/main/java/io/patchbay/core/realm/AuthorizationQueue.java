@@ -25,9 +25,9 @@ final class AuthorizationQueue {
     private boolean isWaiting;
     private boolean isPaused;
 
-    AuthorizationQueue(RouterSession session, SessionOutput output) {
+    AuthorizationQueue(RouterSession session) {
         this.session = session;
-        this.output = output;
+        this.output = session.output();
     }
 
     boolean isWaiting() {
@@ -41,7 +41,7 @@ final class AuthorizationQueue {
     void await(CompletionStage<?> stage, Runnable task) {
         isWaiting = true;
         tasks.addFirst(task);
-        stage.whenComplete((result, failure) -> session.loopState().loop().execute(this::drain));
+        stage.whenComplete((result, failure) -> session.loop().execute(this::drain));
     }
 
     /**

@@ -1,8 +1,8 @@
 package io.patchbay.core.realm;
 
 import io.patchbay.api.cluster.Node;
+import io.patchbay.core.remote.RegistryEntry;
 import io.patchbay.core.remote.RemoteRealm;
-import io.patchbay.core.remote.RouteEntry;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +21,7 @@ public interface ClusterPeerView {
      *
      * @param delta the change in the route's local count
      */
-    void onRouteChanged(Realm realm, RouteEntry.Source entry, int delta);
+    void onRouteChanged(Realm realm, RegistryEntry entry, int delta);
 
     /** Requests the routes of a newly opened realm from all peers. */
     void onRealmOpened(Realm realm);

@@ -5,11 +5,12 @@ import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.api.session.Identity;
 import io.patchbay.core.broker.Broker;
 import io.patchbay.core.broker.EventHistoryStore;
+import io.patchbay.core.dealer.BuiltInProcedures;
 import io.patchbay.core.dealer.Dealer;
 import io.patchbay.core.remote.RealmPeers;
+import io.patchbay.core.remote.RegistryEntry;
 import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.remote.RouteDigest;
-import io.patchbay.core.remote.RouteEntry;
 import io.patchbay.core.session.RealmPolicy;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Dict;
@@ -54,12 +55,8 @@ public final class Realm implements RealmPeers {
         this.policy = new RealmPolicy(security);
         this.listener = listenerFactory.apply(this);
         this.broker = new Broker(policy, historyStore, this, listener);
-        this.dealer =
-                new Dealer(
-                        security.uri(),
-                        this,
-                        listener,
-                        (caller, validator, call) -> meta().tryHandle(caller, validator, call));
+        BuiltInProcedures builtIns = (caller, call) -> meta().tryHandle(caller, call);
+        this.dealer = new Dealer(security.uri(), this, listener, builtIns);
         this.meta = metaFactory.apply(this);
         broker.setHistoryRules(policy.historyRules());
         broker.history().restore();
@@ -100,7 +97,7 @@ public final class Realm implements RealmPeers {
     }
 
     @Override
-    public void onRouteChanged(RouteEntry.Source entry, int delta) {
+    public void onRouteChanged(RegistryEntry entry, int delta) {
         peers.onRouteChanged(this, entry, delta);
     }
 
@@ -136,12 +133,7 @@ public final class Realm implements RealmPeers {
         if (anySession != null) {
             changedUsers.add(username);
             if (reauthorizationScheduled.compareAndSet(false, true)) {
-                anySession
-                        .getValue()
-                        .session()
-                        .loopState()
-                        .loop()
-                        .execute(this::reauthorizeChangedUsers);
+                anySession.getValue().session().loop().execute(this::reauthorizeChangedUsers);
             }
         }
     }
@@ -168,7 +160,8 @@ public final class Realm implements RealmPeers {
     /** Closes all sessions, including those that are joining concurrently. */
     void close() {
         closed = true;
-        sessions.values().forEach(member -> member.session().shutDown(WampError.CLOSE_REALM));
+        sessions.values()
+                .forEach(member -> member.session().shutDown(WampError.CLOSE_REALM, Dict.EMPTY));
     }
 
     /**
@@ -198,7 +191,7 @@ public final class Realm implements RealmPeers {
         }
         session.refreshPermissions();
         if (closed) {
-            session.shutDown(WampError.CLOSE_REALM);
+            session.shutDown(WampError.CLOSE_REALM, Dict.EMPTY);
         }
     }
 
@@ -225,18 +218,7 @@ public final class Realm implements RealmPeers {
      * given ID.
      */
     public Iterator<RouterSession> sessionsFrom(long id) {
-        Iterator<RealmSession> members = sessions.tailMap(id, true).values().iterator();
-        return new Iterator<>() {
-            @Override
-            public boolean hasNext() {
-                return members.hasNext();
-            }
-
-            @Override
-            public RouterSession next() {
-                return members.next().session();
-            }
-        };
+        return sessions.tailMap(id, true).values().stream().map(RealmSession::session).iterator();
     }
 
     /** Returns the number of local sessions, excluding trusted ones. */

@@ -8,6 +8,7 @@ import io.patchbay.core.broker.BrokerSession;
 import io.patchbay.core.dealer.Dealer;
 import io.patchbay.core.dealer.DealerSession;
 import io.patchbay.core.dealer.PendingCall;
+import io.patchbay.core.registry.LongMap;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.RouterSession;
@@ -16,7 +17,6 @@ import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
-import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.codec.ProtocolViolationException;
@@ -46,9 +46,9 @@ public final class RealmSession {
     public RealmSession(Realm realm, RouterSession session) {
         this.realm = realm;
         this.session = session;
-        this.brokerSession = new BrokerSession(session);
+        this.brokerSession = new BrokerSession(session, new LongMap<>());
         this.dealerSession = new DealerSession(session);
-        this.authorizationQueue = new AuthorizationQueue(session, session.output());
+        this.authorizationQueue = new AuthorizationQueue(session);
     }
 
     /** Thread-safe. */
@@ -99,7 +99,7 @@ public final class RealmSession {
 
     /** Revokes a registration and returns whether the session had it. */
     public boolean revokeRegistration(long id, @Nullable String reason) {
-        return realm.dealer().revoke(dealerSession, id, reason);
+        return realm.dealer().registrations().revoke(dealerSession, id, reason);
     }
 
     /**
@@ -185,8 +185,10 @@ public final class RealmSession {
             case Message.Subscribe m ->
                     broker.subscribe(brokerSession, checkRequest(m, m.options()));
             case Message.Unsubscribe m -> broker.unsubscribe(brokerSession, checkRequestId(m));
-            case Message.Register m -> dealer.register(dealerSession, checkRequest(m, m.options()));
-            case Message.Unregister m -> dealer.unregister(dealerSession, checkRequestId(m));
+            case Message.Register m ->
+                    dealer.registrations().register(dealerSession, checkRequest(m, m.options()));
+            case Message.Unregister m ->
+                    dealer.registrations().unregister(dealerSession, checkRequestId(m));
             case Message.Cancel m -> dealer.cancel(dealerSession, checkFeatures(m, m.options()));
             case Message.EventReceived m -> {} // the router never requests acknowledgements
             default -> throw unexpected(message);
@@ -233,11 +235,9 @@ public final class RealmSession {
         return session.limits().sequentialIds() && session.output().isOrdered();
     }
 
-    static ProtocolViolationException unexpected(Message message) {
-        return new ProtocolViolationException(
-                "received "
-                        + RouterCounters.messageName(message.type())
-                        + " in an established session");
+    private static ProtocolViolationException unexpected(Message message) {
+        String name = RouterCounters.messageName(message.type());
+        return new ProtocolViolationException("received " + name + " in an established session");
     }
 
     private void reject(Message message, Uri error, RuntimeException e) {
@@ -256,12 +256,7 @@ public final class RealmSession {
             return; // clients cannot handle an ERROR for CANCEL; the call continues
         }
         session.send(
-                new Message.Error(
-                        message.type(),
-                        request,
-                        Dict.EMPTY,
-                        error,
-                        Payload.of(String.valueOf(e.getMessage()))));
+                Message.Error.of(message.type(), request, error, String.valueOf(e.getMessage())));
     }
 
     /**
@@ -285,10 +280,8 @@ public final class RealmSession {
     private <M extends Message.Request> M checkRequestId(M message) {
         if (areIdsSequential() && message.request() != Ids.next(lastRequest)) {
             throw new ProtocolViolationException(
-                    "request id "
-                            + message.request()
-                            + " is not sequential, expected "
-                            + Ids.next(lastRequest));
+                    "request id %s is not sequential, expected %s"
+                            .formatted(message.request(), Ids.next(lastRequest)));
         }
         lastRequest = message.request();
         return message;

@@ -6,6 +6,7 @@ import io.patchbay.core.broker.Subscriber;
 import io.patchbay.core.broker.Subscription;
 import io.patchbay.core.dealer.Callee;
 import io.patchbay.core.dealer.Registration;
+import io.patchbay.core.remote.RegistryEntry;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.WampError;
@@ -37,15 +38,13 @@ final class ReauthorizationTask {
     static void start(RealmSession member) {
         RouterSession session = member.session();
         if (!session.isTrusted() && !session.permissions().requiresAsyncCheck()) {
-            session.loopState()
-                    .loop()
-                    .execute(
-                            () -> {
-                                var task = new ReauthorizationTask(member);
-                                if (task.hasMore()) {
-                                    session.loopState().incrementalTasks().add(task::step);
-                                }
-                            });
+            session.loop().execute(() -> new ReauthorizationTask(member).schedule());
+        }
+    }
+
+    private void schedule() {
+        if (hasMore()) {
+            session.loopState().incrementalTasks().add(this::step);
         }
     }
 
@@ -56,31 +55,22 @@ final class ReauthorizationTask {
     private boolean step() {
         for (int i = 0; i < BATCH_SIZE && hasMore(); i++) {
             if (subscriptions.hasNext()) {
-                check(subscriptions.next().subscription());
+                Subscription entry = subscriptions.next().subscription();
+                if (!isAllowed(entry, Action.SUBSCRIBE, Feature.PATTERN_BASED_SUBSCRIPTION)) {
+                    member.revokeSubscription(entry.id(), REASON);
+                }
             } else {
-                check(registrations.next().registration());
+                Registration entry = registrations.next().registration();
+                if (!isAllowed(entry, Action.REGISTER, Feature.PATTERN_BASED_REGISTRATION)) {
+                    member.revokeRegistration(entry.id(), REASON);
+                }
             }
         }
         return hasMore();
     }
 
-    private void check(Subscription entry) {
-        if (!isMatchPolicyEnabled(entry.match(), Feature.PATTERN_BASED_SUBSCRIPTION)
-                || !session.permissions()
-                        .isAllowed(Action.SUBSCRIBE, entry.topic(), entry.match())) {
-            member.revokeSubscription(entry.id(), REASON);
-        }
-    }
-
-    private void check(Registration entry) {
-        if (!isMatchPolicyEnabled(entry.match(), Feature.PATTERN_BASED_REGISTRATION)
-                || !session.permissions()
-                        .isAllowed(Action.REGISTER, entry.procedure(), entry.match())) {
-            member.revokeRegistration(entry.id(), REASON);
-        }
-    }
-
-    private boolean isMatchPolicyEnabled(MatchPolicy match, Feature patternFeature) {
-        return match == MatchPolicy.EXACT || session.policy().isEnabled(patternFeature);
+    private boolean isAllowed(RegistryEntry entry, Action action, Feature patternFeature) {
+        return (entry.match() == MatchPolicy.EXACT || session.policy().isEnabled(patternFeature))
+                && session.permissions().isAllowed(action, entry.uri(), entry.match());
     }
 }

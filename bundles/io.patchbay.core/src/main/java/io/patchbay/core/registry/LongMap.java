@@ -3,7 +3,6 @@ package io.patchbay.core.registry;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -26,10 +25,7 @@ public final class LongMap<V> {
     }
 
     public @Nullable V get(long key) {
-        if (size == 0) {
-            return null;
-        }
-        return valueAt(slot(key));
+        return size == 0 ? null : valueAt(slot(key));
     }
 
     public void put(long key, V value) {
@@ -166,10 +162,5 @@ public final class LongMap<V> {
     private static int hash(long key) {
         long mixed = key * 0x9E3779B97F4A7C15L;
         return (int) (mixed ^ mixed >>> 32);
-    }
-
-    @Override
-    public String toString() {
-        return size + " of " + Arrays.toString(keys);
     }
 }

@@ -7,16 +7,20 @@ import io.patchbay.wamp.Uri;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Iterator;
+import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /**
  * The subscriptions or registrations of a realm, indexed by URI and pattern. Without patterns,
  * matching is a single hash lookup. Thread-safe; matching does not block and updates are serialized
  * per match policy.
  */
-public final class UriRegistry<E> {
+public class UriRegistry<E> {
     public static final String PATTERN_LIMIT_MESSAGE =
             "wildcard limit exceeded: at most 57 components per pattern, and 256"
                     + " distinct wildcard layouts per component count in a realm";
@@ -80,6 +84,12 @@ public final class UriRegistry<E> {
      */
     public Iterator<E> from(long id) {
         return ids.from(id);
+    }
+
+    /** Returns a weakly consistent stream in ascending ID order, starting at the given ID. */
+    public Stream<E> streamFrom(long id) {
+        return StreamSupport.stream(
+                Spliterators.spliteratorUnknownSize(from(id), Spliterator.ORDERED), false);
     }
 
     public int size() {

@@ -10,5 +10,5 @@ public interface RealmPeers {
      *
      * @param delta the change in the route's local count
      */
-    void onRouteChanged(RouteEntry.Source entry, int delta);
+    void onRouteChanged(RegistryEntry entry, int delta);
 }

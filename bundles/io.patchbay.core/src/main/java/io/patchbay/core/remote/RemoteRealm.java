@@ -1,5 +1,6 @@
 package io.patchbay.core.remote;
 
+import io.patchbay.core.runtime.CopyOnWriteArrays;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.Call;
@@ -64,20 +65,13 @@ public interface RemoteRealm {
         if (realms.length == 0) {
             return remoteRealm.asArray();
         }
-        if (Arrays.asList(realms).contains(remoteRealm)) {
-            return realms;
-        }
-        RemoteRealm[] grown = Arrays.copyOf(realms, realms.length + 1);
-        grown[realms.length] = remoteRealm;
-        return grown;
+        boolean isPresent = Arrays.asList(realms).contains(remoteRealm);
+        return isPresent ? realms : CopyOnWriteArrays.with(realms, remoteRealm);
     }
 
     /** Returns the array with the element removed, without modifying the argument. */
     static RemoteRealm[] without(RemoteRealm[] realms, RemoteRealm remoteRealm) {
-        RemoteRealm[] remaining =
-                Arrays.stream(realms)
-                        .filter(other -> other != remoteRealm)
-                        .toArray(RemoteRealm[]::new);
+        RemoteRealm[] remaining = CopyOnWriteArrays.without(realms, remoteRealm);
         return remaining.length == 0
                 ? NONE
                 : remaining.length == 1 ? remaining[0].asArray() : remaining;

@@ -24,38 +24,14 @@ public record RouteEntry(
         long registeredMicros,
         List<String> shardKeys) {
 
-    public RouteEntry(
-            boolean isRegistration,
-            MatchPolicy match,
-            Uri uri,
-            InvocationPolicy policy,
-            int count,
-            long registeredMicros) {
-        this(isRegistration, match, uri, policy, count, registeredMicros, List.of());
-    }
-
-    /**
-     * A registry entry whose local state is advertised to peers. Implementations are thread-safe.
-     */
-    public interface Source {
-        /** Returns the current local state. */
-        RouteEntry localRoute();
-
-        /** Returns whether this node has callees or subscribers. */
-        boolean hasLocalSessions();
-
-        /** Returns whether the given peer has callees or subscribers. */
-        boolean hasRouteTo(RemoteRealm remoteRealm);
-    }
-
     public static RouteEntry ofSubscription(
             MatchPolicy match, Uri topic, boolean hasSubscribers, List<String> shardKeys) {
-        return new RouteEntry(
-                false, match, topic, InvocationPolicy.SINGLE, hasSubscribers ? 1 : 0, 0, shardKeys);
+        int count = hasSubscribers ? 1 : 0;
+        return new RouteEntry(false, match, topic, InvocationPolicy.SINGLE, count, 0, shardKeys);
     }
 
     /** Returns an entry that withdraws this route. */
     public RouteEntry withdrawn() {
-        return new RouteEntry(isRegistration, match, uri, policy, 0, 0);
+        return new RouteEntry(isRegistration, match, uri, policy, 0, 0, List.of());
     }
 }

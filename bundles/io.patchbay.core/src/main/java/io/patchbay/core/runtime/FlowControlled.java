@@ -1,9 +1,16 @@
 package io.patchbay.core.runtime;
 
+import io.patchbay.api.transport.EventLoopExecutor;
+
 /** A local or remote message source to which back-pressure can be applied. */
 public interface FlowControlled {
     /** Returns the state of the source's event loop. Thread-safe. */
     LoopState loopState();
+
+    /** Returns the source's event loop. Thread-safe. */
+    default EventLoopExecutor loop() {
+        return loopState().loop();
+    }
 
     /**
      * Pauses reading until a matching {@link #resume}. Pauses are reference-counted. Thread-safe.
@@ -12,4 +19,9 @@ public interface FlowControlled {
 
     /** Releases one pause. Must be called on the source's event loop. */
     void resume();
+
+    /** Releases one pause in a later iteration of the source's event loop. Thread-safe. */
+    default void resumeLater() {
+        loop().execute(this::resume);
+    }
 }

@@ -67,7 +67,7 @@ public final class LoopState {
         int weight = bytes + TASK_OVERHEAD_BYTES;
         if (backlog.addAndGet(weight) > MAX_BACKLOG_BYTES) {
             sender.pause();
-            loop.execute(() -> sender.loopState().loop.execute(sender::resume));
+            loop.execute(sender::resumeLater);
         }
         loop.execute(
                 () -> {

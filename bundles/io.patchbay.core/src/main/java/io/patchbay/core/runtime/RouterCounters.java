@@ -4,6 +4,8 @@ import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -13,46 +15,87 @@ import java.util.concurrent.atomic.LongAdder;
  * LoopState}.
  */
 public final class RouterCounters {
-    public final LongAdder sessionsOpened = new LongAdder();
+    private record Counter(String name, String help, LongAdder value) {}
+
+    private final List<Counter> counters = new ArrayList<>();
+
+    public final LongAdder sessionsOpened =
+            counter("patchbay_sessions_opened_total", "Sessions opened since startup");
     public final LongAdder sessionsClosed = new LongAdder();
-    public final LongAdder callsOpened = new LongAdder();
+    public final LongAdder callsOpened =
+            counter("patchbay_calls_total", "Calls routed to a callee");
     public final LongAdder callsClosed = new LongAdder();
-    public final LongAdder callsTimedOut = new LongAdder();
-    public final LongAdder lateCallPartsDropped = new LongAdder();
     public final LongAdder timeoutsPending = new LongAdder();
-    public final LongAdder resultsDropped = new LongAdder();
-    public final LongAdder eventsDropped = new LongAdder();
-    public final LongAdder retainedEventsRejected = new LongAdder();
-
-    /** Unacknowledged publications that were rejected without an ERROR. */
-    public final LongAdder publishesRejected = new LongAdder();
-
-    public final LongAdder invocationsRejected = new LongAdder();
-
-    /** Registrations revoked in favor of another session. */
-    public final LongAdder registrationsSuperseded = new LongAdder();
-
-    /** Events that could not be forwarded to a peer node. */
-    public final LongAdder nodeEventsDropped = new LongAdder();
-
-    /** Calls forwarded by a peer for which no local callee was available. */
-    public final LongAdder callsUndeliverable = new LongAdder();
-
-    /** Peers that timed out on a meta query. */
-    public final LongAdder queryTimeouts = new LongAdder();
-
-    /** Remote routes that are unreachable because they exceed the local registry limits. */
-    public final LongAdder routesRejected = new LongAdder();
-
-    /** Resyncs triggered by a route digest mismatch. */
-    public final LongAdder routeResyncs = new LongAdder();
-
-    public final LongAdder sessionsTooSlow = new LongAdder();
-    public final LongAdder internalErrors = new LongAdder();
+    public final LongAdder callsTimedOut =
+            counter("patchbay_calls_timed_out_total", "Calls timed out by the router");
+    public final LongAdder lateCallPartsDropped =
+            counter(
+                    "patchbay_late_call_parts_dropped_total",
+                    "Parts of progressive calls received after the call had ended");
+    public final LongAdder resultsDropped =
+            counter(
+                    "patchbay_results_dropped_total",
+                    "Progressive results dropped because the caller did not request them");
+    public final LongAdder eventsDropped =
+            counter(
+                    "patchbay_events_dropped_total",
+                    "Events dropped because the subscriber was too slow or the event"
+                            + " exceeded its maximum message size");
+    public final LongAdder retainedEventsRejected =
+            counter(
+                    "patchbay_retained_events_rejected_total",
+                    "Events not retained because of the realm's retention limits");
+    public final LongAdder publishesRejected =
+            counter(
+                    "patchbay_publishes_rejected_total",
+                    "Unacknowledged publications rejected without an ERROR");
+    public final LongAdder invocationsRejected =
+            counter(
+                    "patchbay_invocations_rejected_total",
+                    "Invocations not sent because the callee was overloaded");
+    public final LongAdder registrationsSuperseded =
+            counter(
+                    "patchbay_registrations_superseded_total",
+                    "Registrations revoked in favor of a conflicting registration");
+    public final LongAdder nodeEventsDropped =
+            counter(
+                    "patchbay_cluster_events_dropped_total",
+                    "Events not forwarded to another node because the channel was"
+                            + " overloaded or the event was too large");
+    public final LongAdder callsUndeliverable =
+            counter(
+                    "patchbay_cluster_calls_undeliverable_total",
+                    "Calls forwarded by other nodes for which no local callee was available");
+    public final LongAdder queryTimeouts =
+            counter(
+                    "patchbay_cluster_query_timeouts_total",
+                    "Meta queries to other nodes that timed out");
+    public final LongAdder routesRejected =
+            counter(
+                    "patchbay_cluster_routes_rejected_total",
+                    "Remote registrations and subscriptions rejected by local pattern limits");
+    public final LongAdder routeResyncs =
+            counter(
+                    "patchbay_cluster_route_resyncs_total",
+                    "Routing table resyncs triggered by a digest mismatch");
+    public final LongAdder sessionsTooSlow =
+            counter(
+                    "patchbay_slow_consumer_disconnects_total",
+                    "Sessions closed as slow consumers");
+    public final LongAdder internalErrors =
+            counter(
+                    "patchbay_internal_errors_total",
+                    "Internal errors in sessions and routing channels");
     public final ProtocolViolationLogger protocolViolations = new ProtocolViolationLogger();
 
     private final Map<Uri, LongAdder> aborted = new ConcurrentHashMap<>();
     private final Map<Uri, LongAdder> rejected = new ConcurrentHashMap<>();
+
+    private LongAdder counter(String name, String help) {
+        var value = new LongAdder();
+        counters.add(new Counter(name, help, value));
+        return value;
+    }
 
     public void aborted(Uri reason) {
         aborted.computeIfAbsent(reason, key -> new LongAdder()).increment();
@@ -76,78 +119,12 @@ public final class RouterCounters {
 
     public void collect(MetricSource.Sink sink) {
         sink.gauge("patchbay_sessions", "Open sessions", openSessions());
-        sink.counter(
-                "patchbay_sessions_opened_total",
-                "Sessions opened since startup",
-                sessionsOpened.sum());
         sink.gauge("patchbay_calls_pending", "Calls awaiting a final response", openCalls());
-        sink.counter("patchbay_calls_total", "Calls routed to a callee", callsOpened.sum());
-        sink.counter(
-                "patchbay_late_call_parts_dropped_total",
-                "Parts of progressive calls received after the call had ended",
-                lateCallPartsDropped.sum());
-        sink.counter(
-                "patchbay_events_dropped_total",
-                "Events dropped because the subscriber was too slow or the event"
-                        + " exceeded its maximum message size",
-                eventsDropped.sum());
-        sink.counter(
-                "patchbay_retained_events_rejected_total",
-                "Events not retained because of the realm's retention limits",
-                retainedEventsRejected.sum());
-        sink.counter(
-                "patchbay_publishes_rejected_total",
-                "Unacknowledged publications rejected without an ERROR",
-                publishesRejected.sum());
-        sink.counter(
-                "patchbay_invocations_rejected_total",
-                "Invocations not sent because the callee was overloaded",
-                invocationsRejected.sum());
-        sink.counter(
-                "patchbay_calls_timed_out_total",
-                "Calls timed out by the router",
-                callsTimedOut.sum());
-        sink.counter(
-                "patchbay_registrations_superseded_total",
-                "Registrations revoked in favor of a conflicting registration",
-                registrationsSuperseded.sum());
-        sink.counter(
-                "patchbay_cluster_events_dropped_total",
-                "Events not forwarded to another node because the channel was"
-                        + " overloaded or the event was too large",
-                nodeEventsDropped.sum());
-        sink.counter(
-                "patchbay_cluster_calls_undeliverable_total",
-                "Calls forwarded by other nodes for which no local callee was available",
-                callsUndeliverable.sum());
-        sink.counter(
-                "patchbay_cluster_query_timeouts_total",
-                "Meta queries to other nodes that timed out",
-                queryTimeouts.sum());
-        sink.counter(
-                "patchbay_cluster_routes_rejected_total",
-                "Remote registrations and subscriptions rejected because of local pattern limits",
-                routesRejected.sum());
-        sink.counter(
-                "patchbay_cluster_route_resyncs_total",
-                "Routing table resyncs triggered by a digest mismatch",
-                routeResyncs.sum());
         sink.gauge(
                 "patchbay_call_timeouts_pending",
                 "Pending calls with a timeout enforced by the router",
                 timeoutsPending.sum());
-        sink.counter(
-                "patchbay_results_dropped_total",
-                "Progressive results dropped because the caller did not request them",
-                resultsDropped.sum());
-        sink.counter(
-                "patchbay_slow_consumer_disconnects_total",
-                "Sessions closed as slow consumers",
-                sessionsTooSlow.sum());
-        sink.counter(
-                "patchbay_internal_errors_total",
-                "Internal errors in sessions and routing channels",
-                internalErrors.sum());
+        counters.forEach(counter -> sink.counter(counter.name, counter.help, counter.value.sum()));
         collectByLabel(
                 sink, "patchbay_aborts_total", "Sessions aborted by the router", "reason", aborted);
         collectByLabel(

@@ -21,10 +21,6 @@ public final class EncodedEvent {
 
     private record Encoded(Format format, byte @Nullable [] bytes) {}
 
-    public EncodedEvent(Event event) {
-        this(event, null);
-    }
-
     /**
      * @param shardKey the shard that receives the event, in addition to unsharded subscribers, or
      *     {@code null} for all shards

@@ -1,36 +1,24 @@
 package io.patchbay.core.session;
 
 import io.patchbay.api.permission.Action;
+import io.patchbay.api.realm.DisclosurePolicy;
 import io.patchbay.core.runtime.ErrorText;
-import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
-import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.UriRule;
 import io.patchbay.wamp.WampError;
 
 /**
  * Validates and authorizes one client request. A failed check responds with ERROR and returns
  * {@code false}.
+ *
+ * @param type the message type of the request
+ * @param isSilent whether a rejection is only counted, without ERROR
  */
-public final class RequestValidator {
-    private final RouterSession session;
-    private final int type;
-    private final long id;
-    private final boolean silent;
-
-    private RequestValidator(RouterSession session, int type, long id, boolean silent) {
-        this.session = session;
-        this.type = type;
-        this.id = id;
-        this.silent = silent;
-    }
+public record RequestValidator(RouterSession session, int type, long id, boolean isSilent) {
 
     public static RequestValidator of(RouterSession session, Message.Request message) {
-        return new RequestValidator(session, message.type(), message.request(), false);
-    }
-
-    public static RequestValidator of(RouterSession session, Message.Cancel message) {
         return new RequestValidator(session, message.type(), message.request(), false);
     }
 
@@ -39,40 +27,23 @@ public final class RequestValidator {
         return new RequestValidator(session, message.type(), message.request(), false);
     }
 
-    /** Creates a validator that rejects the request without sending ERROR. */
-    public static RequestValidator silent(RouterSession session, Message.Request message) {
-        return new RequestValidator(session, message.type(), message.request(), true);
-    }
-
-    /** Limits the URI length so that a client cannot exhaust memory. */
-    private boolean checkLengthOrReject(Uri uri) {
+    /** Checks that the URI or pattern is valid for the match policy. */
+    public boolean validateOrReject(Uri uri, MatchPolicy match) {
         int length = uri.toString().length();
-        return length <= Uri.MAX_LENGTH
-                || reject(
-                        WampError.INVALID_URI,
-                        "URI length "
-                                + length
-                                + " exceeds the limit of "
-                                + Uri.MAX_LENGTH
-                                + " characters");
+        if (length > Uri.MAX_LENGTH) { // so that a client cannot exhaust memory
+            String text = "URI length " + length + " exceeds the limit of " + Uri.MAX_LENGTH;
+            return reject(WampError.INVALID_URI, text + " characters");
+        }
+        UriRule rule = session.policy().uriRule();
+        if (match == MatchPolicy.EXACT ? uri.isValid(rule) : uri.isValidPattern(rule)) {
+            return true;
+        }
+        String expected = match == MatchPolicy.EXACT ? "URI" : match.wireName() + " pattern";
+        return reject(WampError.INVALID_URI, "'" + uri + "' is not a valid " + expected);
     }
 
     public boolean validateOrReject(Uri uri) {
-        return checkLengthOrReject(uri)
-                && (uri.isValid(session.policy().uriRule())
-                        || reject(WampError.INVALID_URI, "'" + uri + "' is not a valid URI"));
-    }
-
-    /** Checks that the URI or pattern is valid for the match policy. */
-    public boolean validateOrReject(Uri uri, MatchPolicy match) {
-        if (match == MatchPolicy.EXACT) {
-            return validateOrReject(uri);
-        }
-        return checkLengthOrReject(uri)
-                && (uri.isValidPattern(session.policy().uriRule())
-                        || reject(
-                                WampError.INVALID_URI,
-                                "'" + uri + "' is not a valid " + match.wireName() + " pattern"));
+        return validateOrReject(uri, MatchPolicy.EXACT);
     }
 
     /** Checks that the URI is not reserved, unless the session is trusted. */
@@ -108,15 +79,27 @@ public final class RequestValidator {
         };
     }
 
+    /** Checks that the realm and the grants allow the option {@code disclose_me}. */
+    public boolean authorizeDisclosureOrReject(Action action, Uri uri, DisclosurePolicy policy) {
+        if (policy != DisclosurePolicy.NEVER) {
+            return authorizeOrReject(
+                    action, uri, MatchPolicy.EXACT, WampError.DISCLOSE_ME_DISALLOWED);
+        }
+        String role = action == Action.DISCLOSE_CALLER ? "caller" : "publisher";
+        return reject(
+                WampError.DISCLOSE_ME_DISALLOWED,
+                "option 'disclose_me' is not allowed: "
+                        + role
+                        + " disclosure is disabled in this realm");
+    }
+
     /** Rejects the request with ERROR, unless it is silent. Always returns {@code false}. */
     public boolean reject(Uri error, String text) {
         session.counters().rejected(error);
-        if (silent) {
+        if (isSilent) {
             session.counters().publishesRejected.increment();
         } else {
-            session.send(
-                    new Message.Error(
-                            type, id, Dict.EMPTY, error, Payload.of(ErrorText.truncate(text))));
+            session.send(Message.Error.of(type, id, error, ErrorText.truncate(text)));
         }
         return false;
     }

@@ -25,7 +25,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -39,8 +38,8 @@ import java.util.function.UnaryOperator;
 public final class RouterSession implements Session, FlowControlled {
     private static final Logger LOG = LoggerFactory.getLogger(RouterSession.class);
 
-    /** The number of subscriptions or registrations released per event-loop iteration. */
-    private static final int CLEANUP_BATCH_SIZE = 1000;
+    /** The number of subscriptions or registrations that are released without batching. */
+    private static final int MAX_INLINE_CLEANUP = 1000;
 
     private final long id;
     private final RealmPolicy policy;
@@ -119,6 +118,11 @@ public final class RouterSession implements Session, FlowControlled {
         return output;
     }
 
+    /** Runs a task of another session on this session's event loop; see {@link LoopState#run}. */
+    public void handOff(FlowControlled sender, int bytes, Runnable task) {
+        loopState.run(sender, bytes, task);
+    }
+
     /**
      * Returns whether the client supports the feature in the role and the realm enables it.
      * Thread-safe.
@@ -153,10 +157,6 @@ public final class RouterSession implements Session, FlowControlled {
         return open;
     }
 
-    public boolean isDraining() {
-        return context.isDraining();
-    }
-
     /** Returns whether this is an internal router session with the trusted role. */
     public boolean isTrusted() {
         return Identity.TRUSTED.equals(identity.authrole());
@@ -170,11 +170,6 @@ public final class RouterSession implements Session, FlowControlled {
     /** Returns whether this is a proxy for a caller on another node. */
     public boolean isRemote() {
         return output.isRemote();
-    }
-
-    /** Returns whether local callees are preferred when the invocation policy allows it. */
-    public boolean prefersLocalCallees() {
-        return context.prefersLocalCallees();
     }
 
     /**
@@ -296,8 +291,7 @@ public final class RouterSession implements Session, FlowControlled {
         CompletionStage<?> ready = output.backPressure(request).orElse(null);
         if (ready != null) {
             callee.pause();
-            ready.whenComplete(
-                    (done, failure) -> callee.loopState().loop().execute(callee::resume));
+            ready.whenComplete((done, failure) -> callee.resumeLater());
         }
     }
 
@@ -441,14 +435,7 @@ public final class RouterSession implements Session, FlowControlled {
         }
     }
 
-    /** Closes the session with GOODBYE. Thread-safe. */
-    public void shutDown(Uri reason) {
-        shutDown(reason, Dict.EMPTY);
-    }
-
-    /**
-     * @param details the GOODBYE details
-     */
+    /** Closes the session with GOODBYE and the given details. Thread-safe. */
     public void shutDown(Uri reason, Dict details) {
         loopState.loop().execute(() -> output.shutDown(reason, details));
     }
@@ -479,22 +466,13 @@ public final class RouterSession implements Session, FlowControlled {
 
     /** Releases the entries, in batches if there are enough to block the event loop. */
     public <T> void releaseAll(LongMap<T> entries, Consumer<T> cleanup) {
-        if (entries.size() <= CLEANUP_BATCH_SIZE) {
+        if (entries.size() <= MAX_INLINE_CLEANUP) {
             entries.drain(cleanup);
             return;
         }
         var all = new ArrayList<T>(entries.size());
         entries.drain(all::add);
-        Iterator<T> remaining = all.iterator();
-        loopState
-                .incrementalTasks()
-                .add(
-                        () -> {
-                            for (int i = 0; i < CLEANUP_BATCH_SIZE && remaining.hasNext(); i++) {
-                                cleanup.accept(remaining.next());
-                            }
-                            return remaining.hasNext();
-                        });
+        loopState.incrementalTasks().addForEach(all.iterator(), cleanup);
     }
 
     /** Runs a close listener, catching exceptions so that the remaining listeners still run. */

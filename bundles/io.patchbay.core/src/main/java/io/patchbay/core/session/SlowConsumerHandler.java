@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Flow control for a session with a congested outbound queue. Session's loop only.
+ * Flow control for a session with a congested outbound queue. Confined to the session's event loop.
  *
  * <ul>
  *   <li>Back-pressure: senders are paused while the client reads at least {@link
@@ -81,7 +81,7 @@ final class SlowConsumerHandler {
         this.session = session;
         this.sessionOutput = sessionOutput;
         this.lastWritten = sessionOutput.writtenBytes();
-        this.lastProgressNanos = session.loopState().loop().nanoTime();
+        this.lastProgressNanos = session.loop().nanoTime();
     }
 
     /** Applies back-pressure to the sender and returns whether its payload fits in the queue. */
@@ -132,7 +132,7 @@ final class SlowConsumerHandler {
             credit = Math.max(credit, size);
         }
         if (!tryReserve(0) && charge(0) - reserved > times(UNRESERVED_FACTOR)) {
-            session.loopState().loop().execute(session::closeSlowConsumer);
+            session.loop().execute(session::closeSlowConsumer);
         }
     }
 
@@ -198,7 +198,7 @@ final class SlowConsumerHandler {
         }
     }
 
-    private void endHoldBack() {
+    private void resumeInput() {
         if (inputPaused) {
             inputPaused = false;
             replyBytes = 0;
@@ -214,14 +214,11 @@ final class SlowConsumerHandler {
 
     private void scheduleCheck() {
         if (throttleTimer == null) {
-            throttleTimer =
-                    session.loopState()
-                            .loop()
-                            .schedule(this::disconnectIfOverLimit, MAX_THROTTLE_TIME);
+            throttleTimer = session.loop().schedule(this::checkProgress, MAX_THROTTLE_TIME);
         }
     }
 
-    private void disconnectIfOverLimit() {
+    private void checkProgress() {
         throttleTimer = null;
         if (!session.isOpen()) {
             reset();
@@ -230,7 +227,7 @@ final class SlowConsumerHandler {
         long written = sessionOutput.writtenBytes();
         long pending = sessionOutput.pendingBytes();
         long read = Math.max(0, written - lastWritten);
-        long now = session.loopState().loop().nanoTime();
+        long now = session.loop().nanoTime();
         // A paused client may be blocked in a write, and unable to read through no fault of its
         // own.
         if (read > 0
@@ -246,7 +243,7 @@ final class SlowConsumerHandler {
         replyBytes = Math.min(replyBytes, pending);
         heldBytes -= read;
         if (heldBytes <= 0) {
-            endHoldBack();
+            resumeInput();
         }
         releaseBudget();
         updateCredit(read, pending);
@@ -274,12 +271,14 @@ final class SlowConsumerHandler {
         }
     }
 
-    /** The queue is no longer congested, or the session has ended. */
+    /** Resumes all senders after the queue has drained or the session has ended. */
     void reset() {
         resumeSenders();
-        endHoldBack();
-        cancel(throttleTimer);
-        throttleTimer = null;
+        resumeInput();
+        if (throttleTimer != null) {
+            throttleTimer.cancel();
+            throttleTimer = null;
+        }
         releaseBudget();
         if (reserved > 0 && !session.isOpen()) {
             scheduleCheck(); // the queue of a connection can outlive its session
@@ -301,13 +300,7 @@ final class SlowConsumerHandler {
     }
 
     private void resumeSenders() {
-        pausedSenders.forEach(sender -> sender.loopState().loop().execute(sender::resume));
+        pausedSenders.forEach(FlowControlled::resumeLater);
         pausedSenders.clear();
-    }
-
-    private static void cancel(EventLoopExecutor.@Nullable Timer timer) {
-        if (timer != null) {
-            timer.cancel();
-        }
     }
 }

@@ -48,6 +48,7 @@ class RouteAntiEntropyTest {
         callee.register(PROCEDURE);
         var registry = realm.dealer().registry();
         realm.dealer()
+                .registrations()
                 .removeRoute(
                         remoteRealm, Objects.requireNonNull(registry.bestMatch(Uri.of(PROCEDURE))));
         realm.broker().applyRouteUpdate(remoteRealm, STALE_ROUTE);

@@ -1,0 +1,74 @@
+package io.patchbay.core.cluster;
+
+import io.patchbay.api.session.Identity;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.core.dealer.DealerSession;
+import io.patchbay.core.realm.Realm;
+import io.patchbay.core.session.ClientFeatures;
+import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.SessionOutput;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Uri;
+
+/**
+ * The base of the proxy sessions whose output is a routing channel. Confined to the channel's event
+ * loop, but its final fields may be read from any thread.
+ */
+abstract class ChannelSession implements SessionOutput {
+    final PeerChannel channel;
+    final Realm realm;
+    final RouterSession session;
+    final DealerSession dealerSession;
+
+    ChannelSession(
+            PeerChannel channel,
+            Realm realm,
+            long id,
+            Identity identity,
+            ConnectionInfo connection,
+            ClientFeatures features,
+            Dict attributes) {
+        this.channel = channel;
+        this.realm = realm;
+        this.session =
+                new RouterSession(
+                        id,
+                        realm.policy(),
+                        identity,
+                        connection,
+                        features,
+                        attributes,
+                        channel.protocol.context,
+                        channel.loopState,
+                        this);
+        this.dealerSession = new DealerSession(session);
+    }
+
+    /** Ends the session and its pending calls. */
+    void close() {
+        session.close(() -> realm.dealer().leave(dealerSession));
+    }
+
+    @Override
+    public long pendingBytes() {
+        return channel.flow.pendingBytes(session);
+    }
+
+    @Override
+    public long writtenBytes() {
+        return channel.connection.writtenBytes();
+    }
+
+    @Override
+    public void shutDown(Uri reason, Dict details) {}
+
+    @Override
+    public void failed(RuntimeException e) {
+        channel.failed(e);
+    }
+
+    @Override
+    public void closeSlowConsumer() {
+        channel.closeSlowConsumer();
+    }
+}

@@ -1,0 +1,80 @@
+package io.patchbay.core.local;
+
+import io.patchbay.api.permission.SessionPermissions;
+import io.patchbay.api.session.Identity;
+import io.patchbay.api.session.Session;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.core.realm.Realm;
+import io.patchbay.core.realm.RealmSession;
+import io.patchbay.core.session.ClientFeatures;
+import io.patchbay.core.session.RouterHost;
+import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.SessionOutput;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Uri;
+
+/** The base of the sessions whose client is a bundle in this process. */
+abstract class InProcessSession implements Session, SessionOutput {
+    final RouterSession session;
+    final RealmSession member;
+    private final RouterHost host;
+
+    /** Creates the session without joining the realm. Thread-safe. */
+    InProcessSession(
+            RouterHost host,
+            EventLoopExecutor loop,
+            Realm realm,
+            long id,
+            Identity identity,
+            ConnectionInfo connection,
+            ClientFeatures features,
+            Dict attributes) {
+        this.host = host;
+        this.session =
+                new RouterSession(
+                        id,
+                        realm.policy(),
+                        identity,
+                        connection,
+                        features,
+                        attributes,
+                        host,
+                        host.acquireLoop(loop),
+                        this);
+        this.member = new RealmSession(realm, session);
+    }
+
+    /**
+     * Releases the event loop's shared state. Called once, on that loop, after the session has
+     * ended.
+     */
+    void releaseLoop() {
+        host.releaseLoop(session.loop());
+    }
+
+    @Override
+    public long id() {
+        return session.id();
+    }
+
+    @Override
+    public Uri realm() {
+        return session.realm();
+    }
+
+    @Override
+    public Identity identity() {
+        return session.identity();
+    }
+
+    @Override
+    public ConnectionInfo connection() {
+        return session.connection();
+    }
+
+    @Override
+    public SessionPermissions permissions() {
+        return session.permissions();
+    }
+}

@@ -1,0 +1,125 @@
+package io.patchbay.core.meta;
+
+import io.patchbay.core.dealer.Registration;
+import io.patchbay.core.realm.Realm;
+import io.patchbay.core.realm.RealmSession;
+import io.patchbay.core.registry.UriRegistry;
+import io.patchbay.core.remote.RegistryEntry;
+import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** The meta procedures common to registrations and subscriptions. */
+abstract class RegistryProcedures<E extends RegistryEntry> {
+    private static final int MAX_REASON_LENGTH = 1000;
+    private static final DateTimeFormatter TIMESTAMP_FORMAT =
+            new DateTimeFormatterBuilder().appendInstant(3).toFormatter();
+
+    final Realm realm;
+    final UriRegistry<E> registry;
+    private final String entryType;
+    private final Uri noSuchEntry;
+
+    /**
+     * @param entryType the entry type as named in error messages
+     * @param noSuchEntry the error URI for an unknown ID
+     */
+    RegistryProcedures(Realm realm, UriRegistry<E> registry, String entryType, Uri noSuchEntry) {
+        this.realm = realm;
+        this.registry = registry;
+        this.entryType = entryType;
+        this.noSuchEntry = noSuchEntry;
+    }
+
+    /** Revokes an entry on the session's event loop and returns whether the session had it. */
+    abstract boolean revoke(RealmSession member, long entry, @Nullable String reason);
+
+    /** Responds with the entry IDs, grouped by match policy. */
+    void list(MetaCall call) {
+        var ids = new LinkedHashMap<String, List<Long>>();
+        for (MatchPolicy policy : MatchPolicy.values()) {
+            ids.put(policy.wireName(), new ArrayList<>());
+        }
+        PageRequest page = PageRequest.of(call);
+        page.forEach(
+                call.caller(),
+                registry.from(page.firstId()),
+                entry -> true,
+                entry -> Objects.requireNonNull(ids.get(entry.match().wireName())).add(entry.id()),
+                () -> call.respond(ids));
+    }
+
+    /** Responds with the ID of the entry with the exact URI and match policy, or {@code null}. */
+    void lookup(MetaCall call) {
+        MatchPolicy match = MatchPolicy.of(MetaCall.dict("options", call.get(1)));
+        E found = registry.find(match, Uri.of(call.string(0, "uri")));
+        call.respondWith(found == null ? null : found.id());
+    }
+
+    void get(MetaCall call) {
+        call.respond(details(find(call)));
+    }
+
+    /** Returns the details of an entry, as reported by the meta API. */
+    static Map<String, Object> details(RegistryEntry entry) {
+        var details = new LinkedHashMap<String, Object>();
+        details.put("id", entry.id());
+        details.put("created", formatTime(entry.created()));
+        details.put("uri", entry.uri().toString());
+        details.put("match", entry.match().wireName());
+        if (entry instanceof Registration registration) {
+            details.put("invoke", registration.policy().wireName());
+        }
+        return details;
+    }
+
+    /** Removes a session from an entry. */
+    void removeSession(MetaCall call) {
+        long entry = call.id(0, entryType);
+        long id = call.id(1, "session");
+        String reason = call.string("reason", MAX_REASON_LENGTH);
+        RealmSession member = SessionProcedures.find(realm, id);
+        SessionProcedures.requireClient(member.session());
+        Runnable resume = call.caller().suspend();
+        Runnable revocation =
+                () -> {
+                    boolean isRevoked = revoke(member, entry, reason);
+                    call.caller().loop().execute(() -> onRevoked(call, resume, isRevoked, entry));
+                };
+        member.session().loop().execute(revocation);
+    }
+
+    private void onRevoked(MetaCall call, Runnable resume, boolean isRevoked, long entry) {
+        resume.run();
+        if (isRevoked) {
+            call.respond();
+        } else {
+            call.reject(noSuchEntry, "the session has no " + entryType + " " + entry);
+        }
+    }
+
+    /** Returns the entry identified by the first argument, which must exist. */
+    E find(MetaCall call) {
+        long id = call.id(0, entryType);
+        E found = registry.get(id);
+        if (found == null) {
+            throw new MetaCallException(noSuchEntry, "there is no " + entryType + " " + id);
+        }
+        return found;
+    }
+
+    /** Formats an ISO 8601 timestamp with exactly three fractional digits. */
+    static String formatTime(Instant instant) {
+        return TIMESTAMP_FORMAT.format(instant);
+    }
+}

@@ -1,0 +1,59 @@
+package io.patchbay.core.remote;
+
+import io.patchbay.core.registry.UriRegistry;
+import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+
+/** A registry of subscriptions or registrations that removes entries once they are empty. */
+public final class RouteRegistry<E extends RegistryEntry> extends UriRegistry<E> {
+    public RouteRegistry(Uri realm) {
+        super(realm);
+    }
+
+    /**
+     * Changes an entry under its lock.
+     *
+     * @param factory creates an absent entry from its ID; if {@code null}, nothing happens to one
+     * @return the entry, or {@code null} if it is absent afterwards
+     */
+    public @Nullable E update(
+            MatchPolicy match, Uri uri, @Nullable LongFunction<E> factory, Consumer<E> change) {
+        return compute(
+                match,
+                uri,
+                (existing, ids) -> {
+                    E entry = existing == null && factory != null ? ids.create(factory) : existing;
+                    if (entry != null) {
+                        change.accept(entry);
+                        if (entry.isEmpty()) {
+                            ids.release(entry.id());
+                            return null;
+                        }
+                    }
+                    return entry;
+                });
+    }
+
+    /** Runs a change under the lock of an entry, unless its URI is no longer registered. */
+    public void update(E entry, Runnable change) {
+        update(entry.match(), entry.uri(), null, current -> change.run());
+    }
+
+    /**
+     * Applies a route that another node has advertised or withdrawn.
+     *
+     * @return {@code false} if the route exceeds the registry's limits
+     */
+    public boolean update(RouteEntry route, LongFunction<E> factory, Consumer<E> change) {
+        boolean isAccepted = accepts(route.match(), route.uri());
+        if (isAccepted) {
+            update(route.match(), route.uri(), route.count() == 0 ? null : factory, change);
+        }
+        return isAccepted;
+    }
+}
