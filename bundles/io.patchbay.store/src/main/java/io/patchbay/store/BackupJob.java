@@ -10,9 +10,9 @@ import java.util.Map;
 /** The state of a requested backup or restore. Thread-safe. */
 final class BackupJob {
     private final String kind;
-    private final String topicPrefix;
-    private final Path file;
-    private final Instant started;
+    final String topicPrefix;
+    final Path file;
+    final Instant started;
     private volatile @Nullable String outcome;
 
     /**
@@ -24,18 +24,6 @@ final class BackupJob {
         this.topicPrefix = topicPrefix;
         this.file = file;
         this.started = started;
-    }
-
-    String topicPrefix() {
-        return topicPrefix;
-    }
-
-    Path file() {
-        return file;
-    }
-
-    Instant started() {
-        return started;
     }
 
     void complete(@Nullable Throwable failure) {
@@ -56,11 +44,13 @@ final class BackupJob {
 
     Map<String, Object> status() {
         String error = outcome;
-        return error == null
-                ? Map.of(
-                        "status", kind + "_in_progress",
-                        "filename", file.toString(),
-                        "elapsed_time_secs", Duration.between(started, Instant.now()).toSeconds())
-                : Map.of("status", kind + "_failed", "filename", file.toString(), "message", error);
+        if (error != null) {
+            return Map.of(
+                    "status", kind + "_failed", "filename", file.toString(), "message", error);
+        }
+        return Map.of(
+                "status", kind + "_in_progress",
+                "filename", file.toString(),
+                "elapsed_time_secs", Duration.between(started, Instant.now()).toSeconds());
     }
 }

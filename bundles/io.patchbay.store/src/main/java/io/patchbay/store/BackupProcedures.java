@@ -115,7 +115,7 @@ public final class BackupProcedures implements ManagementProcedures {
 
     private CompletionStage<Payload> startJob(
             BackupJob job, Function<Path, CompletionStage<BackupSummary>> operation) {
-        CompletableFuture<BackupSummary> done = operation.apply(job.file()).toCompletableFuture();
+        CompletableFuture<BackupSummary> done = operation.apply(job.file).toCompletableFuture();
         if (done.isCompletedExceptionally()) {
             throw ManagementError.exception(
                     ManagementError.TOO_MANY_REQUESTS,
@@ -128,21 +128,15 @@ public final class BackupProcedures implements ManagementProcedures {
                     job.complete(failure);
                     publishEvent(job, failure == null ? "finished" : "failed");
                 });
-        return completed(
-                Map.of(
-                        FILENAME,
-                        job.file().toString(),
-                        "timestamp",
-                        job.started().getEpochSecond()));
+        long timestamp = job.started.getEpochSecond();
+        return completed(Map.of(FILENAME, job.file.toString(), "timestamp", timestamp));
     }
 
     private void publishEvent(BackupJob job, String event) {
         ManagementEvents publisher = events;
         if (publisher != null) {
-            publisher.publish(
-                    RealmDirectory.MASTER,
-                    Uri.of(TOPIC_PREFIX + job.topicPrefix() + event),
-                    Payload.of(job.file().toString()));
+            Uri topic = Uri.of(TOPIC_PREFIX + job.topicPrefix + event);
+            publisher.publish(RealmDirectory.MASTER, topic, Payload.of(job.file.toString()));
         }
     }
 
@@ -188,26 +182,23 @@ public final class BackupProcedures implements ManagementProcedures {
     }
 
     private static String filename(ManagementCall call) {
-        return infoField(call, FILENAME)
-                .orElseThrow(
-                        () ->
-                                ManagementError.exception(
-                                        ManagementError.MISSING_REQUIRED_VALUE,
-                                        "'" + FILENAME + "' is missing",
-                                        FILENAME));
+        Optional<String> filename = infoField(call, FILENAME);
+        if (filename.isEmpty()) {
+            throw ManagementError.exception(
+                    ManagementError.MISSING_REQUIRED_VALUE,
+                    "'" + FILENAME + "' is missing",
+                    FILENAME);
+        }
+        return filename.get();
     }
 
     private static Optional<String> infoField(ManagementCall call, String field) {
         Object value = call.has("info") ? call.dictArg("info").get(field) : null;
-        return switch (value) {
-            case null -> Optional.empty();
-            case String text -> Optional.of(text);
-            default ->
-                    throw ManagementError.exception(
-                            ManagementError.INVALID_DATATYPE,
-                            "'" + field + "' is not a string",
-                            field);
-        };
+        if (value != null && !(value instanceof String)) {
+            throw ManagementError.exception(
+                    ManagementError.INVALID_DATATYPE, "'" + field + "' is not a string", field);
+        }
+        return Optional.ofNullable((String) value);
     }
 
     /** Resolves a path and rejects it if it is outside the backup directory. */

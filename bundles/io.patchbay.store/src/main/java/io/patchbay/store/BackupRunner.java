@@ -2,11 +2,9 @@ package io.patchbay.store;
 
 import io.patchbay.api.store.BackupSummary;
 import io.patchbay.api.store.StoreException;
-import io.patchbay.store.backup.BackupFile;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -23,25 +21,20 @@ final class BackupRunner {
     }
 
     /** Starts an operation. On error, the stage fails with {@link StoreException}. */
-    CompletionStage<BackupSummary> run(Path file, Callable<BackupFile.Contents> operation) {
+    CompletionStage<BackupSummary> run(Callable<BackupSummary> operation) {
         var done = new CompletableFuture<BackupSummary>();
         if (running.compareAndSet(false, true)) {
-            Thread.ofPlatform()
-                    .daemon()
-                    .name("patchbay-backup")
-                    .start(() -> run(file, operation, done));
+            Thread.ofPlatform().daemon().name("patchbay-backup").start(() -> run(operation, done));
         } else {
             done.completeExceptionally(failure("another backup or restore is in progress", null));
         }
         return done.minimalCompletionStage();
     }
 
-    private void run(
-            Path file,
-            Callable<BackupFile.Contents> operation,
-            CompletableFuture<BackupSummary> done) {
+    private void run(Callable<BackupSummary> operation, CompletableFuture<BackupSummary> done) {
+
         try {
-            BackupSummary summary = summary(file, operation.call());
+            BackupSummary summary = operation.call();
             counters.backups.increment();
             running.set(false);
             done.complete(summary);
@@ -51,15 +44,6 @@ final class BackupRunner {
             running.set(false);
             done.completeExceptionally(failure(e));
         }
-    }
-
-    private static BackupSummary summary(Path file, BackupFile.Contents contents) {
-        return new BackupSummary(
-                file,
-                contents.created(),
-                contents.incarnation(),
-                contents.records(),
-                contents.bytes());
     }
 
     private static StoreException failure(Throwable e) {

@@ -26,9 +26,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -226,7 +228,10 @@ final class DurableStore implements LocalStore, AutoCloseable {
                 listener.committed(changes);
             } catch (RuntimeException | LinkageError e) {
                 // A failing listener must not stop the store or the other listeners.
-                LOG.error("A store listener failed", e);
+                LOG.error(
+                        "Store listener {} failed; it may have missed a commit",
+                        listener.getClass(),
+                        e);
             }
         }
     }
@@ -270,43 +275,41 @@ final class DurableStore implements LocalStore, AutoCloseable {
 
     @Override
     public CompletionStage<BackupSummary> backup(Path file) {
-        return backups.run(file, () -> writeBackup(file));
+        return backups.run(() -> writeBackup(file));
     }
 
-    private BackupFile.Contents writeBackup(Path file) throws Exception {
+    private BackupSummary writeBackup(Path file) throws Exception {
         var records = new ArrayList<StoredRecord>();
-        String snapshotIncarnation =
-                runExclusive(
-                        () -> {
-                            maps.values().forEach(map -> map.copyTo(records));
-                            return incarnation;
-                        });
+        String snapshotIncarnation = runExclusive(() -> snapshot(records));
         return BackupFile.write(
                 file, snapshotIncarnation, Instant.now(), records, settings.backupKey());
     }
 
-    @Override
-    public CompletionStage<BackupSummary> restore(Path file) {
-        return backups.run(file, () -> restoreBackup(file));
+    /** Copies all records and returns their incarnation. Runs on the writer thread. */
+    private String snapshot(List<StoredRecord> records) {
+        maps.values().forEach(map -> map.copyTo(records));
+        return incarnation;
     }
 
-    private BackupFile.Contents restoreBackup(Path file) throws Exception {
+    @Override
+    public CompletionStage<BackupSummary> restore(Path file) {
+        return backups.run(() -> restoreBackup(file));
+    }
+
+    private BackupSummary restoreBackup(Path file) throws Exception {
         var records = new LinkedHashMap<String, byte @Nullable []>();
-        var contents =
-                BackupFile.read(
-                        file,
-                        settings.backupKey(),
-                        record -> records.put(record.name(), record.content()));
+        Consumer<StoredRecord> visitor = record -> records.put(record.name(), record.content());
+        BackupSummary summary = BackupFile.read(file, settings.backupKey(), visitor);
         return runExclusive(
                 () -> {
                     replaceAll(records);
-                    return contents;
+                    return summary;
                 });
     }
 
     /** Runs an action on the writer thread between commits and waits for its result. */
     private <T> T runExclusive(Callable<T> action) throws Exception {
-        var exclusiveTask = new ExclusiveTask<>(action);
+        var exclusiveTask = new ExclusiveTask<>(action, new CompletableFuture<>());
         if (!queue.offer(exclusiveTask)) {
             throw stoppedException();
         }
@@ -317,7 +320,7 @@ final class DurableStore implements LocalStore, AutoCloseable {
     private void replaceAll(Map<String, byte @Nullable []> records) throws IOException {
         var changes = new LinkedHashMap<String, byte @Nullable []>();
         var current = new ArrayList<StoredRecord>();
-        maps.values().forEach(map -> map.copyTo(current));
+        snapshot(current);
         for (StoredRecord record : current) {
             byte[] next = records.get(record.name());
             if (next == null) {

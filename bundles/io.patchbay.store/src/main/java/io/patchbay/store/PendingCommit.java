@@ -1,7 +1,6 @@
 package io.patchbay.store;
 
 import io.patchbay.api.store.Change;
-import io.patchbay.api.store.StoreException;
 import io.patchbay.store.file.StoredRecord;
 
 import org.jspecify.annotations.Nullable;
@@ -85,13 +84,9 @@ final class PendingCommit implements StoreTask {
         return contents;
     }
 
-    CompletableFuture<Void> done() {
-        return done;
-    }
-
     @Override
-    public void reject(StoreException failure) {
-        done.completeExceptionally(failure);
+    public CompletableFuture<Void> done() {
+        return done;
     }
 
     /** Returns the total size of the changed keys and values. */

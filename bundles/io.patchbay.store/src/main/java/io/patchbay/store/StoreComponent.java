@@ -1,5 +1,6 @@
 package io.patchbay.store;
 
+import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.metrics.MetricSource;
@@ -92,12 +93,11 @@ public final class StoreComponent implements ReadyCheck, MetricSource {
             loaderThread.join();
             configure(changed);
         } catch (ConfigException e) {
-            LOG.error(
-                    "{}; {}",
-                    e.getMessage(),
+            String effect =
                     store == null
                             ? "the store is not opened"
-                            : "keeping the previous configuration");
+                            : "keeping the previous configuration";
+            LOG.error("{}; {}", e.getMessage(), effect);
         }
     }
 
@@ -124,19 +124,14 @@ public final class StoreComponent implements ReadyCheck, MetricSource {
         try {
             long start = System.nanoTime();
             DurableStore opened = DurableStore.open(newSettings);
-            LOG.info(
-                    "Store of {} records loaded in {} ms",
-                    opened.recordCount(),
-                    (System.nanoTime() - start) / 1_000_000);
+            long millis = (System.nanoTime() - start) / 1_000_000;
+            LOG.info("Store of {} records loaded in {} ms", opened.recordCount(), millis);
             store = opened;
             notReadyReason = null;
             registration = bundle.registerService(LocalStore.class, opened, new Hashtable<>());
         } catch (CorruptStoreException e) {
-            onOpenFailed(
-                    "the store in "
-                            + newSettings.directory()
-                            + " is corrupt; see the log for details",
-                    e);
+            Path path = newSettings.directory();
+            onOpenFailed("the store in " + path + " is corrupt; see the log for details", e);
         } catch (IOException | RuntimeException e) {
             onOpenFailed("the store cannot be opened: " + e.getMessage(), e);
         }

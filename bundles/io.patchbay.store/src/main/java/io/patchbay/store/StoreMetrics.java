@@ -6,20 +6,9 @@ import io.patchbay.api.metrics.MetricSource.Sink;
 final class StoreMetrics {
     private static final double NANOS_PER_SECOND = 1e9;
 
-    private final Sink sink;
-
-    private StoreMetrics(Sink sink) {
-        this.sink = sink;
-    }
+    private StoreMetrics() {}
 
     static void collect(DurableStore store, Sink sink) {
-        var metrics = new StoreMetrics(sink);
-        metrics.collectContents(store);
-        metrics.collectWrites(store);
-        metrics.collectIo(store);
-    }
-
-    private void collectContents(DurableStore store) {
         var counters = store.counters();
         sink.gauge("patchbay_store_records", "Records in the store", store.recordCount());
         sink.gauge(
@@ -35,22 +24,10 @@ final class StoreMetrics {
                 "patchbay_store_quarantined_total",
                 "Corrupt values found at startup",
                 counters.quarantined.sum());
-        sink.counter(
-                "patchbay_store_backups_total",
-                "Backup and restore operations",
-                counters.backups.sum(),
-                "outcome",
-                "done");
-        sink.counter(
-                "patchbay_store_backups_total",
-                "Backup and restore operations",
-                counters.backupFailures.sum(),
-                "outcome",
-                "failed");
-    }
-
-    private void collectWrites(DurableStore store) {
-        var counters = store.counters();
+        String backups = "patchbay_store_backups_total";
+        String help = "Backup and restore operations";
+        sink.counter(backups, help, counters.backups.sum(), "outcome", "done");
+        sink.counter(backups, help, counters.backupFailures.sum(), "outcome", "failed");
         sink.counter(
                 "patchbay_store_commits_total", "Commits made durable", counters.commits.sum());
         sink.counter(
@@ -71,9 +48,7 @@ final class StoreMetrics {
                 "patchbay_store_compactions_total",
                 "Compactions of the data file",
                 counters.compactions.sum());
-    }
 
-    private void collectIo(DurableStore store) {
         var ioStats = store.ioStats();
         sink.counter("patchbay_store_writes_total", "Writes to the data file", ioStats.writes());
         sink.counter(

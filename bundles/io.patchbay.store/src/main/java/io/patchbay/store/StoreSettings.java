@@ -24,8 +24,6 @@ record StoreSettings(
         long writeQueueLimit,
         Path backupDirectory,
         Optional<BackupKey> backupKey) {
-    private static final String DATA_DIR = "data.dir";
-    private static final String BACKUP_DIR = "backup.dir";
     private static final String KEY_FILE = "backup.key.file";
     private static final int MIN_LIMIT = 1024;
 
@@ -43,16 +41,16 @@ record StoreSettings(
     static StoreSettings of(Map<String, ?> properties, Path base) {
         var settings =
                 ComponentConfig.read(StoreComponent.PID, StoreComponent.Config.class, properties);
-        Path directory =
-                settings.getPath(DATA_DIR).orElseThrow(() -> settings.invalid(DATA_DIR, "a path"));
         return new StoreSettings(
-                base.resolve(directory),
+                base.resolve(requirePath(settings, "data.dir")),
                 settings.getInt("value.limit.bytes", MIN_LIMIT, MAX_VALUE_LIMIT),
                 settings.getLong("write.queue.limit.bytes", MIN_LIMIT, MAX_WRITE_QUEUE_LIMIT),
-                base.resolve(
-                        settings.getPath(BACKUP_DIR)
-                                .orElseThrow(() -> settings.invalid(BACKUP_DIR, "a path"))),
+                base.resolve(requirePath(settings, "backup.dir")),
                 settings.getPath(KEY_FILE).map(file -> readKey(base.resolve(file), settings)));
+    }
+
+    private static Path requirePath(ConfigReader settings, String key) {
+        return settings.getPath(key).orElseThrow(() -> settings.invalid(key, "a path"));
     }
 
     private static BackupKey readKey(Path file, ConfigReader settings) {

@@ -2,8 +2,15 @@ package io.patchbay.store;
 
 import io.patchbay.api.store.StoreException;
 
+import java.util.concurrent.CompletableFuture;
+
 /** A task for the store's writer thread. */
 sealed interface StoreTask permits PendingCommit, ExclusiveTask {
+    /** Returns the future that the writer thread completes. */
+    CompletableFuture<?> done();
+
     /** Fails the task. Has no effect if it has already completed. */
-    void reject(StoreException failure);
+    default void reject(StoreException failure) {
+        done().completeExceptionally(failure);
+    }
 }

@@ -71,41 +71,22 @@ public final class StoreTool {
 
     private int check(Path directory) throws IOException {
         requireStore(directory);
-        var corrupt = new ArrayList<StoredRecord>();
-        int[] records = {0};
-        try (var opened =
-                RecordDirectory.open(
-                        directory,
-                        record -> {
-                            records[0]++;
-                            if (!record.isIntact()) {
-                                corrupt.add(record);
-                            }
-                        })) {
-            corrupt.forEach(this::reportCorrupt);
+        var records = new ArrayList<StoredRecord>();
+        try (var opened = RecordDirectory.open(directory, "", records::add)) {
+            int corrupt = reportCorrupt(records);
             out.printf(
                     "%d records, %d of them corrupt, in %d bytes%n",
-                    records[0], corrupt.size(), opened.fileBytes());
+                    records.size(), corrupt, opened.fileBytes());
+            return corrupt == 0 ? 0 : 3;
         }
-        return corrupt.isEmpty() ? 0 : 3;
     }
 
     private int salvage(Path directory) throws IOException {
         requireStore(directory);
         var records = new ArrayList<StoredRecord>();
-        int[] corrupt = {0};
-        List<String> problems =
-                StoreSalvager.read(
-                        directory,
-                        record -> {
-                            if (record.isIntact()) {
-                                records.add(record);
-                            } else {
-                                corrupt[0]++;
-                                reportCorrupt(record);
-                                records.add(record.quarantined());
-                            }
-                        });
+        List<String> problems = StoreSalvager.read(directory, records::add);
+        int corrupt = reportCorrupt(records);
+        records.replaceAll(record -> record.isIntact() ? record : record.quarantined());
         problems.forEach(out::println);
         if (records.isEmpty() && !problems.isEmpty()) {
             err.println(
@@ -115,7 +96,7 @@ public final class StoreTool {
         Path file = StoreSalvager.replace(directory, records);
         out.printf(
                 "%d records, %d of them corrupt, written to %s%n",
-                records.size(), corrupt[0], file.getFileName());
+                records.size(), corrupt, file.getFileName());
         return 0;
     }
 
@@ -148,7 +129,11 @@ public final class StoreTool {
         }
     }
 
-    private void reportCorrupt(StoredRecord record) {
-        out.printf("corrupt: map %s, key %s%n", record.map(), record.key());
+    /** Prints the corrupt records and returns their number. */
+    private int reportCorrupt(List<StoredRecord> records) {
+        List<StoredRecord> corrupt = records.stream().filter(record -> !record.isIntact()).toList();
+        corrupt.forEach(
+                record -> out.printf("corrupt: map %s, key %s%n", record.map(), record.key()));
+        return corrupt.size();
     }
 }

@@ -5,8 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 
 /** The FIFO queue of the writer thread, bounded in bytes. Thread-safe. */
 final class WriteQueue {
@@ -15,8 +13,6 @@ final class WriteQueue {
      */
     private static final long MAX_BATCH_BYTES = 4 << 20;
 
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
     private final Queue<StoreTask> tasks = new ArrayDeque<>();
     private volatile long limitBytes;
     private long bytes;
@@ -41,36 +37,26 @@ final class WriteQueue {
      * Queues a commit. One that exceeds the limit by itself is accepted if no other commit is
      * queued.
      */
-    OfferResult offer(PendingCommit commit) {
-        lock.lock();
-        try {
-            if (closed) {
-                return OfferResult.CLOSED;
-            }
-            if (bytes > 0 && bytes + commit.estimatedHeapBytes() > limitBytes) {
-                return OfferResult.FULL;
-            }
-            bytes += commit.estimatedHeapBytes();
-            tasks.add(commit);
-            changed.signal();
-            return OfferResult.ACCEPTED;
-        } finally {
-            lock.unlock();
+    synchronized OfferResult offer(PendingCommit commit) {
+        if (closed) {
+            return OfferResult.CLOSED;
         }
+        if (bytes > 0 && bytes + commit.estimatedHeapBytes() > limitBytes) {
+            return OfferResult.FULL;
+        }
+        bytes += commit.estimatedHeapBytes();
+        tasks.add(commit);
+        notifyAll();
+        return OfferResult.ACCEPTED;
     }
 
     /** Queues an exclusive task. Returns {@code false} if the queue is closed. */
-    boolean offer(ExclusiveTask<?> task) {
-        lock.lock();
-        try {
-            if (!closed) {
-                tasks.add(task);
-                changed.signal();
-            }
-            return !closed;
-        } finally {
-            lock.unlock();
+    synchronized boolean offer(ExclusiveTask<?> task) {
+        if (!closed) {
+            tasks.add(task);
+            notifyAll();
         }
+        return !closed;
     }
 
     /**
@@ -79,33 +65,26 @@ final class WriteQueue {
      * @return one exclusive task or a batch of consecutive commits; empty on timeout or if the
      *     queue is closed and drained
      */
-    List<StoreTask> take(long timeoutMillis) {
-        lock.lock();
+    synchronized List<StoreTask> take(long timeoutMillis) {
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
         try {
-            long nanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-            while (tasks.isEmpty() && !closed && nanos > 0) {
-                nanos = changed.awaitNanos(nanos);
+            while (tasks.isEmpty() && !closed && deadline - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
             }
-            return nextBatch();
         } catch (InterruptedException e) {
             throw new IllegalStateException("the store writer thread was interrupted", e);
-        } finally {
-            lock.unlock();
         }
+        return nextBatch();
     }
 
     private List<StoreTask> nextBatch() {
+        if (tasks.peek() instanceof ExclusiveTask<?>) {
+            return List.of(tasks.remove());
+        }
         var batch = new ArrayList<StoreTask>();
         long batchBytes = 0;
-        while (!tasks.isEmpty() && batchBytes < MAX_BATCH_BYTES) {
-            if (tasks.peek() instanceof ExclusiveTask<?> && !batch.isEmpty()) {
-                break;
-            }
-            StoreTask next = tasks.remove();
-            batch.add(next);
-            if (!(next instanceof PendingCommit commit)) {
-                break;
-            }
+        while (batchBytes < MAX_BATCH_BYTES && tasks.peek() instanceof PendingCommit commit) {
+            batch.add(tasks.remove());
             batchBytes += commit.estimatedHeapBytes();
         }
         bytes -= batchBytes;
@@ -113,31 +92,16 @@ final class WriteQueue {
     }
 
     /** Rejects further tasks. Queued tasks can still be taken. */
-    void close() {
-        lock.lock();
-        try {
-            closed = true;
-            changed.signal();
-        } finally {
-            lock.unlock();
-        }
+    synchronized void close() {
+        closed = true;
+        notifyAll();
     }
 
-    boolean isTerminated() {
-        lock.lock();
-        try {
-            return closed && tasks.isEmpty();
-        } finally {
-            lock.unlock();
-        }
+    synchronized boolean isTerminated() {
+        return closed && tasks.isEmpty();
     }
 
-    long bytes() {
-        lock.lock();
-        try {
-            return bytes;
-        } finally {
-            lock.unlock();
-        }
+    synchronized long bytes() {
+        return bytes;
     }
 }

@@ -1,5 +1,6 @@
 package io.patchbay.store.backup;
 
+import io.patchbay.api.store.BackupSummary;
 import io.patchbay.store.file.StoredRecord;
 import io.patchbay.support.io.PrivateFiles;
 
@@ -29,16 +30,6 @@ public final class BackupFile {
     private BackupFile() {}
 
     /**
-     * A summary of a complete backup.
-     *
-     * @param created when the backup was started
-     * @param incarnation the incarnation of the source store, in hexadecimal
-     * @param records the number of records
-     * @param bytes the file size
-     */
-    public record Contents(Instant created, String incarnation, long records, long bytes) {}
-
-    /**
      * Information that is available without reading the records.
      *
      * @param created when the backup was started
@@ -52,7 +43,7 @@ public final class BackupFile {
      *
      * @throws IOException if writing fails or the file already exists
      */
-    public static Contents write(
+    public static BackupSummary write(
             Path file,
             String incarnation,
             Instant created,
@@ -66,7 +57,7 @@ public final class BackupFile {
                 BackupHeader.of(key.isPresent(), created, Long.parseUnsignedLong(incarnation, 16));
         FrameCipher cipher = FrameCipher.of(header, key);
         PrivateFiles.writeAtomically(file, channel -> writeTo(channel, header, records, cipher));
-        return contents(header, records.size(), file);
+        return summary(header, records.size(), file);
     }
 
     private static void writeTo(
@@ -107,8 +98,8 @@ public final class BackupFile {
      *
      * @throws IOException if the backup is unreadable, corrupt or truncated, or cannot be decrypted
      */
-    public static Contents read(Path file, Optional<BackupKey> key, Consumer<StoredRecord> visitor)
-            throws IOException {
+    public static BackupSummary read(
+            Path file, Optional<BackupKey> key, Consumer<StoredRecord> visitor) throws IOException {
         try (var in =
                 new DataInputStream(
                         new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES))) {
@@ -121,7 +112,7 @@ public final class BackupFile {
             if (frames.read() >= 0 || in.read() >= 0) {
                 throw new IOException("the backup has trailing data");
             }
-            return contents(header, records, file);
+            return summary(header, records, file);
         } catch (EOFException e) {
             throw new IOException("the backup is truncated", e);
         }
@@ -138,12 +129,9 @@ public final class BackupFile {
         return record;
     }
 
-    private static Contents contents(BackupHeader header, long records, Path file)
+    private static BackupSummary summary(BackupHeader header, long records, Path file)
             throws IOException {
-        return new Contents(
-                header.created(),
-                "%016x".formatted(header.incarnation()),
-                records,
-                Files.size(file));
+        String incarnation = "%016x".formatted(header.incarnation());
+        return new BackupSummary(file, header.created(), incarnation, records, Files.size(file));
     }
 }

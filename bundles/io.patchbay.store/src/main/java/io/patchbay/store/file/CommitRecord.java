@@ -40,18 +40,18 @@ record CommitRecord(int format, long incarnation, long sequence, RecordDigest di
             return Optional.empty();
         }
         var in = ByteBuffer.wrap(bytes);
-        var commitRecord =
-                new CommitRecord(
-                        in.getInt(),
-                        in.getLong(),
-                        in.getLong(),
-                        new RecordDigest(in.getLong(), in.getLong()));
+        int format = in.getInt();
+        long incarnation = in.getLong();
+        long sequence = in.getLong();
+        var digest = new RecordDigest(in.getLong(), in.getLong());
+        var commitRecord = new CommitRecord(format, incarnation, sequence, digest);
         return in.getInt() == checksum(bytes) ? Optional.of(commitRecord) : Optional.empty();
     }
 
-    private static int checksum(byte[] bytes) {
+    /** Returns the CRC32C of all bytes except the last four, which hold that checksum. */
+    static int checksum(byte[] bytes) {
         var crc = new CRC32C();
-        crc.update(bytes, 0, BYTES - Integer.BYTES);
+        crc.update(bytes, 0, bytes.length - Integer.BYTES);
         return (int) crc.getValue();
     }
 }

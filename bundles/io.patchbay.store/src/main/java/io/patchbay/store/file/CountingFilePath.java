@@ -65,14 +65,15 @@ public final class CountingFilePath extends FilePathWrapper {
 
         @Override
         public int write(ByteBuffer bytes) throws IOException {
-            int written = file.write(bytes);
-            ioStats.recordWrite(written);
-            return written;
+            return count(file.write(bytes));
         }
 
         @Override
         public int write(ByteBuffer bytes, long position) throws IOException {
-            int written = file.write(bytes, position);
+            return count(file.write(bytes, position));
+        }
+
+        private int count(int written) {
             ioStats.recordWrite(written);
             return written;
         }

@@ -1,5 +1,7 @@
 package io.patchbay.store.file;
 
+import io.patchbay.store.file.ManifestFile.Position;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,8 +26,7 @@ final class CrashRecovery {
      * @return all records, some of which may be corrupt
      * @throws CorruptStoreException if the corruption goes beyond individual values
      */
-    static ScanResult read(StoreDirectory directory, ManifestFile.Position position)
-            throws IOException {
+    static ScanResult read(StoreDirectory directory, Position position) throws IOException {
         ScanResult scan;
         try {
             scan = ScanResult.scan(directory, position);
@@ -46,14 +47,13 @@ final class CrashRecovery {
      * Rolls back a copy of the file until it is intact. Returns empty if that fails or would lose
      * an acknowledged commit.
      */
-    private static Optional<ScanResult> rollBack(
-            StoreDirectory directory, ManifestFile.Position position) throws IOException {
+    private static Optional<ScanResult> rollBack(StoreDirectory directory, Position position)
+            throws IOException {
         Path original = directory.file(position.fileNumber());
         if (!Files.exists(original)) {
             return Optional.empty();
         }
-        var copyPosition =
-                new ManifestFile.Position(position.fileNumber() + 2, position.sequence(), false);
+        var copyPosition = new Position(position.fileNumber() + 2, position.sequence(), false);
         Path copy = directory.file(copyPosition.fileNumber());
         try {
             Files.copy(original, copy, StandardCopyOption.REPLACE_EXISTING);
@@ -75,8 +75,8 @@ final class CrashRecovery {
         }
     }
 
-    private static Optional<ScanResult> tryScan(
-            StoreDirectory directory, ManifestFile.Position position) throws IOException {
+    private static Optional<ScanResult> tryScan(StoreDirectory directory, Position position)
+            throws IOException {
         try {
             return Optional.of(ScanResult.scan(directory, position));
         } catch (CorruptStoreException unreadable) {

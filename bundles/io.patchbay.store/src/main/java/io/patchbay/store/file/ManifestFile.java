@@ -9,8 +9,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.Optional;
-import java.util.zip.CRC32C;
+import java.util.stream.Stream;
 
 /**
  * The side file that identifies the current data file and the last acknowledged commit, so that a
@@ -60,13 +61,8 @@ final class ManifestFile implements Closeable {
     /** Returns the position in the newest valid slot, or empty if neither slot is valid. */
     static Optional<Position> read(Path directory) throws IOException {
         byte[] bytes = Files.readAllBytes(directory.resolve(FILE_NAME));
-        return readSlot(bytes, 0)
-                .map(
-                        first ->
-                                readSlot(bytes, 1)
-                                        .filter(second -> second.sequence() > first.sequence())
-                                        .orElse(first))
-                .or(() -> readSlot(bytes, 1));
+        return Stream.concat(readSlot(bytes, 0).stream(), readSlot(bytes, 1).stream())
+                .reduce((first, second) -> second.sequence() > first.sequence() ? second : first);
     }
 
     static ManifestFile open(Path directory, long fileNumber) throws IOException {
@@ -97,7 +93,7 @@ final class ManifestFile implements Closeable {
         var bytes = ByteBuffer.allocate(SLOT_BYTES);
         bytes.putInt(MAGIC).putLong(position.fileNumber()).putLong(position.sequence());
         bytes.putInt(position.cleanShutdown() ? 1 : 0);
-        bytes.putInt(checksum(bytes.array())).flip();
+        bytes.putInt(CommitRecord.checksum(bytes.array())).flip();
         long offset = (long) slot * SLOT_DISTANCE;
         while (bytes.hasRemaining()) {
             offset += channel.write(bytes, offset);
@@ -109,19 +105,12 @@ final class ManifestFile implements Closeable {
         if (manifest.length < start + SLOT_BYTES) {
             return Optional.empty();
         }
-        byte[] bytes = new byte[SLOT_BYTES];
-        System.arraycopy(manifest, start, bytes, 0, SLOT_BYTES);
+        byte[] bytes = Arrays.copyOfRange(manifest, start, start + SLOT_BYTES);
         var in = ByteBuffer.wrap(bytes);
         boolean hasMagic = in.getInt() == MAGIC;
         var position = new Position(in.getLong(), in.getLong(), in.getInt() == 1);
-        return hasMagic && in.getInt() == checksum(bytes)
+        return hasMagic && in.getInt() == CommitRecord.checksum(bytes)
                 ? Optional.of(position)
                 : Optional.empty();
-    }
-
-    private static int checksum(byte[] bytes) {
-        var crc = new CRC32C();
-        crc.update(bytes, 0, SLOT_BYTES - Integer.BYTES);
-        return (int) crc.getValue();
     }
 }

@@ -45,28 +45,21 @@ final class MvStoreTreeWalker {
         for (int i = 0; i <= page.getKeyCount(); i++) {
             String low = i == 0 ? lowerBound : page.getKey(i - 1);
             String high = i == page.getKeyCount() ? upperBound : page.getKey(i);
-            Page<String, byte[]> child = child(page, i, low, high);
+            Page<String, byte[]> child;
+            try {
+                child = page.getChildPage(i);
+            } catch (RuntimeException unreadable) {
+                problems.add(
+                        "cannot read the records from %s to %s: %s"
+                                .formatted(
+                                        low == null ? "the first" : printable(low),
+                                        high == null ? "the last" : printable(high),
+                                        unreadable.getMessage()));
+                continue;
+            }
             if (child != null && depth < DEPTH_LIMIT) {
                 walk(child, low, high, depth + 1);
             }
-        }
-    }
-
-    private @Nullable Page<String, byte[]> child(
-            Page<String, byte[]> page,
-            int index,
-            @Nullable String lowerBound,
-            @Nullable String upperBound) {
-        try {
-            return page.getChildPage(index);
-        } catch (RuntimeException unreadable) {
-            problems.add(
-                    "cannot read the records from %s to %s: %s"
-                            .formatted(
-                                    lowerBound == null ? "the first" : printable(lowerBound),
-                                    upperBound == null ? "the last" : printable(upperBound),
-                                    unreadable.getMessage()));
-            return null;
         }
     }
 

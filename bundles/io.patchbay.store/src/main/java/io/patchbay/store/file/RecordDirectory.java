@@ -1,5 +1,6 @@
 package io.patchbay.store.file;
 
+import io.patchbay.store.file.ManifestFile.Position;
 import io.patchbay.support.io.PrivateFiles;
 
 import org.jspecify.annotations.Nullable;
@@ -39,17 +40,10 @@ public final class RecordDirectory implements AutoCloseable {
      * Opens or creates the store and visits all records, including those that are not {@link
      * StoredRecord#isIntact()}.
      *
+     * @param scheme an H2 file system prefix, used by tests to simulate a disk; otherwise empty
      * @throws CorruptStoreException if the corruption goes beyond individual values; nothing is
      *     modified
      * @throws IOException if I/O fails or the store is in use
-     */
-    public static RecordDirectory open(Path path, Consumer<StoredRecord> visitor)
-            throws IOException {
-        return open(path, "", visitor);
-    }
-
-    /**
-     * @param scheme an H2 file system prefix, used by tests to simulate a disk
      */
     public static RecordDirectory open(Path path, String scheme, Consumer<StoredRecord> visitor)
             throws IOException {
@@ -64,11 +58,11 @@ public final class RecordDirectory implements AutoCloseable {
 
     private static RecordDirectory open(StoreDirectory directory, Consumer<StoredRecord> visitor)
             throws IOException {
-        Optional<ManifestFile.Position> position = readManifest(directory);
+        Optional<Position> position = readManifest(directory);
         if (position.isEmpty()) {
-            return create(directory, StoreDirectory.randomId());
+            return create(directory);
         }
-        ManifestFile.Position last = position.get();
+        Position last = position.get();
         if (last.sequence() == 0) {
             return recoverOrCreate(directory, last, visitor);
         }
@@ -83,22 +77,19 @@ public final class RecordDirectory implements AutoCloseable {
      * leaves it in place and creates a new one.
      */
     private static RecordDirectory recoverOrCreate(
-            StoreDirectory directory,
-            ManifestFile.Position position,
-            Consumer<StoredRecord> visitor)
+            StoreDirectory directory, Position position, Consumer<StoredRecord> visitor)
             throws IOException {
         try {
             return recover(directory, position, visitor);
         } catch (CorruptStoreException unfinished) {
-            return create(directory, StoreDirectory.randomId());
+            return create(directory);
         }
     }
 
     /** Returns the manifest's position, or empty if the directory contains no store. */
-    static Optional<ManifestFile.Position> readManifest(StoreDirectory directory)
-            throws IOException {
+    static Optional<Position> readManifest(StoreDirectory directory) throws IOException {
         try {
-            Optional<ManifestFile.Position> position = ManifestFile.read(directory.path());
+            Optional<Position> position = ManifestFile.read(directory.path());
             if (position.isEmpty()) {
                 throw new CorruptStoreException(
                         directory.path(), List.of(ManifestFile.FILE_NAME + " is corrupt"));
@@ -114,18 +105,16 @@ public final class RecordDirectory implements AutoCloseable {
         }
     }
 
-    private static RecordDirectory create(StoreDirectory directory, long fileNumber)
-            throws IOException {
-        ManifestFile.replace(directory.path(), new ManifestFile.Position(fileNumber, 0, false));
+    private static RecordDirectory create(StoreDirectory directory) throws IOException {
+        long fileNumber = StoreDirectory.randomId();
+        ManifestFile.replace(directory.path(), new Position(fileNumber, 0, false));
         var empty = new ScanResult(CommitRecord.initial(fileNumber), List.of(), List.of());
         return new RecordDirectory(
                 directory, fileNumber, rewrite(directory, fileNumber, empty, new IoStats()));
     }
 
     private static RecordDirectory reopen(
-            StoreDirectory directory,
-            ManifestFile.Position position,
-            Consumer<StoredRecord> visitor)
+            StoreDirectory directory, Position position, Consumer<StoredRecord> visitor)
             throws IOException {
         RecordFile file = RecordFile.open(directory, position.fileNumber());
         try {
@@ -147,9 +136,7 @@ public final class RecordDirectory implements AutoCloseable {
      * read, because MVStore's own recovery relies on metadata that may be stale.
      */
     private static RecordDirectory recover(
-            StoreDirectory directory,
-            ManifestFile.Position position,
-            Consumer<StoredRecord> visitor)
+            StoreDirectory directory, Position position, Consumer<StoredRecord> visitor)
             throws IOException {
         ScanResult scan = CrashRecovery.read(directory, position);
         long fileNumber = position.fileNumber() + 1;
@@ -163,16 +150,12 @@ public final class RecordDirectory implements AutoCloseable {
             StoreDirectory directory, long fileNumber, ScanResult scan, IoStats ioStats)
             throws IOException {
         Files.deleteIfExists(directory.file(fileNumber));
-        RecordFile file =
-                RecordFile.create(
-                        directory.mvStoreName(fileNumber),
-                        scan.commitRecord().withEmptyDigest(),
-                        ioStats);
+        CommitRecord initial = scan.commitRecord().withEmptyDigest();
+        RecordFile file = RecordFile.create(directory.mvStoreName(fileNumber), initial, ioStats);
         try {
             file.fill(scan.records());
             PrivateFiles.syncDirectory(directory.path());
-            var position =
-                    new ManifestFile.Position(fileNumber, file.commitRecord().sequence(), false);
+            var position = new Position(fileNumber, file.commitRecord().sequence(), false);
             ManifestFile.replace(directory.path(), position);
             return file;
         } catch (IOException | RuntimeException | Error e) {
@@ -221,9 +204,7 @@ public final class RecordDirectory implements AutoCloseable {
     public Optional<String> compact() throws IOException {
         ScanResult scan =
                 ScanResult.scan(
-                        file,
-                        new ManifestFile.Position(
-                                fileNumber, file.commitRecord().sequence(), false));
+                        file, new Position(fileNumber, file.commitRecord().sequence(), false));
         if (!scan.isIntact()) {
             return Optional.of(
                     "the data file is corrupt, but the records in memory are intact;"

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /**
  * A data file: one MVStore map of records by full name, and one with the {@link CommitRecord}. Not
@@ -67,7 +66,7 @@ final class RecordFile implements AutoCloseable {
             this.commitMap = openMap(COMMIT_MAP);
             this.commitRecord = initial == null ? readCommitRecord() : initial;
         } catch (RuntimeException | Error e) {
-            closeImmediately(store);
+            store.closeImmediately();
             CountingFilePath.untrack(name);
             throw e;
         }
@@ -111,22 +110,15 @@ final class RecordFile implements AutoCloseable {
             return new RecordFile(directory.mvStoreName(number), null, new IoStats());
         } catch (RuntimeException | OutOfMemoryError e) {
             // A corrupt length field can cause an arbitrarily large allocation.
-            throw openFailure(directory.path(), path, e);
+            if (e instanceof MVStoreException failure
+                    && failure.getErrorCode() == DataUtils.ERROR_FILE_LOCKED) {
+                throw new IOException(path + " is in use by another process", e);
+            }
+            String problem = path.getFileName() + " cannot be read: " + e.getMessage();
+            var corrupt = new CorruptStoreException(directory.path(), List.of(problem));
+            corrupt.initCause(e);
+            throw corrupt;
         }
-    }
-
-    private static CorruptStoreException openFailure(Path directory, Path path, Throwable cause)
-            throws IOException {
-        if (cause instanceof MVStoreException storeException
-                && storeException.getErrorCode() == DataUtils.ERROR_FILE_LOCKED) {
-            throw new IOException(path + " is in use by another process", cause);
-        }
-        var corrupt =
-                new CorruptStoreException(
-                        directory,
-                        List.of(path.getFileName() + " cannot be read: " + cause.getMessage()));
-        corrupt.initCause(cause);
-        return corrupt;
     }
 
     private MVMap<String, byte[]> openMap(String map) {
@@ -160,25 +152,29 @@ final class RecordFile implements AutoCloseable {
     }
 
     /**
-     * Visits every readable record, including corrupt ones.
+     * Reads every readable record, including corrupt ones.
      *
-     * @return the structural problems found; empty if the records match the commit record
+     * @return the records and any structural problems, including a mismatch with the commit record
      */
-    List<String> read(Consumer<StoredRecord> visitor) {
-        var totals = new DigestingVisitor(visitor);
-        var walk = new MvStoreTreeWalker(totals);
-        walk.walk(records.getRootPage());
-        liveBytes = totals.liveBytes;
-        var problems = new ArrayList<>(walk.problems());
+    ScanResult read() {
+        var found = new ArrayList<StoredRecord>();
+        var walker = new MvStoreTreeWalker(found::add);
+        walker.walk(records.getRootPage());
+        liveBytes = found.stream().mapToLong(StoredRecord::estimatedBytes).sum();
+        RecordDigest actual = RecordDigest.EMPTY;
+        for (StoredRecord record : found) {
+            actual = actual.with(record.content());
+        }
+        var problems = new ArrayList<>(walker.problems());
         RecordDigest expected = commitRecord.digest();
-        if (totals.digest.count() != expected.count()) {
+        if (actual.count() != expected.count()) {
             problems.add(
                     "found %d records, but expected %d"
-                            .formatted(totals.digest.count(), expected.count()));
-        } else if (totals.digest.sum() != expected.sum()) {
+                            .formatted(actual.count(), expected.count()));
+        } else if (actual.sum() != expected.sum()) {
             problems.add("the record digest does not match the last commit");
         }
-        return problems;
+        return new ScanResult(commitRecord, found, problems);
     }
 
     /**
@@ -198,12 +194,8 @@ final class RecordFile implements AutoCloseable {
             for (var change : changes.entrySet()) {
                 digest = apply(change.getKey(), change.getValue(), digest);
             }
-            commitRecord =
-                    new CommitRecord(
-                            commitRecord.format(),
-                            incarnation,
-                            commitRecord.sequence() + 1,
-                            digest);
+            long sequence = commitRecord.sequence() + 1;
+            commitRecord = new CommitRecord(commitRecord.format(), incarnation, sequence, digest);
             commitMap.put(COMMIT_KEY, commitRecord.bytes());
             store.commit();
             store.sync();
@@ -260,29 +252,7 @@ final class RecordFile implements AutoCloseable {
 
     /** Closes the file without writing anything. */
     void closeImmediately() {
-        closeImmediately(store);
-        CountingFilePath.untrack(name);
-    }
-
-    private static void closeImmediately(MVStore store) {
         store.closeImmediately();
-    }
-
-    /** Computes the digest and size of the records that it forwards. */
-    private static final class DigestingVisitor implements Consumer<StoredRecord> {
-        private final Consumer<StoredRecord> next;
-        private RecordDigest digest = RecordDigest.EMPTY;
-        private long liveBytes;
-
-        DigestingVisitor(Consumer<StoredRecord> next) {
-            this.next = next;
-        }
-
-        @Override
-        public void accept(StoredRecord record) {
-            digest = digest.with(record.content());
-            liveBytes += record.estimatedBytes();
-            next.accept(record);
-        }
+        CountingFilePath.untrack(name);
     }
 }

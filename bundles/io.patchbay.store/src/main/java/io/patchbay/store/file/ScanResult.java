@@ -28,8 +28,8 @@ record ScanResult(CommitRecord commitRecord, List<StoredRecord> records, List<St
     }
 
     static ScanResult scan(RecordFile file, ManifestFile.Position position) {
-        var records = new ArrayList<StoredRecord>();
-        List<String> problems = new ArrayList<>(file.read(records::add));
+        ScanResult read = file.read();
+        var problems = new ArrayList<>(read.problems);
         CommitRecord commitRecord = file.commitRecord();
         if (commitRecord.format() > CommitRecord.FORMAT) {
             problems.clear();
@@ -42,7 +42,7 @@ record ScanResult(CommitRecord commitRecord, List<StoredRecord> records, List<St
                     "the last %d acknowledged commits are missing"
                             .formatted(position.sequence() - commitRecord.sequence()));
         }
-        return new ScanResult(commitRecord, records, problems);
+        return new ScanResult(commitRecord, read.records, problems);
     }
 
     boolean isIntact() {

@@ -27,28 +27,19 @@ public final class StoreSalvager {
         var problems = new ArrayList<String>();
         try (var directory = StoreDirectory.acquire(path, "")) {
             for (long fileNumber : candidates(directory, problems)) {
-                readFile(directory, fileNumber, visitor, problems);
-            }
-        }
-        return problems;
-    }
-
-    private static void readFile(
-            StoreDirectory directory,
-            long fileNumber,
-            Consumer<StoredRecord> visitor,
-            List<String> problems)
-            throws IOException {
-        try {
-            RecordFile file = RecordFile.open(directory, fileNumber);
-            try {
-                problems.addAll(file.read(visitor));
-            } finally {
-                file.closeImmediately();
+                RecordFile file = RecordFile.open(directory, fileNumber);
+                try {
+                    ScanResult scan = file.read();
+                    scan.records().forEach(visitor);
+                    problems.addAll(scan.problems());
+                } finally {
+                    file.closeImmediately();
+                }
             }
         } catch (CorruptStoreException corrupt) {
             problems.addAll(corrupt.problems());
         }
+        return problems;
     }
 
     /**
@@ -88,11 +79,9 @@ public final class StoreSalvager {
         try (var directory = StoreDirectory.acquire(path, "")) {
             long fileNumber = StoreDirectory.randomId();
             long sequence;
-            try (RecordFile file =
-                    RecordFile.create(
-                            directory.mvStoreName(fileNumber),
-                            CommitRecord.initial(fileNumber),
-                            new IoStats())) {
+            String name = directory.mvStoreName(fileNumber);
+            try (var file =
+                    RecordFile.create(name, CommitRecord.initial(fileNumber), new IoStats())) {
                 file.fill(records);
                 sequence = file.commitRecord().sequence();
             }

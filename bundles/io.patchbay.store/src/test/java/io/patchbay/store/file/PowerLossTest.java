@@ -57,7 +57,7 @@ class PowerLossTest {
     /** Manifest updates are not synced, so a crash may leave the initial manifest. */
     @Test
     void recoversRecordsWithStaleManifest() throws IOException {
-        RecordDirectory opened = RecordDirectory.open(directory, record -> {});
+        RecordDirectory opened = RecordDirectory.open(directory, "", record -> {});
         opened.commit(put("alice", "1"));
         opened.commit(put("bob", "2"));
         opened.closeImmediately();
@@ -71,7 +71,7 @@ class PowerLossTest {
 
     @Test
     void syncsManifestOfNewStore() throws IOException {
-        RecordDirectory opened = RecordDirectory.open(directory, record -> {});
+        RecordDirectory opened = RecordDirectory.open(directory, "", record -> {});
 
         // An unsynced update would be in only one of the two slots.
         byte[] manifest = Files.readAllBytes(directory.resolve(ManifestFile.FILE_NAME));
@@ -98,7 +98,7 @@ class PowerLossTest {
 
     @Test
     void rollsBackMultipleTornCommits() throws IOException {
-        RecordDirectory opened = RecordDirectory.open(directory, record -> {});
+        RecordDirectory opened = RecordDirectory.open(directory, "", record -> {});
         opened.commit(put("first", "whole"));
         ManifestFile.Position acknowledged = ManifestFile.read(directory).orElseThrow();
         opened.commit(put("second", "torn"));
@@ -115,7 +115,7 @@ class PowerLossTest {
     /** By default, MVStore auto-commits once enough uncommitted data has accumulated. */
     @Test
     void writesLargeCommitAsSingleChunk() throws IOException {
-        try (RecordDirectory opened = RecordDirectory.open(directory, record -> {})) {
+        try (RecordDirectory opened = RecordDirectory.open(directory, "", record -> {})) {
             long before = opened.ioStats().writes();
             opened.commit(put("small", "1"));
             long small = opened.ioStats().writes() - before;
@@ -216,6 +216,7 @@ class PowerLossTest {
         var actual = new HashMap<String, String>();
         RecordDirectory.open(
                         store,
+                        "",
                         record -> {
                             assertThat(record.isIntact()).isTrue();
                             actual.put(record.key(), text(record));
