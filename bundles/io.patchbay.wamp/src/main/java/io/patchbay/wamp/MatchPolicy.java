@@ -7,24 +7,9 @@ import java.util.Locale;
  * Options.match}).
  */
 public enum MatchPolicy {
-    EXACT {
-        @Override
-        public boolean matches(Uri pattern, Uri uri) {
-            return pattern.equals(uri);
-        }
-    },
-    PREFIX {
-        @Override
-        public boolean matches(Uri pattern, Uri uri) {
-            return uri.startsWith(pattern);
-        }
-    },
-    WILDCARD {
-        @Override
-        public boolean matches(Uri pattern, Uri uri) {
-            return uri.matchesWildcard(pattern);
-        }
-    };
+    EXACT,
+    PREFIX,
+    WILDCARD;
 
     private final String wireName = name().toLowerCase(Locale.ROOT);
 
@@ -47,7 +32,13 @@ public enum MatchPolicy {
     }
 
     /** Returns whether the pattern matches a concrete URI under this policy. */
-    public abstract boolean matches(Uri pattern, Uri uri);
+    public boolean matches(Uri pattern, Uri uri) {
+        return switch (this) {
+            case EXACT -> pattern.equals(uri);
+            case PREFIX -> uri.startsWith(pattern);
+            case WILDCARD -> uri.matchesWildcard(pattern);
+        };
+    }
 
     /** Returns the value used in {@code Options.match}. */
     public String wireName() {

@@ -25,17 +25,14 @@ public record ChannelBinding(@Nullable String kind, byte[] data) {
         if (kind == null) {
             return new ChannelBinding(null, new byte[0]);
         }
-        return request.connection()
-                .channelBinding(kind)
-                .filter(isSupported)
-                .map(data -> new ChannelBinding(kind, data))
-                .orElseThrow(
-                        () ->
-                                new InvalidOptionException(
-                                        "authextra.channel_binding",
-                                        kind,
-                                        "no value, or a type available on this connection: "
-                                                + request.connection().channelBindings()));
+        byte[] data = request.connection().channelBinding(kind).filter(isSupported).orElse(null);
+        if (data == null) {
+            String expected =
+                    "no value, or a type available on this connection: "
+                            + request.connection().channelBindings();
+            throw new InvalidOptionException("authextra.channel_binding", kind, expected);
+        }
+        return new ChannelBinding(kind, data);
     }
 
     /** Returns whether the client requested no channel binding. */

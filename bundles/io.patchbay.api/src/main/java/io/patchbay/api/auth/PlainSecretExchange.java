@@ -25,11 +25,9 @@ public record PlainSecretExchange(Function<String, CompletionStage<AuthOutcome>>
         if (!request.details().has("authid")) {
             throw new InvalidOptionException("authid", null, "a username");
         }
+        Principal principal = request.principal();
         return new PlainSecretExchange(
-                token ->
-                        request.principal()
-                                .verifyToken(kind, token, method)
-                                .thenApply(AuthOutcome::of));
+                token -> principal.verifyToken(kind, token, method).thenApply(AuthOutcome::of));
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -216,12 +217,10 @@ public final class ConfigReader {
 
     /** Returns a string, or empty if the key is absent. */
     public Optional<String> findString(String key) {
-        return Optional.ofNullable(value(key))
-                .map(
-                        field ->
-                                field instanceof Number || field instanceof Boolean
-                                        ? field.toString()
-                                        : get(key).asString());
+        Object field = value(key);
+        boolean isScalar = field instanceof Number || field instanceof Boolean;
+        return Optional.ofNullable(field)
+                .map(present -> isScalar ? present.toString() : get(key).asString());
     }
 
     /** Returns a string that must be one of the given choices. The first choice is the default. */
@@ -392,15 +391,12 @@ public final class ConfigReader {
             return new ConfigException(source, path, value, expected);
         }
         // Objects are not printed because they may contain secrets.
+        Predicate<Object> isContainer = item -> item instanceof Map || item instanceof List;
         String actual =
                 switch (value) {
                     case null -> "missing";
                     case Map<?, ?> unused -> "an object";
-                    case List<?> list
-                            when list.stream()
-                                    .anyMatch(
-                                            item -> item instanceof Map || item instanceof List) ->
-                            "an array";
+                    case List<?> list when list.stream().anyMatch(isContainer) -> "an array";
                     default -> ValueFormatter.format(value, MAX_VALUE_LENGTH);
                 };
         return error("is " + actual + ", expected " + expected);

@@ -41,15 +41,11 @@ public record HttpRequest(
             Map<String, List<String>> headers,
             byte[] body,
             ConnectionInfo connection) {
-        this(
-                method,
-                new TargetUri("http", "localhost", TargetUri.defaultPort("http"), path, ""),
-                path,
-                query,
-                headers,
-                body,
-                connection,
-                HttpExchange.NONE);
+        this(method, localTarget(path), path, query, headers, body, connection, HttpExchange.NONE);
+    }
+
+    private static TargetUri localTarget(String path) {
+        return new TargetUri("http", "localhost", TargetUri.defaultPort("http"), path, "");
     }
 
     /** Returns a copy with the given body. */

@@ -20,45 +20,25 @@ import java.util.Map;
  *
  * <p>The accessors throw a {@link WampException} that names the argument if it is missing or
  * invalid. Except for out-of-range integers, the message omits the value, which may be secret.
+ *
+ * @param caller the calling session
+ * @param realm the target realm, or the master realm for a router-wide procedure
+ * @param arguments the supplied positional arguments, by the names that the procedure declares
+ * @param keywords the unvalidated keyword arguments
  */
-public final class ManagementCall {
+public record ManagementCall(
+        Session caller, Uri realm, Map<String, Object> arguments, Map<String, Object> keywords) {
     private static final int MAX_PAGE_SIZE = 10_000;
     private static final String LIMIT = "limit";
 
-    private final Session caller;
-    private final Uri realm;
-    private final Map<String, Object> arguments;
-    private final Map<String, Object> keywords;
-
-    /**
-     * @param realm the target realm
-     * @param arguments the supplied positional arguments, by the names that the procedure declares
-     * @param keywords the keyword arguments
-     */
-    public ManagementCall(
-            Session caller,
-            Uri realm,
-            Map<String, Object> arguments,
-            Map<String, Object> keywords) {
-        this.caller = caller;
-        this.realm = realm;
-        this.arguments = arguments;
-        this.keywords = keywords;
+    public ManagementCall {
+        arguments = Collections.unmodifiableMap(arguments);
     }
 
-    /** Returns the calling session. */
-    public Session caller() {
-        return caller;
-    }
-
-    /** Returns the target realm, or the master realm for a router-wide procedure. */
-    public Uri realm() {
-        return realm;
-    }
-
-    /** Returns the supplied positional arguments by name. */
-    public Map<String, Object> arguments() {
-        return Collections.unmodifiableMap(arguments);
+    /** Returns a description that omits the arguments, which may be secret. */
+    @Override
+    public String toString() {
+        return "ManagementCall[realm=" + realm + "]";
     }
 
     /** Returns whether a positional argument was supplied and is not {@code null}. */
@@ -81,16 +61,18 @@ public final class ManagementCall {
 
     /** Returns a positional argument that is a session, registration or subscription ID. */
     public long idArg(String argument) {
-        return switch (arguments.get(argument)) {
-            case Long id when id >= 1 && id <= Ids.MAX -> id;
-            case Long id ->
-                    throw ManagementError.exception(
-                            ManagementError.INVALID_VALUE,
-                            "argument '%s' is %d, expected 1 to %d"
-                                    .formatted(argument, id, Ids.MAX),
-                            argument);
-            case null, default -> throw invalidArg(argument, "an id");
-        };
+        if (!(arguments.get(argument) instanceof Long id)) {
+            throw invalidArg(argument, "an id");
+        }
+        return checkRange("argument", argument, id, Ids.MAX);
+    }
+
+    private static long checkRange(String kind, String name, long value, long max) {
+        if (value < 1 || value > max) {
+            String text = "%s '%s' is %d, expected 1 to %d".formatted(kind, name, value, max);
+            throw ManagementError.exception(ManagementError.INVALID_VALUE, text, name);
+        }
+        return value;
     }
 
     /** Returns a positional argument that is a list of strings or a single string. */
@@ -127,11 +109,6 @@ public final class ManagementCall {
         };
     }
 
-    /** Returns the unvalidated keyword arguments. */
-    public Map<String, Object> keywords() {
-        return keywords;
-    }
-
     /** Returns a boolean keyword argument, or {@code false} if it was omitted. */
     public boolean booleanKwarg(String keyword) {
         return switch (keywords.get(keyword)) {
@@ -164,13 +141,7 @@ public final class ManagementCall {
         if (number == null) {
             throw invalidKwarg(keyword, "an integer from 1 to " + max);
         }
-        if (number < 1 || number > max) {
-            throw ManagementError.exception(
-                    ManagementError.INVALID_VALUE,
-                    "keyword argument '%s' is %d, expected 1 to %d".formatted(keyword, number, max),
-                    keyword);
-        }
-        return number;
+        return checkRange("keyword argument", keyword, number, max);
     }
 
     /**
@@ -200,21 +171,16 @@ public final class ManagementCall {
     }
 
     private static WampException invalidKwarg(String keyword, String expected) {
-        return ManagementError.exception(
-                ManagementError.INVALID_DATATYPE,
-                "keyword argument '" + keyword + "' is not " + expected,
-                keyword);
+        String text = "keyword argument '" + keyword + "' is not " + expected;
+        return ManagementError.exception(ManagementError.INVALID_DATATYPE, text, keyword);
     }
 
     private WampException invalidArg(String argument, String expected) {
-        return has(argument)
-                ? ManagementError.exception(
-                        ManagementError.INVALID_DATATYPE,
-                        "argument '" + argument + "' is not " + expected,
-                        argument)
-                : ManagementError.exception(
-                        ManagementError.MISSING_REQUIRED_VALUE,
-                        "argument '" + argument + "' is missing, expected " + expected,
-                        argument);
+        if (has(argument)) {
+            String text = "argument '" + argument + "' is not " + expected;
+            return ManagementError.exception(ManagementError.INVALID_DATATYPE, text, argument);
+        }
+        String text = "argument '" + argument + "' is missing, expected " + expected;
+        return ManagementError.exception(ManagementError.MISSING_REQUIRED_VALUE, text, argument);
     }
 }

@@ -62,7 +62,7 @@ final class TableCodec implements MessageCodec {
         int type = reader.field(root, MessageSchema.TYPE);
         int message = reader.field(root, MessageSchema.MESSAGE);
         if (type == ABSENT || message == ABSENT) {
-            throw new MalformedDocumentException("no message", root);
+            throw new MalformedDocumentException("the root table contains no WAMP message", root);
         }
         int code = (int) reader.readUnsigned(type, 1);
         MessageSchema schema = WampSchema.of(code);

@@ -218,7 +218,8 @@ final class ListCodec implements MessageCodec {
         boolean isPresent = reader.hasNext();
         Dict dict = isPresent ? dictValue() : Dict.EMPTY;
         if (isPresent && reader.hasNext()) {
-            throw new ProtocolViolationException("elements follow details");
+            throw new ProtocolViolationException(
+                    "the message has unexpected elements after Details");
         }
         reader.end();
         return dict;
@@ -301,7 +302,8 @@ final class ListCodec implements MessageCodec {
         }
         int kwargsEnd = reader.position();
         if (reader.hasNext()) {
-            throw new ProtocolViolationException("elements follow ArgumentsKw");
+            throw new ProtocolViolationException(
+                    "the message has unexpected elements after ArgumentsKw");
         }
         Payload payload = endPayload(start, 2);
         if (hasNullKwargs) {

@@ -314,7 +314,7 @@ class ListCodecTest {
         void rejectsElementsAfterKwargs() {
             assertViolation(
                     List.of(70, 1, EMPTY_MAP, List.of(), EMPTY_MAP, 1),
-                    "elements follow ArgumentsKw");
+                    "the message has unexpected elements after ArgumentsKw");
         }
 
         @Test
