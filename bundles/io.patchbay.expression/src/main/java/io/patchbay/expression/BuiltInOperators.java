@@ -1,5 +1,13 @@
 package io.patchbay.expression;
 
+import static io.patchbay.expression.ValueConversions.asKey;
+import static io.patchbay.expression.ValueConversions.asList;
+import static io.patchbay.expression.ValueConversions.asMap;
+import static io.patchbay.expression.ValueConversions.asNumber;
+import static io.patchbay.expression.ValueConversions.asString;
+import static io.patchbay.expression.ValueConversions.narrow;
+import static io.patchbay.expression.ValueConversions.typeMismatch;
+
 import io.patchbay.expression.Operator.Function;
 import io.patchbay.expression.Operator.InvalidOperandException;
 
@@ -18,7 +26,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
@@ -29,28 +36,16 @@ final class BuiltInOperators {
     private static final Map<String, Operator> BY_NAME = new TreeMap<>();
 
     static {
-        registerUnary(
-                "integer",
-                value -> ValueConversions.narrow(ValueConversions.asNumber(value).toBigInteger()));
-        registerUnary("float", value -> ValueConversions.asNumber(value).doubleValue());
+        registerUnary("integer", value -> narrow(asNumber(value).toBigInteger()));
+        registerUnary("float", value -> asNumber(value).doubleValue());
         registerUnary("boolean", BuiltInOperators::bool);
         registerUnary("string", ValueConversions::asString);
         registerUnary("abs", BuiltInOperators::abs);
-        registerUnary(
-                "head",
-                value ->
-                        ValueConversions.asList(value).isEmpty()
-                                ? ""
-                                : ValueConversions.asList(value).getFirst());
-        registerUnary(
-                "last",
-                value ->
-                        ValueConversions.asList(value).isEmpty()
-                                ? ""
-                                : ValueConversions.asList(value).getLast());
-        registerUnary("tail", value -> tail(ValueConversions.asList(value)));
-        registerUnary("length", value -> (long) ValueConversions.asList(value).size());
-        registerUnary("size", value -> (long) ValueConversions.asMap(value).size());
+        registerUnary("head", value -> asList(value).isEmpty() ? "" : asList(value).getFirst());
+        registerUnary("last", value -> asList(value).isEmpty() ? "" : asList(value).getLast());
+        registerUnary("tail", value -> tail(asList(value)));
+        registerUnary("length", value -> (long) asList(value).size());
+        registerUnary("size", value -> (long) asMap(value).size());
         registerUnary("min", value -> minimum(value, VALUE_ORDER));
         registerUnary("max", value -> minimum(value, VALUE_ORDER.reversed()));
         registerUnary("base64:encode", BuiltInOperators::encode);
@@ -64,20 +59,9 @@ final class BuiltInOperators {
         registerUnary("not", value -> !bool(value));
         register("and", 1, 1, (value, args) -> bool(value) && bool(args.getFirst()));
         register("or", 1, 1, (value, args) -> bool(value) || bool(args.getFirst()));
+        register("has", 1, 1, (map, args) -> asMap(map).containsKey(asKey(args.getFirst())));
         register(
-                "has",
-                1,
-                1,
-                (map, args) ->
-                        ValueConversions.asMap(map)
-                                .containsKey(ValueConversions.asKey(args.getFirst())));
-        register(
-                "equals",
-                1,
-                1,
-                (value, args) ->
-                        ValueConversions.asString(value)
-                                .equals(ValueConversions.asString(args.getFirst())));
+                "equals", 1, 1, (value, args) -> asString(value).equals(asString(args.getFirst())));
         register("greater", 1, 1, (value, args) -> compareNumbers(value, args.getFirst()) > 0);
         register("less", 1, 1, (value, args) -> compareNumbers(value, args.getFirst()) < 0);
         BY_NAME.put("random", new Operator("random", 1, 1, false, BuiltInOperators::random));
@@ -85,8 +69,8 @@ final class BuiltInOperators {
 
     private BuiltInOperators() {}
 
-    static Optional<Operator> named(String name) {
-        return Optional.ofNullable(BY_NAME.get(name));
+    static @Nullable Operator named(String name) {
+        return BY_NAME.get(name);
     }
 
     static Set<String> names() {
@@ -107,28 +91,24 @@ final class BuiltInOperators {
     }
 
     private static int compareNumbers(@Nullable Object left, @Nullable Object right) {
-        return ValueConversions.asNumber(left).compareTo(ValueConversions.asNumber(right));
+        return asNumber(left).compareTo(asNumber(right));
     }
 
     private static boolean bool(@Nullable Object value) {
-        return switch (ValueConversions.asString(value)) {
+        return switch (asString(value)) {
             case "true", "1" -> true;
             case "false", "0" -> false;
-            default -> ValueConversions.typeMismatch("true, false, 1 or 0", value);
+            default -> typeMismatch("true, false, 1 or 0", value);
         };
     }
 
     private static Object abs(@Nullable Object value) {
         BigDecimal magnitude =
-                value instanceof Number
-                        ? ValueConversions.asNumber(value).abs()
-                        : ValueConversions.typeMismatch("a number", value);
-        boolean isFloatingPoint = value instanceof Double || value instanceof Float;
-        return isFloatingPoint
-                ? (Object) magnitude.doubleValue()
-                : value instanceof BigDecimal
-                        ? magnitude
-                        : ValueConversions.narrow(magnitude.toBigInteger());
+                value instanceof Number ? asNumber(value).abs() : typeMismatch("a number", value);
+        if (value instanceof Double || value instanceof Float) {
+            return magnitude.doubleValue();
+        }
+        return value instanceof BigDecimal ? magnitude : narrow(magnitude.toBigInteger());
     }
 
     private static List<?> tail(List<?> list) {
@@ -136,7 +116,7 @@ final class BuiltInOperators {
     }
 
     private static Object minimum(@Nullable Object value, Comparator<Object> order) {
-        List<?> list = ValueConversions.asList(value);
+        List<?> list = asList(value);
         if (list.contains(null)) {
             throw new InvalidOperandException(
                     "expected numbers or strings, but the list contains null");
@@ -150,9 +130,7 @@ final class BuiltInOperators {
         if (isNumber != right instanceof Number) {
             return isNumber ? -1 : 1;
         }
-        return isNumber
-                ? ValueConversions.asNumber(left).compareTo(ValueConversions.asNumber(right))
-                : ValueConversions.asKey(left).compareTo(ValueConversions.asKey(right));
+        return isNumber ? compareNumbers(left, right) : asKey(left).compareTo(asKey(right));
     }
 
     private static String encode(@Nullable Object value) {
@@ -160,7 +138,7 @@ final class BuiltInOperators {
                 switch (value) {
                     case byte[] binary -> binary;
                     case String text -> text.getBytes(StandardCharsets.UTF_8);
-                    case null, default -> ValueConversions.typeMismatch("text", value);
+                    case null, default -> typeMismatch("text", value);
                 };
         return Base64.getEncoder().encodeToString(bytes);
     }
@@ -171,7 +149,7 @@ final class BuiltInOperators {
     private static Object decode(@Nullable Object value) {
         byte[] bytes;
         try {
-            bytes = Base64.getDecoder().decode(ValueConversions.asKey(value));
+            bytes = Base64.getDecoder().decode(asKey(value));
         } catch (IllegalArgumentException e) {
             throw new InvalidOperandException("the string is not valid Base64");
         }
@@ -183,25 +161,22 @@ final class BuiltInOperators {
     }
 
     private static int intInRange(@Nullable Object argument, int min, int max) {
-        BigInteger number = ValueConversions.asNumber(argument).toBigInteger();
+        BigInteger number = asNumber(argument).toBigInteger();
         if (number.compareTo(BigInteger.valueOf(min)) < 0
                 || number.compareTo(BigInteger.valueOf(max)) > 0) {
             throw new InvalidOperandException(
-                    ValueConversions.asString(argument)
-                            + " is out of range for a list of "
-                            + max
-                            + " items");
+                    asString(argument) + " is out of range for a list of " + max + " items");
         }
         return number.intValue();
     }
 
     private static @Nullable Object nth(@Nullable Object value, List<@Nullable Object> args) {
-        List<?> list = ValueConversions.asList(value);
+        List<?> list = asList(value);
         return list.get(intInRange(args.getFirst(), 1, list.size()) - 1);
     }
 
     private static Object random(@Nullable Object value, List<@Nullable Object> args) {
-        var list = new ArrayList<@Nullable Object>(ValueConversions.asList(value));
+        var list = new ArrayList<@Nullable Object>(asList(value));
         int sampleSize = intInRange(args.getFirst(), 0, list.size());
         for (int i = 0; i < sampleSize; i++) {
             Collections.swap(list, i, ThreadLocalRandom.current().nextInt(i, list.size()));
@@ -210,9 +185,9 @@ final class BuiltInOperators {
     }
 
     private static @Nullable Object get(@Nullable Object value, List<@Nullable Object> args) {
-        Map<?, ?> map = ValueConversions.asMap(value);
-        String key = ValueConversions.asKey(args.getFirst());
-        if (map.get(key) != null || map.containsKey(key)) {
+        Map<?, ?> map = asMap(value);
+        String key = asKey(args.getFirst());
+        if (map.containsKey(key)) {
             return map.get(key);
         }
         if (args.size() == 1) {
@@ -222,10 +197,8 @@ final class BuiltInOperators {
     }
 
     private static Object put(@Nullable Object value, List<@Nullable Object> args) {
-        var map =
-                new LinkedHashMap<@Nullable Object, @Nullable Object>(
-                        ValueConversions.asMap(value));
-        map.put(ValueConversions.asKey(args.getFirst()), args.get(1));
+        var map = new LinkedHashMap<@Nullable Object, @Nullable Object>(asMap(value));
+        map.put(asKey(args.getFirst()), args.get(1));
         return map;
     }
 
@@ -239,17 +212,15 @@ final class BuiltInOperators {
         }
         var map =
                 new LinkedHashMap<@Nullable Object, @Nullable Object>(
-                        ValueConversions.asMap("_".equals(left) ? value : left));
-        map.putAll(ValueConversions.asMap("_".equals(right) ? value : right));
+                        asMap("_".equals(left) ? value : left));
+        map.putAll(asMap("_".equals(right) ? value : right));
         return map;
     }
 
     private static Object filterKeys(
             @Nullable Object value, List<@Nullable Object> args, boolean keep) {
-        var names = new HashSet<@Nullable Object>(ValueConversions.asList(args.getFirst()));
-        var map =
-                new LinkedHashMap<@Nullable Object, @Nullable Object>(
-                        ValueConversions.asMap(value));
+        var names = new HashSet<@Nullable Object>(asList(args.getFirst()));
+        var map = new LinkedHashMap<@Nullable Object, @Nullable Object>(asMap(value));
         map.keySet().removeIf(name -> names.contains(name) != keep);
         return map;
     }

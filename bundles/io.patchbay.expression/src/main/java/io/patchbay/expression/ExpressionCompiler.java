@@ -168,12 +168,11 @@ public final class ExpressionCompiler {
             depth++;
         }
         ExpressionNode node = compileValue(value, "");
-        return depth == names.size()
-                ? node
-                : ExpressionParser.foldConstants(
-                        new ExpressionNode.FieldAccess(
-                                node, names.subList(depth, names.size()), path),
-                        List.of(node));
+        if (depth == names.size()) {
+            return node;
+        }
+        var field = new ExpressionNode.FieldAccess(node, names.subList(depth, names.size()), path);
+        return ExpressionParser.foldConstants(field, List.of(node));
     }
 
     private CompileException unknownName(List<String> names, Map<?, ?> scope) {

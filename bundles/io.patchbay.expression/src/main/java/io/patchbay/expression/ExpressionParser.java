@@ -5,7 +5,6 @@ import io.patchbay.expression.ExpressionNode.Constant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /** A recursive-descent parser for one string that contains expression tags. */
 final class ExpressionParser {
@@ -72,9 +71,8 @@ final class ExpressionParser {
     private ExpressionNode interpolation(int start, int end) throws CompileException {
         var parts = new ArrayList<ExpressionNode>();
         position = start;
-        for (int next = text.indexOf(OPEN, position);
-                next >= 0;
-                next = text.indexOf(OPEN, position)) {
+        while (text.indexOf(OPEN, position) >= 0) {
+            int next = text.indexOf(OPEN, position);
             parts.add(new Constant(text.substring(position, next), 1));
             position = next;
             parts.add(tag());
@@ -122,14 +120,14 @@ final class ExpressionParser {
         }
         int start = position;
         String name = word("an operator");
-        Optional<Operator> found = BuiltInOperators.named(name);
+        Operator operator = BuiltInOperators.named(name);
         List<ExpressionNode> arguments = accept("(") ? list(")") : List.of();
-        if (found.isEmpty()) {
+        if (operator == null) {
             position = start;
             throw syntaxError(
                     "unknown operator '" + name + "', expected one of " + BuiltInOperators.names());
         }
-        Operator operator = found.get();
+
         if (arguments.size() < operator.minArgs() || arguments.size() > operator.maxArgs()) {
             position = start;
             throw syntaxError(

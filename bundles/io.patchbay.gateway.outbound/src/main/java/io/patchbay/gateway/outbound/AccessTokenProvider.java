@@ -4,7 +4,6 @@ import io.patchbay.api.session.WampException;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.support.http.BoundedHttpClient;
-import io.patchbay.support.http.PercentEncoding;
 import io.patchbay.support.secret.SecretReferences;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.WampError;
@@ -21,7 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Fetches a service's access token on demand and caches it until shortly before it expires.
@@ -31,14 +30,14 @@ final class AccessTokenProvider {
     private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(30);
     private static final int MAX_RESPONSE_BYTES = 1 << 20;
 
-    /** A pending or fetched token and its expiry time. */
-    private record CachedToken(CompletableFuture<String> token, long[] expiryNanos) {}
+    /** A fetched token and its expiry time. */
+    private record Token(String value, long expiryNanos) {}
 
     private final BoundedHttpClient client;
     private final ServiceSpec.Auth auth;
     private final SecretReferences secrets;
     private final Map<String, String> variables = new LinkedHashMap<>();
-    private @Nullable CachedToken current;
+    private @Nullable CompletableFuture<Token> current;
 
     /**
      * Resolves the variables and validates the token request.
@@ -60,22 +59,21 @@ final class AccessTokenProvider {
     }
 
     CompletionStage<RequestCredential> credential() {
+        ServiceSpec.Apply apply = auth.apply();
+        boolean isHeader = apply.placement() == ServiceSpec.Placement.HEADER;
+        String format = expandVariables(apply.format());
         CompletionStage<String> token =
                 auth.fetch().map(this::token).orElse(CompletableFuture.completedStage(""));
         return token.thenApply(
                 text ->
                         new RequestCredential(
-                                auth.apply().placement() == ServiceSpec.Placement.HEADER,
-                                auth.apply().name(),
-                                expandVariables(auth.apply().format()).replace("{{token}}", text)));
+                                isHeader, apply.name(), format.replace("{{token}}", text)));
     }
 
     private String resolve(String key, @Nullable String text) {
+        String error = "the secret referenced by '" + key + "' was not found";
         return secrets.resolve(String.valueOf(text))
-                .orElseThrow(
-                        () ->
-                                new IllegalArgumentException(
-                                        "the secret referenced by '" + key + "' was not found"));
+                .orElseThrow(() -> new IllegalArgumentException(error));
     }
 
     private String expandVariables(String text) {
@@ -87,21 +85,19 @@ final class AccessTokenProvider {
     }
 
     private synchronized CompletionStage<String> token(ServiceSpec.Fetch fetch) {
-        CachedToken cached = current;
-        boolean isUsable =
-                cached != null
-                        && !cached.token.isCompletedExceptionally()
-                        && (!cached.token.isDone()
-                                || cached.expiryNanos[0] - System.nanoTime()
-                                        > auth.cache().refreshMargin().toNanos());
-        if (isUsable && cached != null) {
-            return cached.token;
+        if (current == null || (current.isDone() && needsRefresh(current))) {
+            current =
+                    client.send(buildTokenRequest(fetch), FETCH_TIMEOUT, MAX_RESPONSE_BYTES)
+                            .handle((response, failure) -> parseToken(fetch, response));
         }
-        var next = new CachedToken(new CompletableFuture<>(), new long[1]);
-        current = next;
-        client.send(buildTokenRequest(fetch), FETCH_TIMEOUT, MAX_RESPONSE_BYTES)
-                .whenComplete((response, failure) -> handleTokenResponse(fetch, next, response));
-        return next.token;
+        // Canceling the stage of one call must not abort the token request that calls share.
+        return current.minimalCompletionStage().thenApply(Token::value);
+    }
+
+    private boolean needsRefresh(CompletableFuture<Token> fetched) {
+        long marginNanos = auth.cache().refreshMargin().toNanos();
+        return fetched.isCompletedExceptionally()
+                || fetched.join().expiryNanos - System.nanoTime() <= marginNanos;
     }
 
     /** Discards the cached token after the service has rejected it. */
@@ -109,36 +105,31 @@ final class AccessTokenProvider {
         current = null;
     }
 
-    private void handleTokenResponse(
-            ServiceSpec.Fetch fetch, CachedToken next, @Nullable HttpResponse<byte[]> response) {
-        try {
-            if (response == null || response.statusCode() / 100 != 2) {
-                throw new IllegalStateException(
-                        response == null
-                                ? "no response from the token endpoint"
-                                : "the token endpoint returned HTTP status "
-                                        + response.statusCode());
-            }
-            Object json = Json.readUntrusted(response.body());
-            Object token = valueAtPath(json, fetch.tokenPath());
-            if (!(token instanceof String text)) {
-                throw new IllegalStateException("the response does not contain a token");
-            }
-            Object seconds = valueAtPath(json, fetch.expiresInPath());
-            long nanos =
-                    seconds instanceof Number number
-                            ? Duration.ofSeconds(number.longValue()).toNanos()
-                            : auth.cache().defaultTtl().toNanos();
-            next.expiryNanos[0] = System.nanoTime() + nanos;
-            next.token.complete(text);
-        } catch (InvalidJsonException | IllegalStateException e) {
-            next.token.completeExceptionally(
-                    new WampException(
-                            WampError.UNAVAILABLE,
-                            Payload.of(
-                                    "failed to obtain an access token for the service: "
-                                            + e.getMessage())));
+    private Token parseToken(ServiceSpec.Fetch fetch, @Nullable HttpResponse<byte[]> response) {
+        if (response == null) {
+            throw unavailable("no response from the token endpoint");
         }
+        if (response.statusCode() / 100 != 2) {
+            throw unavailable("the token endpoint returned HTTP status " + response.statusCode());
+        }
+        try {
+            Object json = Json.readUntrusted(response.body());
+            if (!(valueAtPath(json, fetch.tokenPath()) instanceof String token)) {
+                throw unavailable("the response does not contain a token");
+            }
+            Duration ttl =
+                    valueAtPath(json, fetch.expiresInPath()) instanceof Number seconds
+                            ? Duration.ofSeconds(seconds.longValue())
+                            : auth.cache().defaultTtl();
+            return new Token(token, System.nanoTime() + TimeUnit.NANOSECONDS.convert(ttl));
+        } catch (InvalidJsonException e) {
+            throw unavailable(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static WampException unavailable(String reason) {
+        String message = "failed to obtain an access token for the service: " + reason;
+        return new WampException(WampError.UNAVAILABLE, Payload.of(message));
     }
 
     private static @Nullable Object valueAtPath(@Nullable Object value, String path) {
@@ -156,10 +147,8 @@ final class AccessTokenProvider {
                 .forEach((key, text) -> request.header(key, expandVariables(resolve(key, text))));
         if (fetch.basicAuth().isPresent()) {
             ServiceSpec.BasicAuth basic = fetch.basicAuth().get();
-            String pair =
-                    expandVariables(
-                            resolve("basic_auth", basic.username() + ":" + basic.password()));
-            byte[] bytes = pair.getBytes(StandardCharsets.UTF_8);
+            String pair = resolve("basic_auth", basic.username() + ":" + basic.password());
+            byte[] bytes = expandVariables(pair).getBytes(StandardCharsets.UTF_8);
             request.header("authorization", "Basic " + Base64.getEncoder().encodeToString(bytes));
         }
         var body = new LinkedHashMap<String, String>();
@@ -168,7 +157,7 @@ final class AccessTokenProvider {
                 switch (fetch.bodyEncoding()) {
                     case FORM -> {
                         request.header("content-type", "application/x-www-form-urlencoded");
-                        yield HttpRequest.BodyPublishers.ofString(encodeForm(body));
+                        yield HttpRequest.BodyPublishers.ofString(FormEncoding.encode(body));
                     }
                     case JSON -> {
                         request.header("content-type", "application/json");
@@ -177,15 +166,5 @@ final class AccessTokenProvider {
                     case NONE -> HttpRequest.BodyPublishers.noBody();
                 };
         return request.method(fetch.method().name(), content).build();
-    }
-
-    private static String encodeForm(Map<String, String> fields) {
-        return fields.entrySet().stream()
-                .map(
-                        field ->
-                                PercentEncoding.encode(field.getKey())
-                                        + "="
-                                        + PercentEncoding.encode(field.getValue()))
-                .collect(Collectors.joining("&"));
     }
 }

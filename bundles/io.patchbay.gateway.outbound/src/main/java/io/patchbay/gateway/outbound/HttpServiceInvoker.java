@@ -1,5 +1,6 @@
 package io.patchbay.gateway.outbound;
 
+
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;
@@ -8,7 +9,6 @@ import io.patchbay.gateway.outbound.ServiceSpec.Procedure;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.support.http.BoundedHttpClient;
-import io.patchbay.support.http.PercentEncoding;
 import io.patchbay.support.http.ResponseTooLargeException;
 import io.patchbay.support.retry.Backoff;
 import io.patchbay.support.secret.SecretReferences;
@@ -25,7 +25,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,9 +33,9 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
 /**
@@ -67,7 +66,7 @@ final class HttpServiceInvoker {
     private final ServiceSpec service;
     private final String baseUrl;
     private final Optional<AccessTokenProvider> tokenProvider;
-    private final AtomicInteger inFlight = new AtomicInteger();
+    private final Semaphore permits;
 
     HttpServiceInvoker(BoundedHttpClient client, ServiceSpec service, SecretReferences secrets) {
         this.client = client;
@@ -75,33 +74,30 @@ final class HttpServiceInvoker {
         this.tokenProvider =
                 service.auth().map(auth -> new AccessTokenProvider(client, auth, secrets));
         this.baseUrl = service.url();
+        this.permits = new Semaphore(service.pool().size());
     }
 
     LocalSession.CallHandler handler(Procedure procedure) {
-        ServicePathTemplate path = ServicePathTemplate.parse(procedure.path());
-        return (details, payload) -> invoke(procedure, path, payload);
+        return (details, payload) -> invoke(procedure, payload);
     }
 
-    private CompletionStage<Payload> invoke(
-            Procedure procedure, ServicePathTemplate path, Payload payload) {
-        if (inFlight.incrementAndGet() > service.pool().size()) {
-            inFlight.decrementAndGet();
-            throw new WampException(
+    private CompletionStage<Payload> invoke(Procedure procedure, Payload payload) {
+        if (!permits.tryAcquire()) {
+            throw failure(
                     ManagementError.TOO_MANY_REQUESTS,
-                    Payload.of("too many concurrent requests to the service"));
+                    "too many concurrent requests to the service");
         }
         try {
-            var request =
-                    new PendingRequest(procedure, path, new LinkedHashMap<>(payload.kwargs()));
-            CompletableFuture<Payload> future = send(request, 0, true).toCompletableFuture();
+            var request = new PendingRequest(procedure, new LinkedHashMap<>(payload.kwargs()));
+            CompletableFuture<Payload> future = request.send().toCompletableFuture();
             future.whenComplete(
                     (done, failure) -> {
-                        inFlight.decrementAndGet();
-                        request.finish();
+                        permits.release();
+                        request.finished.complete(null);
                     });
             return future;
         } catch (RuntimeException e) {
-            inFlight.decrementAndGet();
+            permits.release();
             throw e;
         }
     }
@@ -117,29 +113,69 @@ final class HttpServiceInvoker {
         private final byte[] body;
         private final CompletableFuture<?> finished = new CompletableFuture<>();
 
-        PendingRequest(
-                Procedure procedure, ServicePathTemplate template, Map<String, Object> arguments) {
+        private int retryCount;
+        private boolean mayRefreshToken = true;
+
+        PendingRequest(Procedure procedure, Map<String, Object> arguments) {
             headers = parseHeaders(arguments.remove(HEADERS));
             method = procedure.method().name();
-            String path = baseUrl + template.expand(arguments);
+            String path = baseUrl + new ServicePathTemplate(procedure.path()).expand(arguments);
             boolean hasBody = !METHODS_WITHOUT_BODY.contains(method);
             uri = hasBody ? path : withQuery(path, arguments);
             body = hasBody ? Json.write(arguments) : new byte[0];
         }
 
-        CompletableFuture<HttpResponse<byte[]>> send(RequestCredential credential) {
+        /** Makes one attempt, and further ones as needed. Attempts never overlap. */
+        CompletionStage<Payload> send() {
+            return tokenProvider
+                    .map(AccessTokenProvider::credential)
+                    .orElseGet(() -> CompletableFuture.completedStage(RequestCredential.NONE))
+                    .thenCompose(this::exchange)
+                    .handle(this::retryOrComplete)
+                    .thenCompose(next -> next);
+        }
+
+        private CompletableFuture<HttpResponse<byte[]>> exchange(RequestCredential credential) {
             if (finished.isDone()) {
                 throw new CancellationException();
             }
-            CompletableFuture<HttpResponse<byte[]>> future =
-                    client.send(
-                            buildRequest(this, credential), service.timeout(), MAX_RESPONSE_BYTES);
-            finished.whenComplete((ignored, failure) -> future.cancel(true));
-            return future;
+            HttpRequest request;
+            try {
+                request = toHttpRequest(credential);
+            } catch (IllegalArgumentException e) {
+                throw failure(
+                        WampError.INVALID_ARGUMENT, "invalid request header: " + e.getMessage());
+            }
+            var response = client.send(request, service.timeout(), MAX_RESPONSE_BYTES);
+            finished.whenComplete((ignored, failure) -> response.cancel(true));
+            return response;
         }
 
-        void finish() {
-            finished.complete(null);
+        private CompletionStage<Payload> retryOrComplete(
+                @Nullable HttpResponse<byte[]> response, @Nullable Throwable failure) {
+            int status = response == null ? 0 : response.statusCode();
+            if (mayRefreshToken && (status == 401 || status == 403) && tokenProvider.isPresent()) {
+                mayRefreshToken = false;
+                tokenProvider.get().invalidate();
+                return send();
+            }
+            Throwable cause = WampException.unwrap(failure);
+            boolean isTransient =
+                    response == null
+                            ? isConnectionFailure(cause)
+                            : TRANSIENT_STATUSES.contains(status);
+            if (isTransient
+                    && retryCount < service.retries()
+                    && IDEMPOTENT_METHODS.contains(method)) {
+                long delayNanos = BACKOFF.jitteredDelayNanos(++retryCount);
+                var afterDelay =
+                        CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS);
+                return CompletableFuture.supplyAsync(this::send, afterDelay)
+                        .thenCompose(next -> next);
+            }
+            return response == null
+                    ? CompletableFuture.failedStage(toWampException(cause))
+                    : toResult(response);
         }
 
         private HttpRequest toHttpRequest(RequestCredential credential) {
@@ -161,91 +197,24 @@ final class HttpServiceInvoker {
 
     private static Map<String, String> parseHeaders(@Nullable Object argument) {
         var headers = new LinkedHashMap<String, String>();
-        if (argument instanceof Map<?, ?> map) {
-            map.forEach(
-                    (key, value) -> {
-                        String name = String.valueOf(key);
-                        if (RESTRICTED_HEADER.matcher(name).matches()) {
-                            throw failure(
-                                    WampError.INVALID_ARGUMENT,
-                                    "header '" + name + "' cannot be set by the caller");
-                        }
-                        if (value != null) {
-                            headers.put(name, value.toString());
-                        }
-                    });
+        Map<?, ?> given = argument instanceof Map<?, ?> map ? map : Map.of();
+        for (Map.Entry<?, ?> header : given.entrySet()) {
+            String name = String.valueOf(header.getKey());
+            if (RESTRICTED_HEADER.matcher(name).matches()) {
+                String message = "header '" + name + "' cannot be set by the caller";
+                throw failure(WampError.INVALID_ARGUMENT, message);
+            }
+            if (header.getValue() != null) {
+                headers.put(name, header.getValue().toString());
+            }
         }
         return headers;
     }
 
-    /** Appends query parameters to a URI, omitting {@code null} values. */
+    /** Appends query parameters to a URI. */
     private static String withQuery(String uri, Map<String, ?> parameters) {
-        var query = new StringBuilder(uri);
-        parameters.forEach(
-                (name, value) -> {
-                    List<?> values =
-                            value instanceof List<?> list ? list : Collections.singletonList(value);
-                    for (Object element : values) {
-                        if (element != null) {
-                            query.append(query.indexOf("?") < 0 ? '?' : '&')
-                                    .append(PercentEncoding.encode(name))
-                                    .append('=')
-                                    .append(PercentEncoding.encode(element.toString()));
-                        }
-                    }
-                });
-        return query.toString();
-    }
-
-    private CompletionStage<Payload> send(
-            PendingRequest pending, int retryCount, boolean mayRefreshToken) {
-        return tokenProvider
-                .map(AccessTokenProvider::credential)
-                .orElseGet(() -> CompletableFuture.completedStage(RequestCredential.NONE))
-                .thenCompose(pending::send)
-                .handle(
-                        (response, failure) ->
-                                retryOrComplete(
-                                        pending, retryCount, mayRefreshToken, response, failure))
-                .thenCompose(next -> next);
-    }
-
-    private static HttpRequest buildRequest(PendingRequest pending, RequestCredential credential) {
-        try {
-            return pending.toHttpRequest(credential);
-        } catch (IllegalArgumentException e) {
-            throw failure(WampError.INVALID_ARGUMENT, "invalid request header: " + e.getMessage());
-        }
-    }
-
-    private CompletionStage<Payload> retryOrComplete(
-            PendingRequest pending,
-            int retryCount,
-            boolean mayRefreshToken,
-            @Nullable HttpResponse<byte[]> response,
-            @Nullable Throwable failure) {
-        int status = response == null ? 0 : response.statusCode();
-        if (mayRefreshToken && (status == 401 || status == 403) && tokenProvider.isPresent()) {
-            tokenProvider.get().invalidate();
-            return send(pending, retryCount, false);
-        }
-        Throwable cause = WampException.unwrap(failure);
-        boolean isTransient =
-                TRANSIENT_STATUSES.contains(status)
-                        || (response == null && isConnectionFailure(cause));
-        if (isTransient
-                && retryCount < service.retries()
-                && IDEMPOTENT_METHODS.contains(pending.method)) {
-            return CompletableFuture.supplyAsync(
-                            () -> send(pending, retryCount + 1, mayRefreshToken),
-                            CompletableFuture.delayedExecutor(
-                                    BACKOFF.jitteredDelayNanos(retryCount + 1),
-                                    TimeUnit.NANOSECONDS))
-                    .thenCompose(sent -> sent);
-        }
-        return response == null
-                ? CompletableFuture.failedStage(toWampException(cause))
-                : toResult(response);
+        String query = FormEncoding.encode(parameters);
+        return query.isEmpty() ? uri : uri + (uri.contains("?") ? "&" : "?") + query;
     }
 
     private static boolean isConnectionFailure(@Nullable Throwable cause) {
@@ -279,10 +248,8 @@ final class HttpServiceInvoker {
         if (status / 100 == 2) {
             return CompletableFuture.completedStage(Payload.of(List.of(), result));
         }
-        return CompletableFuture.failedStage(
-                new WampException(
-                        errorUri(status),
-                        Payload.of(List.of("the service returned HTTP status " + status), result)));
+        Payload error = Payload.of(List.of("the service returned HTTP status " + status), result);
+        return CompletableFuture.failedStage(new WampException(errorUri(status), error));
     }
 
     private static Uri errorUri(int status) {
@@ -299,15 +266,13 @@ final class HttpServiceInvoker {
     /** Parses a JSON body. Returns any other body, including malformed JSON, as a string. */
     private static Object decodeBody(HttpResponse<byte[]> response) {
         String type = response.headers().firstValue("content-type").orElse("");
+        Object json;
         try {
-            Object json = type.contains("json") ? Json.readUntrusted(response.body()) : null;
-            if (json != null) {
-                return json;
-            }
+            json = type.contains("json") ? Json.readUntrusted(response.body()) : null;
         } catch (InvalidJsonException e) {
-            return new String(response.body(), StandardCharsets.UTF_8);
+            json = null;
         }
-        return new String(response.body(), StandardCharsets.UTF_8);
+        return json == null ? new String(response.body(), StandardCharsets.UTF_8) : json;
     }
 
     private static WampException failure(Uri error, String message) {

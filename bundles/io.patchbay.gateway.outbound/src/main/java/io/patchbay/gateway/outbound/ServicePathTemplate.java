@@ -17,13 +17,6 @@ import java.util.regex.Pattern;
 record ServicePathTemplate(String text) {
     private static final Pattern VARIABLE = Pattern.compile("\\{\\{\\s*([\\w.-]+)\\s*}}");
 
-    static ServicePathTemplate parse(String text) {
-        if (!text.startsWith("/")) {
-            throw new IllegalArgumentException(text + ": expected a path that begins with /");
-        }
-        return new ServicePathTemplate(text);
-    }
-
     /**
      * Expands the template and removes the used arguments from the map.
      *
@@ -38,12 +31,9 @@ record ServicePathTemplate(String text) {
             Object value = values.computeIfAbsent(name, arguments::remove);
             String segment = value == null ? "" : value.toString();
             if (segment.isEmpty() || segment.equals(".") || segment.equals("..")) {
+                String message = "keyword argument '%s' is missing or is not a valid path segment";
                 throw new WampException(
-                        WampError.INVALID_ARGUMENT,
-                        Payload.of(
-                                "keyword argument '"
-                                        + name
-                                        + "' is missing or is not a valid path segment"));
+                        WampError.INVALID_ARGUMENT, Payload.of(message.formatted(name)));
             }
             variable.appendReplacement(
                     path, Matcher.quoteReplacement(PercentEncoding.encode(segment)));

@@ -12,7 +12,7 @@ class ServicePathTemplateTest {
     void expandsRepeatedVariable() {
         var arguments = new HashMap<String, Object>(Map.of("id", "a/$1", "other", 1));
 
-        assertThat(ServicePathTemplate.parse("/{{id}}/x/{{ id }}").expand(arguments))
+        assertThat(new ServicePathTemplate("/{{id}}/x/{{ id }}").expand(arguments))
                 .isEqualTo("/a%2F%241/x/a%2F%241");
         assertThat(arguments).containsOnlyKeys("other");
     }

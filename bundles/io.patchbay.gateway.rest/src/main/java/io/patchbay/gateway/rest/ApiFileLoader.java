@@ -43,16 +43,11 @@ record ApiFileLoader(
         }
         registry.checkConflicts(apis);
         for (int i = 0; i < apis.size(); i++) {
+            CompiledApi api = apis.get(i);
             Map<String, Object> spec = specs.get(i).asMap();
             // A restart must not create a new revision.
-            if (repository
-                    .get(apis.get(i).id())
-                    .filter(stored -> stored.spec().equals(spec))
-                    .isEmpty()) {
-                procedures
-                        .store(apis.get(i), spec, "file", WriteOrigin.FILE)
-                        .toCompletableFuture()
-                        .join();
+            if (repository.get(api.id()).filter(stored -> stored.spec().equals(spec)).isEmpty()) {
+                procedures.store(api, spec, "file", WriteOrigin.FILE).toCompletableFuture().join();
             }
         }
     }

@@ -2,6 +2,8 @@ package io.patchbay.gateway.rest;
 
 import static io.patchbay.api.management.ManagementProcedure.onMaster;
 
+import static java.util.concurrent.CompletableFuture.completedStage;
+
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
@@ -24,7 +26,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Implements the {@code bondy.http_gateway.api.*} management procedures. */
@@ -85,25 +86,28 @@ final class ApiManagementProcedures {
             Map<String, Object> spec, UnknownKeyPolicy unknownKeys, String author) {
         CompiledApi api = compileAndValidate(spec, unknownKeys);
         return store(api, spec, author, WriteOrigin.USER)
-                .thenApply(
-                        stored -> {
-                            Map<String, Object> summary = stored.summary();
-                            summary.put(WARNINGS, warnings(api));
-                            return Payload.of(summary);
-                        });
+                .thenApply(stored -> loadResult(api, stored));
+    }
+
+    private static Payload loadResult(CompiledApi api, SpecRevision stored) {
+        Map<String, Object> summary = stored.summary();
+        summary.put(WARNINGS, warnings(api));
+        return Payload.of(summary);
     }
 
     /** Stores a new revision. The API is active on this node when the returned stage completes. */
     CompletionStage<SpecRevision> store(
             CompiledApi api, Map<String, Object> spec, String author, WriteOrigin origin) {
         warnings(api).forEach(warning -> LOG.warn("API {}: {}", api.id(), warning));
-        return repository
-                .put(api.id(), spec, author, origin)
-                .thenApply(
-                        stored -> {
-                            registry.refresh(false);
-                            return stored;
-                        });
+        return thenRefresh(repository.put(api.id(), spec, author, origin));
+    }
+
+    private <T> CompletionStage<T> thenRefresh(CompletionStage<T> commit) {
+        return commit.thenApply(
+                result -> {
+                    registry.refresh(false);
+                    return result;
+                });
     }
 
     private static List<String> warnings(CompiledApi api) {
@@ -131,33 +135,16 @@ final class ApiManagementProcedures {
     private CompletionStage<Payload> validate(ManagementCall call) {
         CompiledApi api = compileAndValidate(specification(call), UnknownKeyPolicy.REJECT);
         var paths = new ArrayList<String>();
-        api.versions()
-                .forEach(
-                        version ->
-                                version.resources()
-                                        .forEach(
-                                                resource ->
-                                                        paths.add(
-                                                                version.basePaths()
-                                                                                .getFirst()
-                                                                                .toString()
-                                                                        + resource.path())));
-        return CompletableFuture.completedStage(
-                Payload.of(
-                        Map.of(
-                                ID,
-                                api.id(),
-                                "valid",
-                                true,
-                                "paths",
-                                paths,
-                                WARNINGS,
-                                warnings(api))));
+        for (ApiVersion version : api.versions()) {
+            String basePath = version.basePaths().getFirst().toString();
+            version.resources().forEach(resource -> paths.add(basePath + resource.path()));
+        }
+        var result = Map.of(ID, api.id(), "valid", true, "paths", paths, WARNINGS, warnings(api));
+        return completedStage(Payload.of(result));
     }
 
     private CompletionStage<Payload> get(ManagementCall call) {
-        return CompletableFuture.completedStage(
-                Payload.of(requireApi(call.stringArg(ID)).source()));
+        return completedStage(Payload.of(requireApi(call.stringArg(ID)).source()));
     }
 
     private SpecRevision requireApi(String id) {
@@ -172,21 +159,18 @@ final class ApiManagementProcedures {
     private CompletionStage<Payload> exportOpenApi(ManagementCall call) {
         CompiledApi api =
                 compileAndValidate(requireApi(call.stringArg(ID)).spec(), UnknownKeyPolicy.WARN);
-        ApiVersion selected =
-                api.versions().stream()
-                        .filter(
-                                version ->
-                                        !call.has(VERSION)
-                                                || version.name().equals(call.stringArg(VERSION)))
-                        .findFirst()
-                        .orElseThrow(() -> notFound("API version not found"));
-        return CompletableFuture.completedStage(
-                Payload.of(new OpenApiExporter(api, selected, true).document()));
+        for (ApiVersion version : api.versions()) {
+            if (!call.has(VERSION) || version.name().equals(call.stringArg(VERSION))) {
+                return completedStage(
+                        Payload.of(new OpenApiExporter(api, version, true).document()));
+            }
+        }
+        throw notFound("API version not found");
     }
 
     private CompletionStage<Payload> info(ManagementCall call) {
         String id = call.stringArg(ID);
-        return CompletableFuture.completedStage(Payload.of(statusEntry(id, requireApi(id))));
+        return completedStage(Payload.of(statusEntry(id, requireApi(id))));
     }
 
     private CompletionStage<Payload> list(ManagementCall call) {
@@ -194,7 +178,7 @@ final class ApiManagementProcedures {
         for (String id : repository.all().keySet()) {
             repository.get(id).ifPresent(stored -> all.put(id, statusEntry(id, stored)));
         }
-        return CompletableFuture.completedStage(call.listResult(List.copyOf(all.values())));
+        return completedStage(call.listResult(List.copyOf(all.values())));
     }
 
     private Map<String, Object> statusEntry(String id, SpecRevision stored) {
@@ -210,13 +194,7 @@ final class ApiManagementProcedures {
     private CompletionStage<Payload> delete(ManagementCall call) {
         String id = call.stringArg(ID);
         requireApi(id);
-        return repository
-                .remove(id)
-                .thenApply(
-                        done -> {
-                            registry.refresh(false);
-                            return Payload.EMPTY;
-                        });
+        return thenRefresh(repository.remove(id)).thenApply(done -> Payload.EMPTY);
     }
 
     private CompletionStage<Payload> history(ManagementCall call) {
@@ -225,7 +203,7 @@ final class ApiManagementProcedures {
         if (entries.isEmpty()) {
             throw notFound("no history found for API '" + call.stringArg(ID) + "'");
         }
-        return CompletableFuture.completedStage(Payload.of((Object) entries));
+        return completedStage(Payload.of((Object) entries));
     }
 
     /** Reloads an earlier revision as a new revision. */

@@ -11,6 +11,7 @@ import io.patchbay.gateway.rest.openapi.OpenApiExporter;
 import io.patchbay.gateway.rest.route.ApiRouteTable;
 import io.patchbay.gateway.rest.route.PathEndpoint;
 import io.patchbay.gateway.rest.spec.ApiCompiler;
+import io.patchbay.gateway.rest.spec.ApiOperation;
 import io.patchbay.gateway.rest.spec.ApiResource;
 import io.patchbay.gateway.rest.spec.ApiVersion;
 import io.patchbay.gateway.rest.spec.CompiledApi;
@@ -31,6 +32,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -93,42 +95,36 @@ final class ApiRegistry {
      */
     synchronized void refresh(boolean recompileAll) {
         var results = new TreeMap<String, CompileResult>();
-        for (Map.Entry<String, byte[]> stored : repository.all().entrySet()) {
-            CompileResult previous = recompileAll ? null : compiled.get(stored.getKey());
-            boolean isUnchanged =
-                    previous != null && Arrays.equals(previous.source, stored.getValue());
-            results.put(
-                    stored.getKey(),
-                    previous != null && isUnchanged ? previous : compileStored(stored));
-        }
         var newErrors = new HashMap<String, String>();
-        results.forEach(
-                (id, result) -> {
-                    if (result.api == null) {
-                        newErrors.put(id, result.error);
-                    }
-                });
-        routeTable =
-                buildRouteTable(
-                        results.values().stream().map(CompileResult::api).toList(), newErrors);
-        newErrors.forEach(
-                (id, error) -> {
-                    if (!error.equals(errors.get(id))) {
-                        LOG.error("Failed to deploy API {}: {}", id, error);
-                    }
-                });
+        for (Map.Entry<String, byte[]> stored : repository.all().entrySet()) {
+            CompileResult result = compiled.get(stored.getKey());
+            if (recompileAll
+                    || result == null
+                    || !Arrays.equals(result.source, stored.getValue())) {
+                result = compileStored(stored.getValue());
+            }
+            results.put(stored.getKey(), result);
+            if (result.api == null) {
+                newErrors.put(stored.getKey(), result.error);
+            }
+        }
+        routeTable = buildRouteTable(results.values(), newErrors);
+        for (Map.Entry<String, String> error : newErrors.entrySet()) {
+            if (!error.getValue().equals(errors.get(error.getKey()))) {
+                LOG.error("Failed to deploy API {}: {}", error.getKey(), error.getValue());
+            }
+        }
         compiled = results;
         errors = newErrors;
         setRouteEnabled.accept(results.values().stream().anyMatch(result -> result.api != null));
     }
 
-    private CompileResult compileStored(Map.Entry<String, byte[]> stored) {
+    private CompileResult compileStored(byte[] source) {
         try {
-            SpecRevision revision = SpecRevision.decode(stored.getValue());
-            return new CompileResult(
-                    stored.getValue(), compile(revision.spec(), UnknownKeyPolicy.WARN), "");
+            Map<String, Object> spec = SpecRevision.decode(source).spec();
+            return new CompileResult(source, compile(spec, UnknownKeyPolicy.WARN), "");
         } catch (InvalidJsonException | RuntimeException e) {
-            return new CompileResult(stored.getValue(), null, String.valueOf(e.getMessage()));
+            return new CompileResult(source, null, String.valueOf(e.getMessage()));
         }
     }
 
@@ -141,9 +137,7 @@ final class ApiRegistry {
         var others = new HashMap<>(compiled);
         apis.forEach(api -> others.remove(api.id()));
         var newErrors = new HashMap<String, String>();
-        ApiRouteTable table =
-                buildRouteTable(
-                        others.values().stream().map(CompileResult::api).toList(), new HashMap<>());
+        ApiRouteTable table = buildRouteTable(others.values(), new HashMap<>());
         for (CompiledApi api : apis) {
             add(api, table, newErrors);
             if (!newErrors.isEmpty()) {
@@ -154,11 +148,11 @@ final class ApiRegistry {
     }
 
     private ApiRouteTable buildRouteTable(
-            Collection<@Nullable CompiledApi> apis, Map<String, String> newErrors) {
+            Collection<CompileResult> results, Map<String, String> newErrors) {
         var table = new ApiRouteTable();
-        for (CompiledApi api : apis) {
-            if (api != null) {
-                add(api, table, newErrors);
+        for (CompileResult result : results) {
+            if (result.api != null) {
+                add(result.api, table, newErrors);
             }
         }
         return table;
@@ -172,11 +166,9 @@ final class ApiRegistry {
         for (ApiVersion version : api.versions()) {
             var securitySchemes = new HashSet<SecurityScheme>();
             for (ApiResource resource : version.resources()) {
-                resource.operations()
-                        .values()
-                        .forEach(
-                                operation ->
-                                        securitySchemes.add(operation.requestPolicy().security()));
+                for (ApiOperation operation : resource.operations().values()) {
+                    securitySchemes.add(operation.requestPolicy().security());
+                }
                 var endpoint = new ResourceEndpoint(resource, services);
                 for (PathPattern path : paths(version, resource.patterns())) {
                     WeightedEndpoint previous = weightedEndpoints.get(path.toString());
@@ -191,11 +183,9 @@ final class ApiRegistry {
                         weightedEndpoints.put(path.toString(), weighted);
                         served = weighted;
                     }
-                    table.add(api.host(), path, served)
-                            .ifPresent(
-                                    existing ->
-                                            newErrors.put(
-                                                    api.id(), conflictMessage(path, existing)));
+                    Optional<PathPattern> existing = table.add(api.host(), path, served);
+                    existing.ifPresent(
+                            other -> newErrors.put(api.id(), conflictMessage(path, other)));
                 }
             }
             securitySchemes.forEach(security -> addLogin(api, version, security, table, newErrors));

@@ -1,5 +1,6 @@
 package io.patchbay.gateway.rest;
 
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.CorruptRecordException;
 import io.patchbay.api.store.Store;
@@ -80,10 +81,9 @@ final class ApiSpecRepository {
             if (record == null || !(record.get("spec") instanceof Map<?, ?> spec)) {
                 throw new IllegalStateException("stored API record has no 'spec' object");
             }
-            var fields = new LinkedHashMap<String, Object>();
-            spec.forEach((name, value) -> fields.put(String.valueOf(name), value));
+
             return new SpecRevision(
-                    fields,
+                    ConfigReader.of("", spec).asMap(),
                     number(record.get("revision")),
                     String.valueOf(record.get("author")),
                     number(record.get("loaded")));
@@ -118,17 +118,17 @@ final class ApiSpecRepository {
 
     /** Returns the revisions of an API, newest first. */
     List<SpecRevision> history(String id) {
-        var history = new ArrayList<SpecRevision>();
-        int length = key(id, 0).length(); // another ID may share this prefix
-        store.map(HISTORY_MAP)
-                .forEach(
-                        prefix(id),
-                        (key, bytes) -> {
-                            if (key.length() == length) {
-                                read(HISTORY_MAP, key).ifPresent(history::addFirst);
-                            }
-                        });
-        return history;
+
+        int length =
+                key(id, 0)
+                        .length(); // Another ID may share the prefix, so only keys of this length
+                                   // belong to the API.
+        var keys = new ArrayList<String>();
+        store.map(HISTORY_MAP).forEach(prefix(id), (key, bytes) -> keys.add(key));
+        return keys.reversed().stream()
+                .filter(key -> key.length() == length)
+                .flatMap(key -> read(HISTORY_MAP, key).stream())
+                .toList();
     }
 
     private static String prefix(String id) {

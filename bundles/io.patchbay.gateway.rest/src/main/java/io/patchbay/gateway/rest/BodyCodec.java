@@ -1,5 +1,7 @@
 package io.patchbay.gateway.rest;
 
+import static io.patchbay.gateway.rest.GatewayException.invalidData;
+
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.json.Json;
 import io.patchbay.wamp.format.DecodeBudget;
@@ -32,11 +34,16 @@ final class BodyCodec {
 
     private static final Map<String, String> FORMATS =
             Map.of(
-                    "application/json", "json",
-                    "application/msgpack", "msgpack",
-                    "application/x-msgpack", "msgpack",
-                    "application/vnd.msgpack", "msgpack",
-                    "application/cbor", "cbor");
+                    "application/json",
+                    "json",
+                    "application/msgpack",
+                    "msgpack",
+                    "application/x-msgpack",
+                    "msgpack",
+                    "application/vnd.msgpack",
+                    "msgpack",
+                    "application/cbor",
+                    "cbor");
 
     private final Supplier<Collection<Serializer>> serializers;
 
@@ -57,12 +64,7 @@ final class BodyCodec {
 
     private Optional<Serializer> serializer(String type) {
         String format = type.endsWith("+json") ? "json" : FORMATS.get(type);
-        for (Serializer candidate : serializers.get()) {
-            if (candidate.name().equals(format)) {
-                return Optional.of(candidate);
-            }
-        }
-        return Optional.empty();
+        return serializers.get().stream().filter(each -> each.name().equals(format)).findFirst();
     }
 
     /**
@@ -102,8 +104,7 @@ final class BodyCodec {
         } catch (DecodeLimitException e) {
             throw e;
         } catch (MalformedDocumentException e) {
-            throw new GatewayException(
-                    400, GatewayException.INVALID_DATA, "request body is not valid " + type);
+            throw invalidData(400, "request body is not valid " + type);
         }
     }
 
@@ -111,8 +112,7 @@ final class BodyCodec {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString();
         } catch (CharacterCodingException e) {
-            throw new GatewayException(
-                    400, GatewayException.INVALID_DATA, "request body is not valid UTF-8");
+            throw invalidData(400, "request body is not valid UTF-8");
         }
     }
 
@@ -132,10 +132,7 @@ final class BodyCodec {
                 start = end + 1;
             }
         } catch (IllegalArgumentException e) {
-            throw new GatewayException(
-                    400,
-                    GatewayException.INVALID_DATA,
-                    "request body is not valid URL-encoded form data");
+            throw invalidData(400, "request body is not valid URL-encoded form data");
         }
         return values;
     }

@@ -81,7 +81,9 @@ public final class GatewayConfiguration {
             registration.unregister();
             registration = bundle.registerService(Settings.class, next, null);
         } catch (ConfigException e) {
-            LOG.error("{}; keeping the previous configuration", e.getMessage());
+            LOG.error(
+                    "Invalid API gateway configuration: {}; keeping the previous configuration",
+                    e.getMessage());
         }
     }
 

@@ -12,10 +12,20 @@ import java.util.Map;
 final class GatewayException extends ProblemException {
     private static final long serialVersionUID = 1;
 
-    static final String INVALID_DATA = "bondy.error.invalid_data";
+    private static final String INVALID_DATA = "bondy.error.invalid_data";
 
     private final String challenge;
     private final transient List<Object> errors = new ArrayList<>();
+
+    /** Creates an error that blames the request. */
+    static GatewayException invalidData(int status, String message) {
+        return new GatewayException(status, INVALID_DATA, message);
+    }
+
+    /** Returns the problem details for an error without throwing it. */
+    static HttpResponse response(int status, String code, String message) {
+        return new GatewayException(status, code, message).toResponse();
+    }
 
     GatewayException(int status, String code, String message) {
         this(status, code, message, "");
@@ -33,8 +43,7 @@ final class GatewayException extends ProblemException {
 
     /** Creates a 400 error that lists the schema violations of a request body. */
     static GatewayException schemaViolation(List<BodySchema.Violation> violations) {
-        var exception =
-                new GatewayException(400, INVALID_DATA, "request body does not match the schema");
+        var exception = invalidData(400, "request body does not match the schema");
         for (BodySchema.Violation violation : violations) {
             exception.errors.add(
                     Map.of("pointer", violation.pointer(), "detail", violation.detail()));

@@ -1,5 +1,9 @@
 package io.patchbay.gateway.rest;
 
+import static io.patchbay.gateway.rest.GatewayException.invalidData;
+
+import static java.util.concurrent.CompletableFuture.completedStage;
+
 import io.patchbay.api.gateway.ActionRequest;
 import io.patchbay.api.gateway.ActionResult;
 import io.patchbay.api.http.HttpRequest;
@@ -42,17 +46,24 @@ import java.util.function.Function;
  */
 final class GatewayExchange {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayExchange.class);
+    private static final String BAD_GATEWAY = "bondy.error.bad_gateway";
     private static final String NO_PROCEDURE = WampError.NO_SUCH_PROCEDURE.toString();
     private static final String INVALID_EXPRESSION = "bondy.error.http_gateway.invalid_expression";
 
     private final Services services;
     private final ApiOperation operation;
     private final Action action;
+    private final ApiVersion version;
+    private final RequestPolicy policy;
     private final boolean isBodyDeferred;
     private final TraceContext trace;
     private final String language;
     private final Map<String, String> bindings;
     private final Map<String, Object> context = new HashMap<>();
+
+    /** The streamed response, or null unless the client asked for progressive results. */
+    private final @Nullable ProgressiveResponse stream;
+
     private HttpRequest http;
     private String responseType = "";
     private Function<HttpResponse, HttpResponse> responseDecorator = Function.identity();
@@ -73,7 +84,6 @@ final class GatewayExchange {
     GatewayExchange(
             Services services,
             ApiOperation operation,
-            Action action,
             HttpRequest http,
             Map<String, String> bindings,
             TraceContext trace,
@@ -81,14 +91,17 @@ final class GatewayExchange {
         this.isBodyDeferred = isBodyDeferred;
         this.services = services;
         this.operation = operation;
-        this.action = action;
+        this.action = operation.action().orElseThrow();
+        this.version = operation.resource().version();
+        this.policy = operation.requestPolicy();
         this.http = http;
         this.bindings = bindings;
         this.trace = trace;
-        List<String> languages = operation.resource().version().languages();
+        List<String> languages = version.languages();
         this.language =
                 MediaType.negotiate(http.header("accept-language"), languages)
                         .orElse(languages.isEmpty() ? "en" : languages.getFirst());
+        this.stream = ProgressiveResponse.ifRequested(http, services.bodyCodec());
     }
 
     CompletionStage<HttpResponse> execute() {
@@ -103,64 +116,51 @@ final class GatewayExchange {
     }
 
     private CompletionStage<HttpResponse> start() {
-        RequestPolicy policy = operation.requestPolicy();
-        Uri realm = operation.resource().version().realm();
-        Optional<ProgressiveResponse> stream = progressiveResponse();
-        if (stream.isEmpty()) {
-            responseType =
-                    MediaType.negotiate(http.header("accept"), policy.provides())
-                            .orElseThrow(
-                                    () ->
-                                            new GatewayException(
-                                                    406,
-                                                    GatewayException.INVALID_DATA,
-                                                    "Accept header must allow one of "
-                                                            + policy.provides()));
+        if (stream == null) {
+            Optional<String> type = MediaType.negotiate(http.header("accept"), policy.provides());
+            if (type.isEmpty()) {
+                throw invalidData(406, "Accept header must allow one of " + policy.provides());
+            }
+            responseType = type.get();
         }
+        Uri realm = version.realm();
         var auth = RequestCredentials.of(realm, policy.security(), http);
+        var loop = http.exchange().loop();
         SessionPool.PooledSession pooled =
-                services.sessionPool()
-                        .acquire(
-                                realm,
-                                auth.credentials(),
-                                auth.connection(),
-                                http.exchange().loop());
+                services.sessionPool().acquire(realm, auth.credentials(), auth.connection(), loop);
         CompletionStage<ActionResult> actionResult =
                 pooled.session()
                         .exceptionally(this::throwJoinFailure)
                         .thenCompose(this::readBody)
-                        .thenCompose(
-                                session -> applyIdentityRateLimit(session, pooled.key(), stream))
+                        .thenCompose(session -> applyIdentityRateLimit(session, pooled.key()))
                         .whenComplete((done, failure) -> pooled.release());
-        return stream.isPresent()
-                ? streamResponse(stream.get(), actionResult)
-                : actionResult.thenApply(this::response);
+        if (stream == null) {
+            return actionResult.thenApply(this::response);
+        }
+        actionResult.whenComplete((result, failure) -> finishStream(stream, result, failure));
+        return stream.response();
     }
 
     /** Receives and decodes the body, now that the realm has accepted the client. */
     private CompletionStage<LocalSession> readBody(LocalSession session) {
-        if (RequestCredentials.isRequired(operation.requestPolicy().security())
+        if (policy.security().isRequired()
                 && !session.identity().authmethod().equals("anonymous")) {
             http.exchange().markAuthenticated();
         }
         if (!isBodyDeferred) {
             decodeBody();
-            return CompletableFuture.completedStage(session);
+            return completedStage(session);
         }
-        return http.exchange()
-                .readBody()
-                .handle(
-                        (body, failure) -> {
-                            if (body == null) {
-                                throw new GatewayException(
-                                        400,
-                                        GatewayException.INVALID_DATA,
-                                        "the body is incomplete");
-                            }
-                            http = http.withBody(body);
-                            decodeBody();
-                            return session;
-                        });
+        return http.exchange().readBody().handle((body, failure) -> onBody(session, body));
+    }
+
+    private LocalSession onBody(LocalSession session, byte @Nullable [] body) {
+        if (body == null) {
+            throw invalidData(400, "the request body is incomplete");
+        }
+        http = http.withBody(body);
+        decodeBody();
+        return session;
     }
 
     private void decodeBody() {
@@ -172,8 +172,7 @@ final class GatewayExchange {
                     "request",
                     RequestVariables.request(http, bindings, body, language, trace.id()));
         } catch (DecodeLimitException e) {
-            throw new GatewayException(
-                    413, GatewayException.INVALID_DATA, "the decoded body is too large");
+            throw invalidData(413, "the decoded request body is too large");
         }
     }
 
@@ -183,10 +182,10 @@ final class GatewayExchange {
 
     private void validateBody(@Nullable Object body) {
         boolean isBodyOmitted = http.body().length == 0 && !operation.expectsBody();
-        if (operation.trafficPolicy().schema().isPresent() && !isBodyOmitted) {
+        Optional<BodySchema> schema = operation.trafficPolicy().schema();
+        if (schema.isPresent() && !isBodyOmitted) {
             BodySchema.chargeValidation(body, newDecodeBudget());
-            List<BodySchema.Violation> violations =
-                    operation.trafficPolicy().schema().get().validate(body);
+            List<BodySchema.Violation> violations = schema.get().validate(body);
             if (!violations.isEmpty()) {
                 throw GatewayException.schemaViolation(violations);
             }
@@ -194,8 +193,7 @@ final class GatewayExchange {
     }
 
     /** Applies any per-user or per-key rate limit, then runs the action. */
-    private CompletionStage<ActionResult> applyIdentityRateLimit(
-            LocalSession session, String key, Optional<ProgressiveResponse> stream) {
+    private CompletionStage<ActionResult> applyIdentityRateLimit(LocalSession session, String key) {
         Optional<RateLimiter> limit = operation.trafficPolicy().rate();
         if (limit.isPresent() && !TrafficFilter.appliesBeforeAuthentication(limit.get().scope())) {
             RateLimiter rate = limit.get();
@@ -203,44 +201,33 @@ final class GatewayExchange {
             RateLimiter.Decision decision =
                     rate.tryAcquire(isUser ? session.identity().authid() : key);
             if (!decision.isAllowed()) {
-                return CompletableFuture.completedStage(
-                        new ActionResult.DirectResponse(
-                                TrafficFilter.tooManyRequests(rate, decision)));
+                return respondWith(TrafficFilter.tooManyRequests(rate, decision));
             }
             responseDecorator =
                     response -> TrafficFilter.withRateLimitHeaders(response, rate, decision);
         }
-        return perform(session, stream);
+        return perform(session);
     }
 
-    /**
-     * Creates a progressive response if the {@code Accept} header explicitly lists a streaming
-     * media type.
-     */
-    private Optional<ProgressiveResponse> progressiveResponse() {
-        for (String mediaType : List.of(MediaType.EVENT_STREAM, MediaType.NDJSON)) {
-            if (MediaType.isExplicitlyAccepted(http.header("accept"), mediaType)) {
-                return Optional.of(new ProgressiveResponse(services.bodyCodec(), mediaType));
-            }
-        }
-        return Optional.empty();
+    private static CompletionStage<ActionResult> respondWith(HttpResponse response) {
+        return completedStage(new ActionResult.DirectResponse(response));
     }
 
-    private CompletionStage<ActionResult> perform(
-            LocalSession session, Optional<ProgressiveResponse> stream) {
+    private CompletionStage<ActionResult> perform(LocalSession session) {
         context.put("security", RequestVariables.security(session, language));
-        Map<String, Object> params = evaluateParams();
+        Optional<ProgressiveResponse> output = Optional.ofNullable(stream);
         var request =
                 new ActionRequest(
-                        params,
+                        evaluateParams(),
                         http,
                         session,
                         operation.hasResponseTemplate(),
                         trace.options(),
-                        stream.map(output -> progress -> output.write("part", body(progress))),
-                        () -> stream.flatMap(ProgressiveResponse::backPressure));
-        return operation.trafficPolicy().breaker().isPresent()
-                ? performWithCircuitBreaker(request, operation.trafficPolicy().breaker().get())
+                        output.map(parts -> progress -> parts.write("part", body(progress))),
+                        () -> output.flatMap(ProgressiveResponse::backPressure));
+        Optional<CircuitBreakerRegistry.Policy> breaker = operation.trafficPolicy().breaker();
+        return breaker.isPresent()
+                ? performWithCircuitBreaker(request, breaker.get())
                 : action.type().perform(request);
     }
 
@@ -250,33 +237,24 @@ final class GatewayExchange {
      */
     private CompletionStage<ActionResult> performWithCircuitBreaker(
             ActionRequest request, CircuitBreakerRegistry.Policy limit) {
-        String upstreamKey = upstreamKey(request.action());
-        if (!services.breakers().allowRequest(upstreamKey, limit)) {
-            return CompletableFuture.completedStage(
-                    new ActionResult.DirectResponse(
-                            TrafficFilter.unavailable(
-                                    "circuit breaker is open after upstream failures;"
-                                            + " retry later")));
+        String upstream = action.type().upstream(request.action());
+        String key =
+                upstream.isEmpty()
+                        ? version.api() + " " + operation.pointer()
+                        : version.realm() + " " + action.type().name() + " " + upstream;
+        if (!services.breakers().allowRequest(key, limit)) {
+            String message = "circuit breaker is open after upstream failures; retry later";
+            return respondWith(TrafficFilter.unavailable(message));
         }
         var aborted = new AtomicBoolean();
         http.exchange().onAbort(() -> aborted.set(true));
-        return action.type()
-                .perform(request)
-                .whenComplete(
-                        (actionResult, failure) -> {
-                            if (!aborted.get()) {
-                                services.breakers()
-                                        .recordResult(upstreamKey, isFailure(actionResult));
-                            }
-                        });
-    }
-
-    private String upstreamKey(Map<String, Object> params) {
-        ApiVersion version = operation.resource().version();
-        String upstream = action.type().upstream(params);
-        return upstream.isEmpty()
-                ? version.api() + " " + operation.pointer()
-                : version.realm() + " " + action.type().name() + " " + upstream;
+        CompletionStage<ActionResult> performed = action.type().perform(request);
+        return performed.whenComplete(
+                (result, failure) -> {
+                    if (!aborted.get()) {
+                        services.breakers().recordResult(key, isFailure(result));
+                    }
+                });
     }
 
     /**
@@ -319,21 +297,15 @@ final class GatewayExchange {
         try {
             return template.evaluate(variables);
         } catch (EvaluationException e) {
-            boolean isClientError = e.path().startsWith("request");
-            if (!isClientError) {
-                LOG.warn(
-                        "Template evaluation failed for API {} at {}: {}",
-                        operation.resource().version().api(),
-                        e.pointer(),
-                        e.getMessage());
+            String message = String.valueOf(e.getMessage());
+            if (e.path().startsWith("request")) {
+                throw invalidData(400, message);
             }
-            throw isClientError
-                    ? new GatewayException(
-                            400, GatewayException.INVALID_DATA, String.valueOf(e.getMessage()))
-                    : new GatewayException(
-                            500,
-                            INVALID_EXPRESSION,
-                            "failed to evaluate an expression in the API specification");
+            logTemplateFailure(e.pointer(), message);
+            throw new GatewayException(
+                    500,
+                    INVALID_EXPRESSION,
+                    "failed to evaluate an expression in the API specification");
         }
     }
 
@@ -348,16 +320,12 @@ final class GatewayExchange {
             Set<String> reads = template.referencedPaths(e.fieldPath());
             String message = String.valueOf(e.getMessage());
             if (reads.stream().anyMatch(path -> path.startsWith("request"))) {
-                throw new GatewayException(400, GatewayException.INVALID_DATA, message);
+                throw invalidData(400, message);
             }
-            LOG.warn(
-                    "Template evaluation failed for API {} at {}: {}",
-                    operation.resource().version().api(),
-                    e.fieldPath(),
-                    message);
+            logTemplateFailure(e.fieldPath(), message);
             throw reads.isEmpty()
                     ? new GatewayException(500, INVALID_EXPRESSION, message)
-                    : new GatewayException(502, "bondy.error.bad_gateway", message);
+                    : new GatewayException(502, BAD_GATEWAY, message);
         }
     }
 
@@ -369,33 +337,21 @@ final class GatewayExchange {
                 : null;
     }
 
-    private CompletionStage<HttpResponse> streamResponse(
-            ProgressiveResponse stream, CompletionStage<ActionResult> actionResult) {
-        actionResult.whenComplete(
-                (finalResult, failure) -> finishStream(stream, finalResult, failure));
-        return stream.response();
-    }
-
     private void finishStream(
             ProgressiveResponse stream,
-            @Nullable ActionResult finalResult,
+            @Nullable ActionResult result,
             @Nullable Throwable failure) {
         try {
-            if (finalResult instanceof ActionResult.Succeeded done) {
+            if (result instanceof ActionResult.Succeeded done) {
                 stream.write("result", body(done.result()));
             } else if (!stream.isCommitted()) {
                 responseType = "application/json";
                 stream.response()
-                        .complete(
-                                finalResult == null
-                                        ? failureResponse(failure)
-                                        : response(finalResult));
+                        .complete(result == null ? failureResponse(failure) : response(result));
             } else {
-                stream.write(
-                        "error",
-                        finalResult instanceof ActionResult.Failed failed
-                                ? failed.error()
-                                : Map.of());
+                Object error =
+                        result instanceof ActionResult.Failed failed ? failed.error() : Map.of();
+                stream.write("error", error);
             }
         } catch (RuntimeException e) {
             stream.response().complete(failureResponse(e));
@@ -408,24 +364,16 @@ final class GatewayExchange {
             case ActionResult.DirectResponse direct -> direct.response();
             case ActionResult.Succeeded done -> {
                 context.put("action", Map.of("result", done.result()));
-                yield render(operation.onResult(), defaultStatus());
+                yield render(operation.onResult(), operation.createsResource() ? 201 : 200);
             }
             case ActionResult.Failed failed -> errorResponse(failed.error());
         };
     }
 
-    private int defaultStatus() {
-        boolean isCreated =
-                operation.method().equals("POST") && operation.resource().isCollection();
-        return isCreated ? 201 : 200;
-    }
-
     private HttpResponse errorResponse(Map<String, Object> error) {
         int status = status(error);
         if (operation.onError().isEmpty()) {
-            return new GatewayException(
-                            status, String.valueOf(error.get("error_uri")), message(error))
-                    .toResponse();
+            return GatewayException.response(status, errorUri(error), message(error));
         }
         var errorFields = new HashMap<>(error);
         errorFields.put("status_code", (long) status);
@@ -436,10 +384,7 @@ final class GatewayExchange {
     private int status(Map<String, Object> error) {
         return error.get("status_code") instanceof Number code
                 ? code.intValue()
-                : operation
-                        .requestPolicy()
-                        .statusCodes()
-                        .forError(String.valueOf(error.get("error_uri")));
+                : policy.statusCodes().forError(errorUri(error));
     }
 
     private static String message(Map<String, Object> error) {
@@ -448,7 +393,11 @@ final class GatewayExchange {
         }
         return error.get("args") instanceof List<?> args && !args.isEmpty()
                 ? String.valueOf(args.getFirst())
-                : String.valueOf(error.get("error_uri"));
+                : errorUri(error);
+    }
+
+    private static String errorUri(Map<String, Object> error) {
+        return String.valueOf(error.get("error_uri"));
     }
 
     private HttpResponse failureResponse(@Nullable Throwable failure) {
@@ -456,20 +405,12 @@ final class GatewayExchange {
         return switch (cause) {
             case GatewayException gatewayError -> gatewayError.toResponse();
             case DecodeLimitException tooLarge ->
-                    new GatewayException(
-                                    502,
-                                    "bondy.error.bad_gateway",
-                                    "the decoded result is too large")
-                            .toResponse();
-            case WampException wampError ->
-                    new GatewayException(
-                                    operation
-                                            .requestPolicy()
-                                            .statusCodes()
-                                            .forError(wampError.error().toString()),
-                                    wampError.error().toString(),
-                                    String.valueOf(wampError.payload().args()))
-                            .toResponse();
+                    GatewayException.response(502, BAD_GATEWAY, "the decoded result is too large");
+            case WampException wampError -> {
+                String uri = wampError.error().toString();
+                String message = String.valueOf(wampError.payload().args());
+                yield GatewayException.response(policy.statusCodes().forError(uri), uri, message);
+            }
             case null, default -> {
                 Plugins.logFailure(
                         LOG,
@@ -489,7 +430,6 @@ final class GatewayExchange {
         if (!(cause instanceof WampException wampError)) {
             throw new CompletionException(cause);
         }
-        RequestPolicy policy = operation.requestPolicy();
         String error = wampError.error().toString();
         throw switch (error.substring(error.lastIndexOf('.') + 1)) {
             case "authentication_failed",
@@ -497,13 +437,20 @@ final class GatewayExchange {
                     "no_matching_auth_method",
                     "no_such_principal",
                     "no_such_role" ->
-                    RequestCredentials.unauthorized(
-                            operation.resource().version().realm(), policy.security());
+                    RequestCredentials.unauthorized(version.realm(), policy.security());
             default ->
                     new GatewayException(
                             policy.statusCodes().forError(error),
                             error,
                             "failed to join the realm");
         };
+    }
+
+    private void logTemplateFailure(Object location, String reason) {
+        LOG.warn(
+                "Cannot evaluate the template of API {} at {}: {}; responding with an error",
+                version.api(),
+                location,
+                reason);
     }
 }

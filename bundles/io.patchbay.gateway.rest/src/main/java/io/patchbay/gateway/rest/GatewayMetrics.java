@@ -2,6 +2,7 @@ package io.patchbay.gateway.rest;
 
 import io.patchbay.api.metrics.MetricSource.Sink;
 
+import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -17,9 +18,7 @@ final class GatewayMetrics {
         private final LongAdder nanos = new LongAdder();
 
         ApiCounters() {
-            for (int i = 0; i < STATUS_CLASSES; i++) {
-                responses[i] = new LongAdder();
-            }
+            Arrays.setAll(responses, index -> new LongAdder());
         }
     }
 
@@ -36,24 +35,23 @@ final class GatewayMetrics {
     }
 
     void collect(Sink sink) {
-        countersByApi.forEach(
-                (api, counters) -> {
-                    for (int i = 2; i < STATUS_CLASSES; i++) {
-                        sink.counter(
-                                "patchbay_gateway_responses_total",
-                                "Gateway responses by API and status class",
-                                (double) counters.responses[i].sum(),
-                                "api",
-                                api,
-                                "status",
-                                i + "xx");
-                    }
-                    sink.counter(
-                            "patchbay_gateway_request_duration_seconds_total",
-                            "Total request processing time by API, in seconds",
-                            counters.nanos.sum() / 1e9,
-                            "api",
-                            api);
-                });
+        countersByApi.forEach((api, counters) -> collect(sink, api, counters));
+    }
+
+    private static void collect(Sink sink, String api, ApiCounters counters) {
+        for (int i = 2; i < STATUS_CLASSES; i++) {
+            String[] labels = {"api", api, "status", i + "xx"};
+            sink.counter(
+                    "patchbay_gateway_responses_total",
+                    "Gateway responses by API and status class",
+                    counters.responses[i].doubleValue(),
+                    labels);
+        }
+        sink.counter(
+                "patchbay_gateway_request_duration_seconds_total",
+                "Total request processing time by API, in seconds",
+                counters.nanos.sum() / 1e9,
+                "api",
+                api);
     }
 }

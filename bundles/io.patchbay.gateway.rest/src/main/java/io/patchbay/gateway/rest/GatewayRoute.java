@@ -1,5 +1,7 @@
 package io.patchbay.gateway.rest;
 
+import static io.patchbay.gateway.rest.GatewayException.invalidData;
+
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
@@ -29,11 +31,7 @@ record GatewayRoute(Supplier<ApiRouteTable> routeTable) implements HttpRoute {
                 return match.get().endpoint().accept(head, match.get().bindings());
             }
         } catch (IllegalArgumentException e) {
-            return reject(
-                    new GatewayException(
-                            400,
-                            GatewayException.INVALID_DATA,
-                            "invalid percent-encoding in request path"));
+            return reject(invalidData(400, "invalid percent-encoding in request path"));
         }
         return reject(
                 new GatewayException(

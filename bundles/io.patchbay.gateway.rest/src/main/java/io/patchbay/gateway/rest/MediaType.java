@@ -1,15 +1,13 @@
 package io.patchbay.gateway.rest;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Media type parsing and content negotiation (RFC 9110 sections 8.3 and 12.5.1). */
 final class MediaType {
-    static final String EVENT_STREAM = "text/event-stream";
-    static final String NDJSON = "application/x-ndjson";
 
     private MediaType() {}
 
@@ -33,15 +31,11 @@ final class MediaType {
         if (accept.isEmpty() || (accept.size() == 1 && accept.getFirst().equals("*/*"))) {
             return offered.isEmpty() ? Optional.empty() : Optional.of(offered.getFirst());
         }
-        var ranges = new ArrayList<Range>();
-        for (String header : accept) {
-            for (String part : header.split(",")) {
-                ranges.add(new Range(baseType(part), quality(part)));
-            }
-        }
-        ranges.sort(Comparator.comparingDouble(Range::quality).reversed());
-        return ranges.stream()
+        return accept.stream()
+                .flatMap(header -> Stream.of(header.split(",")))
+                .map(part -> new Range(baseType(part), quality(part)))
                 .filter(range -> range.quality > 0)
+                .sorted(Comparator.comparingDouble(Range::quality).reversed())
                 .flatMap(range -> offered.stream().filter(type -> range.matches(baseType(type))))
                 .findFirst();
     }
@@ -56,15 +50,5 @@ final class MediaType {
         } catch (NumberFormatException e) {
             return 0;
         }
-    }
-
-    /** Returns whether the {@code Accept} header lists the type itself rather than a wildcard. */
-    static boolean isExplicitlyAccepted(List<String> accept, String type) {
-        for (String header : accept) {
-            if (header.contains(type)) {
-                return true;
-            }
-        }
-        return false;
     }
 }

@@ -1,6 +1,7 @@
 package io.patchbay.gateway.rest;
 
 import io.patchbay.api.http.BodyWriter;
+import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.transport.BurstBudget;
 
@@ -18,18 +19,30 @@ import java.util.concurrent.CompletionStage;
  * concurrent.
  */
 final class ProgressiveResponse {
+    private static final String EVENT_STREAM = "text/event-stream";
+    private static final String NDJSON = "application/x-ndjson";
     private static final int MAX_BUFFERED_BYTES = 1 << 20;
 
     private final BodyCodec bodyCodec;
-    private final boolean isSse;
+    private final String type;
     private final ResponsePartQueue buffer =
             new ResponsePartQueue(MAX_BUFFERED_BYTES, BurstBudget.SHARED);
     private final BodyWriter body = buffer.body();
     private final CompletableFuture<HttpResponse> response = new CompletableFuture<>();
 
-    ProgressiveResponse(BodyCodec bodyCodec, String type) {
+    private ProgressiveResponse(BodyCodec bodyCodec, String type) {
         this.bodyCodec = bodyCodec;
-        this.isSse = type.equals(MediaType.EVENT_STREAM);
+        this.type = type;
+    }
+
+    /**
+     * Returns a response if the {@code Accept} header lists a streaming media type itself rather
+     * than a wildcard, and null otherwise.
+     */
+    static @Nullable ProgressiveResponse ifRequested(HttpRequest request, BodyCodec bodyCodec) {
+        String accept = String.join(",", request.header("accept"));
+        String type = accept.contains(EVENT_STREAM) ? EVENT_STREAM : NDJSON;
+        return accept.contains(type) ? new ProgressiveResponse(bodyCodec, type) : null;
     }
 
     /** Returns a future that completes on the first write. */
@@ -48,6 +61,7 @@ final class ProgressiveResponse {
      *     response is aborted
      */
     boolean write(String event, @Nullable Object value) {
+        boolean isSse = type.equals(EVENT_STREAM);
         byte[] json = bodyCodec.encode("application/json", value);
         var chunk = new ByteArrayOutputStream(json.length + 32);
         if (isSse) {
@@ -63,8 +77,7 @@ final class ProgressiveResponse {
         }
         response.complete(
                 HttpResponse.streamed(200, body)
-                        .withHeader(
-                                "content-type", isSse ? MediaType.EVENT_STREAM : MediaType.NDJSON)
+                        .withHeader("content-type", type)
                         .withHeader("cache-control", "no-store"));
         return accepted;
     }

@@ -11,24 +11,22 @@ import java.util.Collection;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Tracks which realms exist. Thread-safe. */
-final class RealmTracker implements AutoCloseable {
+final class RealmTracker implements RealmListener, AutoCloseable {
     private final Collection<Uri> openRealms = ConcurrentHashMap.newKeySet();
     private final ListenerRegistration registration;
 
     RealmTracker(LocalSessions sessions) {
-        registration =
-                sessions.watch(
-                        new RealmListener() {
-                            @Override
-                            public void opened(Uri realm) {
-                                openRealms.add(realm);
-                            }
+        registration = sessions.watch(this);
+    }
 
-                            @Override
-                            public void closed(Uri realm) {
-                                openRealms.remove(realm);
-                            }
-                        });
+    @Override
+    public void opened(Uri realm) {
+        openRealms.add(realm);
+    }
+
+    @Override
+    public void closed(Uri realm) {
+        openRealms.remove(realm);
     }
 
     /** Verifies that the realm of an API exists. */

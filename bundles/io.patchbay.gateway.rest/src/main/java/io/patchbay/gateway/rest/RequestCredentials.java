@@ -1,5 +1,7 @@
 package io.patchbay.gateway.rest;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.gateway.rest.spec.SecurityScheme;
@@ -7,7 +9,6 @@ import io.patchbay.http.spi.HttpCredentials;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 
-import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.HashMap;
 import java.util.List;
@@ -42,11 +43,6 @@ record RequestCredentials(HttpCredentials credentials, ConnectionInfo connection
                 security.type().equals("oidc") ? withCookies(request) : connection);
     }
 
-    /** Returns whether requests have to authenticate. */
-    static boolean isRequired(SecurityScheme security) {
-        return !security.type().equals("none");
-    }
-
     static GatewayException unauthorized(Uri realm, SecurityScheme security) {
         String scheme = security.type().equals("basic") ? "Basic" : "Bearer";
         return GatewayException.unauthorized(
@@ -72,13 +68,10 @@ record RequestCredentials(HttpCredentials credentials, ConnectionInfo connection
     private static Optional<HttpCredentials> cookie(Uri realm, HttpRequest request) {
         String expected = request.cookies().getOrDefault(cookie("csrf", realm), "");
         String actual = String.join(",", request.header("x-csrf-token"));
-        boolean isSafe =
-                SAFE_METHODS.contains(request.method())
-                        || (!expected.isEmpty()
-                                && MessageDigest.isEqual(
-                                        expected.getBytes(StandardCharsets.UTF_8),
-                                        actual.getBytes(StandardCharsets.UTF_8)));
-        if (!isSafe) {
+        boolean isMatch =
+                !expected.isEmpty()
+                        && MessageDigest.isEqual(expected.getBytes(UTF_8), actual.getBytes(UTF_8));
+        if (!isMatch && !SAFE_METHODS.contains(request.method())) {
             throw new GatewayException(
                     403,
                     "csrf_validation_failed",

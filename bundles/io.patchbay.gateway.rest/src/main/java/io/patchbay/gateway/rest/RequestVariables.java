@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Builds the {@code request} and {@code security} variables for template expressions. */
 final class RequestVariables {
@@ -35,30 +36,32 @@ final class RequestVariables {
         view.put("method", http.method().toLowerCase(Locale.ROOT));
         view.put("scheme", http.target().scheme());
         view.put("peername", peer(http));
-        view.put(
-                "path",
-                path.length() > 1 && path.endsWith("/")
-                        ? path.substring(0, path.length() - 1)
-                        : path);
+        boolean hasTrailingSlash = path.length() > 1 && path.endsWith("/");
+        view.put("path", hasTrailingSlash ? path.substring(0, path.length() - 1) : path);
         view.put("host", http.target().host());
         view.put("port", (long) http.target().port());
-        view.put("headers", joinHeaders(http.headers()));
+        view.put("headers", mapValues(http.headers(), RequestVariables::join));
         view.put("language", language);
         view.put("query_string", http.target().query());
-        view.put("query_params", lastValues(http.query()));
-        view.put("bindings", decodeBindings(bindings));
+        view.put("query_params", mapValues(http.query(), List::getLast));
+        view.put("bindings", mapValues(bindings, PercentEncoding::decode));
         view.put("body", body);
         view.put("body_length", (long) http.body().length);
         return view;
     }
 
-    private static Map<String, String> decodeBindings(Map<String, String> bindings) {
-        if (bindings.isEmpty()) {
-            return bindings;
+    private static <T> Map<String, String> mapValues(
+            Map<String, T> source, Function<T, String> mapper) {
+        if (source.isEmpty()) {
+            return Map.of();
         }
-        var decoded = HashMap.<String, String>newHashMap(bindings.size());
-        bindings.forEach((name, value) -> decoded.put(name, PercentEncoding.decode(value)));
-        return decoded;
+        var mapped = HashMap.<String, String>newHashMap(source.size());
+        source.forEach((name, value) -> mapped.put(name, mapper.apply(value)));
+        return mapped;
+    }
+
+    private static String join(List<String> values) {
+        return values.size() == 1 ? values.getFirst() : String.join(", ", values);
     }
 
     /**
@@ -79,12 +82,11 @@ final class RequestVariables {
             String[] names = reference.split("\\.");
             var fields = view.computeIfAbsent(names[0], key -> new HashMap<>());
             if (context.get(names[0]) instanceof Map<?, ?> source) {
-                source.forEach(
-                        (name, value) -> {
-                            if (names.length == 1 || names[1].equals(name)) {
-                                fields.put(String.valueOf(name), percentEncode(value));
-                            }
-                        });
+                for (Map.Entry<?, ?> field : source.entrySet()) {
+                    if (names.length == 1 || names[1].equals(field.getKey())) {
+                        fields.put(String.valueOf(field.getKey()), percentEncode(field.getValue()));
+                    }
+                }
             }
         }
         Map<String, @Nullable Object> request = view.get("request");
@@ -113,27 +115,6 @@ final class RequestVariables {
                         && inet.getAddress() != null
                 ? inet.getAddress().getHostAddress() + ":" + inet.getPort()
                 : "";
-    }
-
-    private static Map<String, Object> joinHeaders(Map<String, List<String>> headers) {
-        var joined = HashMap.<String, Object>newHashMap(headers.size());
-        headers.forEach(
-                (name, values) ->
-                        joined.put(
-                                name,
-                                values.size() == 1
-                                        ? values.getFirst()
-                                        : String.join(", ", values)));
-        return joined;
-    }
-
-    private static Map<String, Object> lastValues(Map<String, List<String>> query) {
-        if (query.isEmpty()) {
-            return Map.of();
-        }
-        var last = HashMap.<String, Object>newHashMap(query.size());
-        query.forEach((name, values) -> last.put(name, values.getLast()));
-        return last;
     }
 
     /** Returns the {@code security} variable. */

@@ -1,5 +1,9 @@
 package io.patchbay.gateway.rest;
 
+import static io.patchbay.gateway.rest.GatewayException.invalidData;
+
+import static java.util.concurrent.CompletableFuture.completedStage;
+
 import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
@@ -12,7 +16,8 @@ import io.patchbay.gateway.rest.spec.RequestPolicy;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** Serves one API path. Checks the method, scheme and content type before the body is read. */
 final class ResourceEndpoint implements PathEndpoint {
@@ -24,11 +29,13 @@ final class ResourceEndpoint implements PathEndpoint {
 
     private final ApiResource resource;
     private final GatewayExchange.Services services;
+    private final String api;
     private final String allowedMethods;
 
     ResourceEndpoint(ApiResource resource, GatewayExchange.Services services) {
         this.resource = resource;
         this.services = services;
+        this.api = resource.version().api();
         var all = new TreeSet<>(resource.operations().keySet());
         all.add("OPTIONS");
         this.allowedMethods = String.join(",", all);
@@ -38,71 +45,60 @@ final class ResourceEndpoint implements PathEndpoint {
     public RequestHandling accept(HttpRequest received, Map<String, String> bindings) {
         HttpRequest head = withEffectiveMethod(received);
         ApiOperation operation = resource.operations().get(head.method());
-        boolean hasAction = operation != null && operation.action().isPresent();
-        if (!hasAction && head.method().equals("OPTIONS")) {
+        if (operation == null || operation.action().isEmpty()) {
+            HttpResponse response =
+                    head.method().equals("OPTIONS")
+                            ? HttpResponse.of(200)
+                            : invalidData(405, "method not allowed").toResponse();
             return respondImmediately(
-                    HttpResponse.of(200).withHeader("allow", allowedMethods),
-                    resource.requestPolicy(),
-                    head);
+                    response.withHeader("allow", allowedMethods), resource.requestPolicy(), head);
         }
-        if (operation == null || !hasAction) {
-            HttpResponse rejection =
-                    errorResponse(405, "method not allowed").withHeader("allow", allowedMethods);
-            return respondImmediately(rejection, resource.requestPolicy(), head);
-        }
+
         RequestPolicy policy = operation.requestPolicy();
         if (head.target().scheme().equals("http") && !policy.schemes().contains("http")) {
-            return respondImmediately(errorResponse(403, "this path requires TLS"), policy, head);
+            HttpResponse response = invalidData(403, "this path requires TLS").toResponse();
+            return respondImmediately(response, policy, head);
         }
         String type = MediaType.baseType(String.join(",", head.header("content-type")));
         if (!type.isEmpty() && hasBody(head) && !accepts(policy, type)) {
-            return respondImmediately(
-                    errorResponse(
-                            415, "unsupported content type, expected one of " + policy.accepts()),
-                    policy,
-                    head);
+            String message = "unsupported content type, expected one of " + policy.accepts();
+            return respondImmediately(invalidData(415, message).toResponse(), policy, head);
         }
         boolean isStreamed =
                 operation.isStreamed()
                         && operation.trafficPolicy().schema().isEmpty()
                         && !BodyCodec.requiresDecoding(type);
         boolean isDeferred =
-                !isStreamed
-                        && RequestCredentials.isRequired(policy.security())
-                        && mayHaveLargeBody(head);
-        var filter = new TrafficFilter(operation.trafficPolicy());
+                !isStreamed && policy.security().isRequired() && mayHaveLargeBody(head);
         HttpHandler handler =
-                fullRequest -> {
-                    long startNanos = System.nanoTime();
-                    HttpRequest request = withEffectiveMethod(fullRequest);
-                    var trace = TraceContext.of(request);
-                    return filter.filter(
-                                    request,
-                                    () ->
-                                            new GatewayExchange(
-                                                            services,
-                                                            operation,
-                                                            operation.action().orElseThrow(),
-                                                            request,
-                                                            bindings,
-                                                            trace,
-                                                            isDeferred)
-                                                    .execute())
-                            .thenApply(
-                                    response -> {
-                                        services.metrics()
-                                                .recordDuration(
-                                                        api(), System.nanoTime() - startNanos);
-                                        return finishResponse(response, policy, request)
-                                                .withHeader("x-request-id", trace.id());
-                                    });
-                };
+                request -> handle(operation, withEffectiveMethod(request), bindings, isDeferred);
         return (isStreamed || isDeferred
                         ? RequestHandling.streamed(handler)
                         : RequestHandling.aggregated(handler))
                 .withBodyLimit(operation.bodyMaxBytes())
                 .withBodyTimeout(operation.bodyTimeout())
                 .withResponseTimeout(operation.timeout().plus(RESPONSE_GRACE_PERIOD));
+    }
+
+    private CompletionStage<HttpResponse> handle(
+            ApiOperation operation,
+            HttpRequest request,
+            Map<String, String> bindings,
+            boolean isBodyDeferred) {
+        long startNanos = System.nanoTime();
+        var trace = TraceContext.of(request);
+        Supplier<GatewayExchange> exchange =
+                () ->
+                        new GatewayExchange(
+                                services, operation, request, bindings, trace, isBodyDeferred);
+        var filter = new TrafficFilter(operation.trafficPolicy());
+        var filtered = filter.filter(request, () -> exchange.get().execute());
+        return filtered.thenApply(
+                response -> {
+                    services.metrics().recordDuration(api, System.nanoTime() - startNanos);
+                    return finishResponse(response, operation.requestPolicy(), request)
+                            .withHeader("x-request-id", trace.id());
+                });
     }
 
     /**
@@ -113,10 +109,6 @@ final class ResourceEndpoint implements PathEndpoint {
         return request.exchange().isHead() && resource.operations().containsKey("HEAD")
                 ? request.withMethod("HEAD")
                 : request;
-    }
-
-    private String api() {
-        return resource.version().api();
     }
 
     private static boolean hasBody(HttpRequest head) {
@@ -136,21 +128,17 @@ final class ResourceEndpoint implements PathEndpoint {
                 .anyMatch(accepted -> accepted.equals(type) || accepted.equals("*/*"));
     }
 
-    private static HttpResponse errorResponse(int status, String message) {
-        return new GatewayException(status, GatewayException.INVALID_DATA, message).toResponse();
-    }
-
     /** Responds without reading the request body. */
     private RequestHandling respondImmediately(
             HttpResponse response, RequestPolicy policy, HttpRequest head) {
         HttpResponse decorated = finishResponse(response, policy, head);
-        return RequestHandling.streamed(request -> CompletableFuture.completedStage(decorated));
+        return RequestHandling.streamed(request -> completedStage(decorated));
     }
 
     /** Counts the response and adds the deprecation, configured and CORS headers. */
     private HttpResponse finishResponse(
             HttpResponse response, RequestPolicy policy, HttpRequest head) {
-        services.metrics().recordResponse(api(), response.status());
+        services.metrics().recordResponse(api, response.status());
         HttpResponse decorated = response;
         if (resource.version().isDeprecated()) {
             decorated = decorated.withHeader("deprecation", "true");
@@ -158,31 +146,19 @@ final class ResourceEndpoint implements PathEndpoint {
         boolean hasCorsHeaders = response.headers().containsKey("access-control-allow-origin");
         for (Map.Entry<String, Object> header : policy.headers().entrySet()) {
             if (!response.headers().containsKey(header.getKey())) {
-                decorated = decorated.withHeader(header.getKey(), headerValue(header));
+                // This header always lists the methods of the resource.
+                boolean isMethods = header.getKey().equals("access-control-allow-methods");
+                String value = isMethods ? allowedMethods : String.valueOf(header.getValue());
+                decorated = decorated.withHeader(header.getKey(), value);
             }
         }
         if (resource.cors().isPresent() && !hasCorsHeaders) {
-            boolean isPreflight = head.method().equals("OPTIONS");
-            Map<String, String> headers =
-                    resource.cors()
-                            .get()
-                            .responseHeaders(
-                                    String.join(",", head.header("origin")),
-                                    isPreflight ? allowedMethods : "");
-            for (Map.Entry<String, String> header : headers.entrySet()) {
+            String origin = String.join(",", head.header("origin"));
+            String methods = head.method().equals("OPTIONS") ? allowedMethods : "";
+            for (var header : resource.cors().get().responseHeaders(origin, methods).entrySet()) {
                 decorated = decorated.withHeader(header.getKey(), header.getValue());
             }
         }
         return decorated;
-    }
-
-    /**
-     * Returns a configured header value. {@code access-control-allow-methods} always lists the
-     * methods of the resource.
-     */
-    private String headerValue(Map.Entry<String, Object> header) {
-        return header.getKey().equals("access-control-allow-methods")
-                ? allowedMethods
-                : String.valueOf(header.getValue());
     }
 }

@@ -3,11 +3,10 @@ package io.patchbay.gateway.rest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.gateway.rest.spec.ErrorStatusMapping;
 import io.patchbay.gateway.rest.spec.HeaderNameValidator;
+import io.patchbay.support.http.PercentEncoding;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -61,11 +60,10 @@ final class ResponseRenderer {
         }
         var headers = new LinkedHashMap<String, List<String>>();
         if (fields.get(HEADERS) instanceof Map<?, ?> headerFields) {
-            headerFields.forEach(
-                    (name, value) -> {
-                        String text = String.valueOf(name);
-                        headers.put(headerName(text), List.of(headerValue(text, value)));
-                    });
+            for (Map.Entry<?, ?> header : headerFields.entrySet()) {
+                String name = String.valueOf(header.getKey());
+                headers.put(headerName(name), List.of(headerValue(name, header.getValue())));
+            }
         }
         String contentType = headers.getOrDefault(CONTENT_TYPE, List.of(type)).getFirst();
         byte[] body = bodyCodec.encode(MediaType.baseType(contentType), fields.get("body"));
@@ -73,12 +71,8 @@ final class ResponseRenderer {
         if (body.length > 0) {
             headers.putIfAbsent(CONTENT_TYPE, List.of(contentType));
         }
-        var response =
-                new HttpResponse(
-                        code == null ? status(status, body) : status(code),
-                        headers,
-                        body,
-                        Optional.empty());
+        int effectiveStatus = code == null ? status(status, body) : status(code);
+        var response = new HttpResponse(effectiveStatus, headers, body, Optional.empty());
         Object uri = fields.get("uri");
         return uri == null || "".equals(uri)
                 ? response
@@ -90,13 +84,9 @@ final class ResponseRenderer {
     }
 
     private static int status(Object code) {
+        String error = "invalid response status, expected " + ErrorStatusMapping.EXPECTED;
         return ErrorStatusMapping.parseStatus(code)
-                .orElseThrow(
-                        () ->
-                                new InvalidResponseException(
-                                        "invalid response status, expected "
-                                                + ErrorStatusMapping.EXPECTED,
-                                        "status_code"));
+                .orElseThrow(() -> new InvalidResponseException(error, "status_code"));
     }
 
     private static String headerName(String name) {
@@ -117,14 +107,7 @@ final class ResponseRenderer {
 
     /** Percent-encodes characters that are not allowed in a URI (RFC 3986 section 2.1). */
     private static String location(String uri) {
-        var location = new StringBuilder(uri.length());
-        for (byte octet : uri.getBytes(StandardCharsets.UTF_8)) {
-            if (octet > ' ' && octet < 0x7f && "\"<>\\^`{|}".indexOf(octet) < 0) {
-                location.append((char) octet);
-            } else {
-                location.append('%').append(HexFormat.of().withUpperCase().toHexDigits(octet));
-            }
-        }
-        return location.toString();
+        return PercentEncoding.encodeExcept(
+                uri, c -> c > ' ' && c < 0x7f && "\"<>\\^`{|}".indexOf(c) < 0);
     }
 }

@@ -1,5 +1,7 @@
 package io.patchbay.gateway.rest;
 
+import static java.util.concurrent.CompletableFuture.completedStage;
+
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.gateway.rest.spec.TrafficPolicy;
@@ -9,8 +11,8 @@ import io.patchbay.gateway.rest.traffic.RateLimiter.Scope;
 import io.patchbay.gateway.rest.traffic.ResponseCache;
 
 import java.net.InetAddress;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
 /**
@@ -23,9 +25,7 @@ record TrafficFilter(TrafficPolicy policy) {
 
     CompletionStage<HttpResponse> filter(
             HttpRequest request, Supplier<CompletionStage<HttpResponse>> next) {
-        if (policy.isPassThrough()) {
-            return next.get();
-        }
+
         if (policy.rate().isEmpty() || !appliesBeforeAuthentication(policy.rate().get().scope())) {
             return applyCache(request, next);
         }
@@ -38,7 +38,7 @@ record TrafficFilter(TrafficPolicy policy) {
         return decision.isAllowed()
                 ? applyCache(request, next)
                         .thenApply(result -> withRateLimitHeaders(result, rateLimiter, decision))
-                : CompletableFuture.completedStage(tooManyRequests(rateLimiter, decision));
+                : completedStage(tooManyRequests(rateLimiter, decision));
     }
 
     /**
@@ -51,15 +51,14 @@ record TrafficFilter(TrafficPolicy policy) {
 
     static HttpResponse withRateLimitHeaders(
             HttpResponse result, RateLimiter rateLimiter, Decision decision) {
+        String state = "\"default\";r=" + decision.remaining() + ";t=" + decision.resetSeconds();
         return result.withHeader("ratelimit-policy", rateLimiter.policyHeader())
-                .withHeader(
-                        "ratelimit",
-                        "\"default\";r=" + decision.remaining() + ";t=" + decision.resetSeconds());
+                .withHeader("ratelimit", state);
     }
 
     static HttpResponse tooManyRequests(RateLimiter rateLimiter, Decision decision) {
         HttpResponse result =
-                new GatewayException(429, TOO_MANY_REQUESTS, "too many requests").toResponse();
+                GatewayException.response(429, TOO_MANY_REQUESTS, "too many requests");
         return withRateLimitHeaders(result, rateLimiter, decision)
                 .withHeader("retry-after", Long.toString(decision.resetSeconds()));
     }
@@ -73,7 +72,7 @@ record TrafficFilter(TrafficPolicy policy) {
         HttpResponse cached = cache.get(request);
         CompletionStage<HttpResponse> result =
                 cached != null
-                        ? CompletableFuture.completedStage(cached)
+                        ? completedStage(cached)
                         : applyConcurrencyLimit(next)
                                 .thenApply(response -> cache.put(request, response));
         return result.thenApply(response -> ResponseCache.applyIfNoneMatch(request, response));
@@ -81,18 +80,16 @@ record TrafficFilter(TrafficPolicy policy) {
 
     private CompletionStage<HttpResponse> applyConcurrencyLimit(
             Supplier<CompletionStage<HttpResponse>> next) {
-        if (policy.concurrency().isPresent() && !policy.concurrency().get().tryAcquire()) {
-            return CompletableFuture.completedStage(unavailable("too many concurrent requests"));
+        if (policy.concurrency().isEmpty()) {
+            return next.get();
         }
-        return next.get()
-                .whenComplete(
-                        (result, failure) ->
-                                policy.concurrency().ifPresent(limiter -> limiter.release()));
+        Semaphore permits = policy.concurrency().get();
+        return permits.tryAcquire()
+                ? next.get().whenComplete((result, failure) -> permits.release())
+                : completedStage(unavailable("too many concurrent requests"));
     }
 
     static HttpResponse unavailable(String message) {
-        return new GatewayException(503, UNAVAILABLE, message)
-                .toResponse()
-                .withHeader("retry-after", "1");
+        return GatewayException.response(503, UNAVAILABLE, message).withHeader("retry-after", "1");
     }
 }

@@ -1,8 +1,11 @@
 package io.patchbay.gateway.rest.action;
 
+import static java.util.concurrent.CompletableFuture.completedStage;
+
 import io.patchbay.api.gateway.ActionRequest;
 import io.patchbay.api.gateway.ActionResult;
 import io.patchbay.api.gateway.GatewayActionHandler;
+import io.patchbay.api.http.HttpExchange;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.WampException;
@@ -12,6 +15,7 @@ import io.patchbay.json.Json;
 
 import org.jspecify.annotations.Nullable;
 
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
@@ -141,12 +145,9 @@ public final class ForwardAction implements GatewayActionHandler {
         try {
             return new ForwardedRequest(request).send();
         } catch (IllegalArgumentException e) {
-            return CompletableFuture.completedStage(
-                    failed(
-                            400,
-                            "wamp.error.invalid_argument",
-                            "cannot forward the request: the upstream request is"
-                                    + " invalid or not allowed"));
+            String message =
+                    "cannot forward the request: the upstream request is invalid or not allowed";
+            return completedStage(failed(400, "wamp.error.invalid_argument", message));
         }
     }
 
@@ -164,6 +165,7 @@ public final class ForwardAction implements GatewayActionHandler {
     private final class ForwardedRequest {
         private final Map<String, Object> action;
         private final ActionRequest request;
+        private final HttpExchange exchange;
         private final ClientRequest upstreamRequest;
         private final long retryDeadline;
         private long remainingRetries;
@@ -172,6 +174,7 @@ public final class ForwardAction implements GatewayActionHandler {
 
         ForwardedRequest(ActionRequest request) {
             this.request = request;
+            this.exchange = request.http().exchange();
             this.action = request.action();
             this.upstreamRequest = buildUpstreamRequest();
             this.remainingRetries = upstreamRequest.isRetryable() ? number("retries") : 0;
@@ -202,7 +205,7 @@ public final class ForwardAction implements GatewayActionHandler {
                     target,
                     headers(),
                     isStreamed ? EMPTY_BODY : body(),
-                    isStreamed ? Optional.of(request.http().exchange().body()) : Optional.empty(),
+                    isStreamed ? Optional.of(exchange.body()) : Optional.empty(),
                     contentLength(),
                     millis("connect_timeout"),
                     millis("timeout"));
@@ -212,23 +215,18 @@ public final class ForwardAction implements GatewayActionHandler {
             var headers = new LinkedHashMap<String, List<String>>();
             if (action.get("headers") instanceof Map<?, ?> configured) {
                 Set<String> excluded = excludedHeaders(configured.get("connection"));
-                configured.forEach(
-                        (name, value) -> {
-                            String lower = String.valueOf(name).toLowerCase(Locale.ROOT);
-                            if (!excluded.contains(lower)
-                                    && !isSuppressedClientHeader(lower, value)) {
-                                headers.put(lower, List.of(String.valueOf(value)));
-                            }
-                        });
+                for (Map.Entry<?, ?> header : configured.entrySet()) {
+                    String name = String.valueOf(header.getKey()).toLowerCase(Locale.ROOT);
+                    if (!excluded.contains(name)
+                            && !isSuppressedClientHeader(name, header.getValue())) {
+                        headers.put(name, List.of(String.valueOf(header.getValue())));
+                    }
+                }
             }
             HttpRequest inbound = request.http();
-            inbound.connection()
-                    .address()
-                    .ifPresent(
-                            clientAddress ->
-                                    headers.put(
-                                            "x-forwarded-for",
-                                            List.of(clientAddress.getHostAddress())));
+            Optional<String> client =
+                    inbound.connection().address().map(InetAddress::getHostAddress);
+            client.ifPresent(address -> headers.put("x-forwarded-for", List.of(address)));
             headers.put("x-forwarded-proto", List.of(inbound.target().scheme()));
             headers.put("x-forwarded-host", List.of(inbound.target().host()));
             return headers;
@@ -275,13 +273,11 @@ public final class ForwardAction implements GatewayActionHandler {
         CompletionStage<ActionResult> send() {
             deadline = System.nanoTime() + upstreamRequest.timeout().toNanos();
             CompletableFuture<HttpResponse> response = http.apply(upstreamRequest);
-            request.http()
-                    .exchange()
-                    .onAbort(
-                            () -> {
-                                aborted = true;
-                                response.cancel(true);
-                            });
+            exchange.onAbort(
+                    () -> {
+                        aborted = true;
+                        response.cancel(true);
+                    });
             return response.handle(this::handleResponse).thenCompose(result -> result);
         }
 
@@ -298,43 +294,26 @@ public final class ForwardAction implements GatewayActionHandler {
                         ? send()
                         : aggregateBody(response).handle((a, b) -> a).thenCompose(a -> send());
             }
-            if (response != null && (response.status() < 200 || response.status() > 599)) {
+            if (response == null) {
+                return completedStage(upstreamFailure(failure, "upstream server is unreachable"));
+            }
+            if (response.status() < 200 || response.status() > 599) {
                 aggregateBody(response).cancel(true);
-                return CompletableFuture.completedStage(
-                        failed(
-                                502,
-                                BAD_GATEWAY,
-                                "upstream server returned an invalid HTTP status"));
+                String message = "upstream server returned an invalid HTTP status";
+                return completedStage(failed(502, BAD_GATEWAY, message));
             }
-            if (response != null) {
-                return request.hasResponseTemplate()
-                        ? aggregateResult(response)
-                        : passThrough(response);
-            }
-            return CompletableFuture.completedStage(
-                    upstreamFailure(failure, "upstream server is unreachable"));
+            return request.hasResponseTemplate()
+                    ? aggregateBody(response)
+                            .handle((body, error) -> toResult(response, body, error))
+                    : completedStage(passThrough(response));
         }
 
         /** Aggregates the response body within the remaining request timeout. */
         private CompletableFuture<byte[]> aggregateBody(HttpResponse response) {
-            CompletableFuture<byte[]> body =
-                    BodyAggregator.aggregate(
-                            response.stream().orElseThrow(),
-                            MAX_RESPONSE_BYTES,
-                            request.http().exchange());
-            request.http().exchange().onAbort(() -> body.cancel(true));
+            var stream = response.stream().orElseThrow();
+            var body = BodyAggregator.aggregate(stream, MAX_RESPONSE_BYTES, exchange);
+            exchange.onAbort(() -> body.cancel(true));
             return body.orTimeout(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-        }
-
-        private CompletionStage<ActionResult> aggregateResult(HttpResponse response) {
-            return aggregateBody(response)
-                    .handle(
-                            (body, failure) ->
-                                    body == null
-                                            ? upstreamFailure(
-                                                    failure,
-                                                    "failed to read the upstream response body")
-                                            : toResult(response, body));
         }
     }
 
@@ -356,20 +335,21 @@ public final class ForwardAction implements GatewayActionHandler {
         return excluded;
     }
 
-    private static CompletionStage<ActionResult> passThrough(HttpResponse response) {
-        Set<String> excluded =
-                excludedHeaders(
-                        String.join(",", response.headers().getOrDefault("connection", List.of())));
+    private static ActionResult passThrough(HttpResponse response) {
+        List<String> connection = response.headers().getOrDefault("connection", List.of());
+        Set<String> excluded = excludedHeaders(String.join(",", connection));
         excluded.remove("content-length");
         var headers = new LinkedHashMap<>(response.headers());
         headers.keySet().removeAll(excluded);
-        return CompletableFuture.completedStage(
-                new ActionResult.DirectResponse(
-                        new HttpResponse(
-                                response.status(), headers, response.body(), response.stream())));
+        return new ActionResult.DirectResponse(
+                new HttpResponse(response.status(), headers, response.body(), response.stream()));
     }
 
-    private static ActionResult toResult(HttpResponse response, byte[] body) {
+    private static ActionResult toResult(
+            HttpResponse response, byte @Nullable [] body, @Nullable Throwable failure) {
+        if (body == null) {
+            return upstreamFailure(failure, "failed to read the upstream response body");
+        }
         var headers = new HashMap<String, Object>();
         response.headers().forEach((name, values) -> headers.put(name, String.join(", ", values)));
         var view = new HashMap<String, Object>();

@@ -1,9 +1,8 @@
 package io.patchbay.gateway.rest.action;
 
+import io.patchbay.support.http.PercentEncoding;
+
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -15,6 +14,10 @@ final class UpstreamUri {
     /** Matches a percent sign that does not start an escape sequence. */
     private static final Pattern STRAY_PERCENT = Pattern.compile("%(?![0-9A-Fa-f]{2})");
 
+    /** Matches {@code .} or {@code ..} between slashes or backslashes, even if they are encoded. */
+    private static final Pattern DOT_SEGMENT =
+            Pattern.compile("(?i)([/\\\\]|%2f|%5c)(\\.|%2e){1,2}([/\\\\]|%2f|%5c|\\z)");
+
     private UpstreamUri() {}
 
     /**
@@ -23,22 +26,13 @@ final class UpstreamUri {
      */
     static URI of(String host, String path, String query) {
         String absolutePath = path.startsWith("/") ? path : "/" + path;
-        boolean hasNoDotSegments =
-                Arrays.stream(
-                                absolutePath
-                                        .toLowerCase(Locale.ROOT)
-                                        .replace("%2e", ".")
-                                        .split("[/\\\\]|%2f|%5c"))
-                        .noneMatch(segment -> segment.equals("..") || segment.equals("."));
-        if (!hasNoDotSegments) {
+        if (DOT_SEGMENT.matcher(absolutePath).find()) {
             throw new IllegalArgumentException("upstream path contains dot segments");
         }
         String base = host.endsWith("/") ? host.substring(0, host.length() - 1) : host;
-        URI uri =
-                URI.create(
-                        base
-                                + percentEncode(absolutePath, "")
-                                + (query.isEmpty() ? "" : "?" + percentEncode(query, "?[]")));
+        String queryPart =
+                query.isEmpty() ? "" : "?" + percentEncode(query, ALLOWED_PUNCTUATION + "?");
+        URI uri = URI.create(base + percentEncode(absolutePath, ALLOWED_PUNCTUATION) + queryPart);
         if (uri.getHost() == null || !uri.getRawPath().startsWith(URI.create(base).getRawPath())) {
             throw new IllegalArgumentException(
                     "upstream URI has no host or is outside the base path");
@@ -56,23 +50,10 @@ final class UpstreamUri {
      * Percent-encodes characters that are not allowed in a URI, preserving existing escape
      * sequences.
      */
-    private static String percentEncode(String text, String queryCharacters) {
-        var encoded = new StringBuilder(text.length());
+    private static String percentEncode(String text, String punctuation) {
         String escaped = STRAY_PERCENT.matcher(text).replaceAll("%25");
-        for (byte octet : escaped.getBytes(StandardCharsets.UTF_8)) {
-            char c = (char) (octet & 0xff);
-            boolean isAllowed =
-                    (c >= 'a' && c <= 'z')
-                            || (c >= 'A' && c <= 'Z')
-                            || (c >= '0' && c <= '9')
-                            || ALLOWED_PUNCTUATION.indexOf(c) >= 0
-                            || (!queryCharacters.equals("") && c == '?');
-            encoded.append(
-                    isAllowed
-                            ? String.valueOf(c)
-                            : "%" + HexFormat.of().withUpperCase().toHexDigits(octet));
-        }
-        return encoded.toString();
+        return PercentEncoding.encodeExcept(
+                escaped, c -> Character.isLetterOrDigit(c) || punctuation.indexOf(c) >= 0);
     }
 
     /**
@@ -84,9 +65,9 @@ final class UpstreamUri {
         return hosts.stream()
                 .map(pattern -> pattern.toLowerCase(Locale.ROOT))
                 .anyMatch(
-                        pattern ->
-                                pattern.startsWith("*.")
-                                        ? host.endsWith(pattern.substring(1))
-                                        : host.equals(pattern));
+                        name ->
+                                name.startsWith("*.")
+                                        ? host.endsWith(name.substring(1))
+                                        : host.equals(name));
     }
 }

@@ -64,31 +64,22 @@ record WampActionParams(Map<String, Object> values) {
      * coercing them.
      */
     Payload payload() {
-        Object args = values.get("args");
-        Object kwargs = values.get("kwargs");
-        if (!isEmpty(args) && !(args instanceof List<?>)) {
-            throw invalidArgument("args", "a list");
-        }
-        if (!isEmpty(kwargs) && !(kwargs instanceof Map<?, ?>)) {
-            throw invalidArgument("kwargs", "an object");
-        }
-        @SuppressWarnings("unchecked") // JSON array elements
-        var list = args instanceof List<?> value ? (List<Object>) value : List.<Object>of();
-        @SuppressWarnings("unchecked") // JSON object keys are strings
-        var map =
-                kwargs instanceof Map<?, ?> value
-                        ? (Map<String, Object>) value
-                        : Map.<String, Object>of();
-        return Payload.of(list, map);
+        return Payload.of(
+                argument("args", List.class, List.of(), "a list"),
+                argument("kwargs", Map.class, Map.of(), "an object"));
     }
 
-    private static boolean isEmpty(@Nullable Object value) {
-        return value == null || "".equals(value);
-    }
-
-    private static WampException invalidArgument(String name, String expected) {
-        return new WampException(
-                WampError.INVALID_ARGUMENT, Payload.of(name + " must be " + expected));
+    @SuppressWarnings("unchecked") // JSON arrays hold objects, and JSON object keys are strings
+    private <T> T argument(String name, Class<?> type, T empty, String expected) {
+        Object value = values.get(name);
+        if (value == null || "".equals(value)) {
+            return empty;
+        }
+        if (!type.isInstance(value)) {
+            throw new WampException(
+                    WampError.INVALID_ARGUMENT, Payload.of(name + " must be " + expected));
+        }
+        return (T) value;
     }
 
     static ActionResult toErrorResult(Throwable failure) {
@@ -96,14 +87,20 @@ record WampActionParams(Map<String, Object> values) {
         if (!(cause instanceof WampException wampError)) {
             throw new CompletionException(cause);
         }
-        Payload values = wampError.payload().decoded();
-        return new ActionResult.Failed(
-                Map.of(
-                        "error_uri", wampError.error().toString(),
-                        "args", values.args(),
-                        "arguments", values.args(),
-                        "kwargs", values.kwargs(),
-                        "arguments_kw", values.kwargs(),
-                        "details", Map.of()));
+        Map<String, Object> error = toVariables(Dict.EMPTY, wampError.payload());
+        error.put("error_uri", wampError.error().toString());
+        return new ActionResult.Failed(error);
+    }
+
+    /** Returns a result or error in the form that templates read. The map is mutable. */
+    static Map<String, Object> toVariables(Dict details, Payload payload) {
+        var view = new HashMap<String, Object>();
+        Payload values = payload.decoded();
+        view.put("args", values.args());
+        view.put("arguments", values.args());
+        view.put("kwargs", values.kwargs());
+        view.put("arguments_kw", values.kwargs());
+        view.put("details", details.asMap());
+        return view;
     }
 }

@@ -1,5 +1,7 @@
 package io.patchbay.gateway.rest.action;
 
+import static io.patchbay.gateway.rest.action.WampActionParams.toVariables;
+
 import io.patchbay.api.gateway.ActionRequest;
 import io.patchbay.api.gateway.ActionResult;
 import io.patchbay.api.gateway.GatewayActionHandler;
@@ -7,7 +9,6 @@ import io.patchbay.api.session.LocalSession;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,8 +61,7 @@ public final class WampCallAction implements GatewayActionHandler {
         if (request.progressHandler().isPresent()) {
             options = options.with("receive_progress", true);
         }
-        var call = new PendingCall(request);
-        return call.start(params, options);
+        return new PendingCall(request).start(params, options);
     }
 
     /** An in-flight call that tracks whether the client still accepts progressive results. */
@@ -81,13 +81,14 @@ public final class WampCallAction implements GatewayActionHandler {
             if (progressRejected) {
                 call.cancel();
             }
-            return call.result()
-                    .handle(
-                            (result, failure) ->
-                                    failure == null
-                                            ? new ActionResult.Succeeded(
-                                                    view(result.details(), result.payload()))
-                                            : WampActionParams.toErrorResult(failure));
+            CompletionStage<ActionResult> succeeded =
+                    call.result()
+                            .thenApply(
+                                    result ->
+                                            new ActionResult.Succeeded(
+                                                    toVariables(
+                                                            result.details(), result.payload())));
+            return succeeded.exceptionally(WampActionParams::toErrorResult);
         }
 
         @Override
@@ -99,20 +100,9 @@ public final class WampCallAction implements GatewayActionHandler {
         public void onProgress(Dict details, Payload payload) {
             if (request.progressHandler().isPresent()
                     && !progressRejected
-                    && !request.progressHandler().get().test(view(details, payload))) {
+                    && !request.progressHandler().get().test(toVariables(details, payload))) {
                 progressRejected = true;
             }
         }
-    }
-
-    private static Map<String, Object> view(Dict details, Payload payload) {
-        var view = new HashMap<String, Object>();
-        Payload values = payload.decoded();
-        view.put("args", values.args());
-        view.put("arguments", values.args());
-        view.put("kwargs", values.kwargs());
-        view.put("arguments_kw", values.kwargs());
-        view.put("details", details.asMap());
-        return view;
     }
 }

@@ -3,6 +3,7 @@ package io.patchbay.gateway.rest.action;
 import io.patchbay.api.gateway.ActionRequest;
 import io.patchbay.api.gateway.ActionResult;
 import io.patchbay.api.gateway.GatewayActionHandler;
+import io.patchbay.wamp.Dict;
 
 import java.util.List;
 import java.util.Map;
@@ -38,14 +39,11 @@ public final class WampPublishAction implements GatewayActionHandler {
     @Override
     public CompletionStage<ActionResult> perform(ActionRequest request) {
         var params = new WampActionParams(request.action());
+        Dict options = params.options(request.traceOptions());
         return request.session()
-                .publish(
-                        params.uri(TOPIC), params.options(request.traceOptions()), params.payload())
-                .handle(
-                        (publication, failure) ->
-                                failure == null
-                                        ? new ActionResult.Succeeded(
-                                                Map.of("publication_id", publication))
-                                        : WampActionParams.toErrorResult(failure));
+                .publish(params.uri(TOPIC), options, params.payload())
+                .<ActionResult>thenApply(
+                        id -> new ActionResult.Succeeded(Map.of("publication_id", id)))
+                .exceptionally(WampActionParams::toErrorResult);
     }
 }

@@ -28,12 +28,9 @@ public final class OpenApiExporter {
     private static final Pattern UNSAFE = Pattern.compile("[^A-Za-z0-9]+");
     private static final String REFERENCE = "$ref";
     private static final String COMPONENTS = "#/components/schemas/";
+    private static final Map<String, Object> STRING = Map.of("type", "string");
     private static final Map<String, Object> PROBLEM_SCHEMA =
-            Map.of(
-                    "type",
-                    "object",
-                    "properties",
-                    Map.of("code", Map.of("type", "string"), "message", Map.of("type", "string")));
+            Map.of("type", "object", "properties", Map.of("code", STRING, "message", STRING));
 
     private final CompiledApi api;
     private final ApiVersion version;
@@ -69,7 +66,7 @@ public final class OpenApiExporter {
             }
             for (ApiOperation operation : resource.operations().values()) {
                 SecurityScheme security = operation.requestPolicy().security();
-                if (!security.type().equals("none")) {
+                if (security.isRequired()) {
                     schemes.put(security.type(), scheme(security));
                 }
             }
@@ -102,48 +99,44 @@ public final class OpenApiExporter {
 
     private Map<String, Object> path(ApiResource resource, PathPattern pattern) {
         var path = new LinkedHashMap<String, Object>();
-        var parameters = new ArrayList<Object>();
-        for (String name : pattern.parameterNames()) {
-            parameters.add(
-                    Map.of(
-                            "name",
-                            name,
-                            "in",
-                            "path",
-                            "required",
-                            true,
-                            "schema",
-                            Map.of("type", "string")));
-        }
+        List<?> parameters =
+                pattern.parameterNames().stream()
+                        .map(
+                                name ->
+                                        Map.of(
+                                                "name",
+                                                name,
+                                                "in",
+                                                "path",
+                                                "required",
+                                                true,
+                                                "schema",
+                                                STRING))
+                        .toList();
         if (!parameters.isEmpty()) {
             path.put("parameters", parameters);
         }
         if (includeExtensions) {
             path.put("x-wamp-path", without(resource.source(), ApiCompiler.METHODS));
         }
-        resource.operations()
-                .forEach(
-                        (method, operation) -> {
-                            if (operation.action().isPresent()) {
-                                path.put(
-                                        method.toLowerCase(Locale.ROOT),
-                                        operation(resource, operation, pattern.toOpenApiPath()));
-                            }
-                        });
+        for (ApiOperation operation : resource.operations().values()) {
+            if (operation.action().isPresent()) {
+                String method = operation.method().toLowerCase(Locale.ROOT);
+                path.put(method, operation(operation, pattern.toOpenApiPath()));
+            }
+        }
         return path;
     }
 
-    private Map<String, Object> operation(
-            ApiResource resource, ApiOperation operation, String path) {
+    private Map<String, Object> operation(ApiOperation operation, String path) {
+        Map<String, Object> resource = operation.resource().source();
         var definition = new LinkedHashMap<String, Object>();
         String id =
                 operation.method().toLowerCase(Locale.ROOT) + UNSAFE.matcher(path).replaceAll("_");
         definition.put("operationId", id);
-        definition.put("summary", text(resource.source().get("summary"), id));
+        definition.put("summary", text(resource.get("summary"), id));
         String description =
-                text(
-                        operation.info().get("description"),
-                        text(resource.source().get("description"), ""));
+                text(operation.info().get("description"), text(resource.get("description"), ""));
         if (!description.isEmpty()) {
             definition.put("description", description);
         }
@@ -155,16 +148,13 @@ public final class OpenApiExporter {
             definition.put("parameters", parameters);
         }
         if (operation.expectsBody()) {
-            definition.put(
-                    "requestBody",
-                    content(
-                            operation.requestPolicy().accepts(),
-                            schema(id, operation.requestSchema())));
+            Object schema = schema(id, operation.requestSchema());
+            definition.put("requestBody", content(operation.requestPolicy().accepts(), schema));
         }
-        definition.put("responses", responses(resource, operation));
-        String security = operation.requestPolicy().security().type();
-        if (!security.equals("none")) {
-            definition.put("security", List.of(Map.of(security, List.of())));
+        definition.put("responses", responses(operation));
+        SecurityScheme security = operation.requestPolicy().security();
+        if (security.isRequired()) {
+            definition.put("security", List.of(Map.of(security.type(), List.of())));
         }
         if (includeExtensions) {
             definition.put("x-wamp-operation", operation.source());
@@ -190,13 +180,10 @@ public final class OpenApiExporter {
         return switch (node) {
             case Map<?, ?> map when !map.containsKey("$id") -> {
                 var rebased = new LinkedHashMap<Object, Object>();
-                map.forEach(
-                        (name, value) ->
-                                rebased.put(
-                                        name,
-                                        name.equals(REFERENCE) && value instanceof String reference
-                                                ? reference.replaceFirst("^#(?=/|$)", location)
-                                                : rebaseReferences(value, location)));
+                map.forEach((name, value) -> rebased.put(name, rebaseReferences(value, location)));
+                if (map.get(REFERENCE) instanceof String reference) {
+                    rebased.put(REFERENCE, reference.replaceFirst("^#(?=/|$)", location));
+                }
                 yield rebased;
             }
             case List<?> list ->
@@ -210,20 +197,17 @@ public final class OpenApiExporter {
      */
     private static List<Object> parameters(@Nullable Object declared) {
         var parameters = new ArrayList<Object>();
-        if (declared instanceof List<?> list) {
-            for (Object item : list) {
-                if (item instanceof Map<?, ?> parameter
-                        && List.of("query", "header")
-                                .contains(String.valueOf(parameter.get("in")))) {
-                    parameters.add(
-                            Map.of(
-                                    "name", String.valueOf(parameter.get("name")),
-                                    "in", String.valueOf(parameter.get("in")),
-                                    "description", text(parameter.get("description"), ""),
-                                    "required", Boolean.TRUE.equals(parameter.get("required")),
-                                    "schema",
-                                            Map.of("type", text(parameter.get("type"), "string"))));
-                }
+        for (Object item : declared instanceof List<?> list ? list : List.of()) {
+            Map<?, ?> parameter = item instanceof Map<?, ?> fields ? fields : Map.of();
+            String in = String.valueOf(parameter.get("in"));
+            if (in.equals("query") || in.equals("header")) {
+                parameters.add(
+                        Map.of(
+                                "name", String.valueOf(parameter.get("name")),
+                                "in", in,
+                                "description", text(parameter.get("description"), ""),
+                                "required", Boolean.TRUE.equals(parameter.get("required")),
+                                "schema", Map.of("type", text(parameter.get("type"), "string"))));
             }
         }
         return parameters;
@@ -235,12 +219,12 @@ public final class OpenApiExporter {
         return Map.of("content", content);
     }
 
-    private static Map<String, Object> responses(ApiResource resource, ApiOperation operation) {
+    private static Map<String, Object> responses(ApiOperation operation) {
         List<String> types =
                 operation.hasResponseTemplate()
                         ? operation.requestPolicy().provides()
                         : List.of("*/*");
-        String status = status(resource, operation);
+        String status = status(operation);
         var success = new LinkedHashMap<String, Object>();
         success.put("description", "Success");
         if (!status.equals("204")) {
@@ -260,7 +244,7 @@ public final class OpenApiExporter {
     }
 
     /** Returns the success status, or {@code 2XX} if it is not fixed. */
-    private static String status(ApiResource resource, ApiOperation operation) {
+    private static String status(ApiOperation operation) {
         Object configured =
                 operation.source().get("response") instanceof Map<?, ?> response
                                 && response.get("on_result") instanceof Map<?, ?> result
@@ -269,8 +253,7 @@ public final class OpenApiExporter {
         if (configured != null || !operation.hasResponseTemplate()) {
             return configured instanceof Number ? configured.toString() : "2XX";
         }
-        boolean isCreated = operation.method().equals("POST") && resource.isCollection();
-        return isCreated ? "201" : "2XX";
+        return operation.createsResource() ? "201" : "2XX";
     }
 
     private static Map<String, Object> scheme(SecurityScheme security) {

@@ -1,6 +1,7 @@
 package io.patchbay.gateway.rest.openapi;
 
 import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.gateway.rest.spec.ApiCompiler;
 import io.patchbay.json.JsonPointer;
 
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -94,10 +96,8 @@ public final class OpenApiImporter {
             if (operation.containsKey(PROCEDURE) || operation.containsKey(OPERATION)) {
                 Map<String, Object> converted = operation(template, operation);
                 if (!isPathSecured && !isSecured(converted)) {
-                    applySecurity(
-                            converted,
-                            operation,
-                            JsonPointer.member("/paths", template) + "/" + method);
+                    String pointer = JsonPointer.member("/paths", template) + "/" + method;
+                    applySecurity(converted, operation, pointer);
                 }
                 path.put(method, converted);
                 path.putIfAbsent("summary", String.valueOf(operation.get("summary")));
@@ -120,23 +120,16 @@ public final class OpenApiImporter {
             return copy(definition.get(OPERATION));
         }
         var args = new ArrayList<String>();
-        PATH_PARAMETER
-                .matcher(template)
-                .results()
-                .forEach(name -> args.add("{{request.bindings." + name.group(1) + "}}"));
+        Matcher parameter = PATH_PARAMETER.matcher(template);
+        while (parameter.find()) {
+            args.add("{{request.bindings." + parameter.group(1) + "}}");
+        }
         if (definition.containsKey("requestBody")) {
             args.add("{{request.body}}");
         }
         var operation = new LinkedHashMap<String, Object>();
-        operation.put(
-                "action",
-                Map.of(
-                        "type",
-                        "wamp_call",
-                        "procedure",
-                        String.valueOf(definition.get(PROCEDURE)),
-                        "args",
-                        args));
+        String procedure = String.valueOf(definition.get(PROCEDURE));
+        operation.put("action", Map.of("type", "wamp_call", "procedure", procedure, "args", args));
         operation.put(
                 "response", Map.of("on_result", Map.of("body", "{{action.result.args |> head}}")));
         Object schema = schema(definition);
@@ -165,8 +158,6 @@ public final class OpenApiImporter {
     }
 
     private static Map<String, Object> copy(@Nullable Object value) {
-        var copy = new LinkedHashMap<String, Object>();
-        object(value).forEach((name, fieldValue) -> copy.put(String.valueOf(name), fieldValue));
-        return copy;
+        return ConfigReader.of("", object(value)).asMap();
     }
 }

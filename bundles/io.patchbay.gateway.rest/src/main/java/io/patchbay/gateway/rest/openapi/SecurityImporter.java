@@ -12,20 +12,13 @@ import java.util.Map;
 /**
  * Converts OpenAPI security requirements to the {@code security} object of a specification. Rejects
  * requirements that the gateway cannot enforce, so that an import never weakens authentication.
+ *
+ * @param schemes {@code components.securitySchemes}
  */
-final class SecurityImporter {
+record SecurityImporter(Map<?, ?> schemes) {
     private static final String EXPECTED =
             "exactly one scheme without scopes (http basic, http bearer, apiKey in a"
                     + " header or mutualTLS), or a security object in an x-wamp-* extension";
-
-    private final Map<?, ?> schemes;
-
-    /**
-     * @param schemes {@code components.securitySchemes}
-     */
-    SecurityImporter(Map<?, ?> schemes) {
-        this.schemes = schemes;
-    }
 
     /**
      * @param requirements the {@code security} field of the document or an operation

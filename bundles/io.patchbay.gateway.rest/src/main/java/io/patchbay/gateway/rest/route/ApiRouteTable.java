@@ -9,6 +9,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Maps hosts and paths to endpoints. Once built, it is read-only and safe to read from any thread;
@@ -18,8 +20,14 @@ public final class ApiRouteTable {
     private static final String ANY_HOST = "_";
 
     private final Map<String, PathTrie<PathEndpoint>> exactHosts = new LinkedHashMap<>();
-    private final Map<Pattern, PathTrie<PathEndpoint>> hostPatterns = new LinkedHashMap<>();
+    private final Map<String, HostPattern> hostPatterns = new LinkedHashMap<>();
     private final PathTrie<PathEndpoint> anyHost = new PathTrie<>();
+
+    private record HostPattern(Pattern regex, PathTrie<PathEndpoint> routes) {
+        HostPattern(String regex) {
+            this(Pattern.compile(regex), new PathTrie<>());
+        }
+    }
 
     /**
      * Adds a route unless an equivalent one exists.
@@ -40,21 +48,11 @@ public final class ApiRouteTable {
         if (!name.contains(":")) {
             return exactHosts.computeIfAbsent(name, key -> new PathTrie<>());
         }
-        var regex = new StringBuilder();
-        for (String label : name.split("\\.")) {
-            regex.append(regex.isEmpty() ? "" : "\\.");
-            regex.append(label.startsWith(":") ? "[^.]+" : Pattern.quote(label));
-        }
-        return hostPatterns.entrySet().stream()
-                .filter(entry -> entry.getKey().pattern().equals(regex.toString()))
-                .map(Map.Entry::getValue)
-                .findFirst()
-                .orElseGet(
-                        () -> {
-                            var trie = new PathTrie<PathEndpoint>();
-                            hostPatterns.put(Pattern.compile(regex.toString()), trie);
-                            return trie;
-                        });
+        String regex =
+                Stream.of(name.split("\\."))
+                        .map(label -> label.startsWith(":") ? "[^.]+" : Pattern.quote(label))
+                        .collect(Collectors.joining("\\."));
+        return hostPatterns.computeIfAbsent(regex, HostPattern::new).routes;
     }
 
     private static String withoutOuterDots(String host) {
@@ -74,9 +72,9 @@ public final class ApiRouteTable {
         PathTrie<PathEndpoint> hostRoutes = exactHosts.get(withoutOuterDots(host));
         Optional<Match<PathEndpoint>> found =
                 hostRoutes == null ? Optional.empty() : hostRoutes.find(path);
-        for (Map.Entry<Pattern, PathTrie<PathEndpoint>> pattern : hostPatterns.entrySet()) {
-            if (found.isEmpty() && pattern.getKey().matcher(host).matches()) {
-                found = pattern.getValue().find(path);
+        for (HostPattern pattern : hostPatterns.values()) {
+            if (found.isEmpty() && pattern.regex.matcher(host).matches()) {
+                found = pattern.routes.find(path);
             }
         }
         return found.isPresent() ? found : anyHost.find(path);

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntSupplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Validates a specification and compiles it to an {@link CompiledApi}. */
 public final class ApiCompiler {
@@ -105,11 +106,8 @@ public final class ApiCompiler {
                 map.forEach((name, field) -> copy.put(String.valueOf(name), normalize(field)));
                 yield copy;
             }
-            case List<?> list -> {
-                var copy = new ArrayList<@Nullable Object>(list.size());
-                list.forEach(item -> copy.add(normalize(item)));
-                yield copy;
-            }
+            case List<?> list ->
+                    list.stream().map(ApiCompiler::normalize).collect(Collectors.toList());
             case null, default -> value;
         };
     }
@@ -158,18 +156,14 @@ public final class ApiCompiler {
                         patterns(path, node.path()),
                         node.get("is_collection").asBoolean(false),
                         RequestPolicy.of(scope),
-                        scope.has("cors")
-                                ? Optional.of(CorsPolicy.of(scope.getObject("cors")))
-                                : Optional.empty(),
+                        scope.findObject("cors").map(CorsPolicy::of),
                         node.asMap(),
                         new LinkedHashMap<>());
         for (String method : METHODS) {
             if (node.has(method)) {
-                ConfigReader child = node.getSection(method);
-                resource.operations()
-                        .put(
-                                method.toUpperCase(Locale.ROOT),
-                                compileOperation(resource, method, methodScope(scope, child)));
+                SpecScope child = methodScope(scope, node.getSection(method));
+                ApiOperation operation = compileOperation(resource, method, child);
+                resource.operations().put(operation.method(), operation);
             }
         }
         if (resource.operations().isEmpty()) {
@@ -213,6 +207,8 @@ public final class ApiCompiler {
                 response.has("on_error")
                         ? Optional.of(responseTemplate(response, "on_error", innerScope))
                         : Optional.empty();
+        boolean canStream =
+                compiledAction.filter(each -> each.type().supportsStreaming()).isPresent();
         return new ApiOperation(
                 resource,
                 node.path(),
@@ -225,11 +221,9 @@ public final class ApiCompiler {
                 scope.getInt("body_max_bytes", 0),
                 Duration.ofMillis(scope.getInt("body_read_seconds", 1)),
                 Duration.ofMillis(scope.getInt("timeout", 1)),
-                TrafficPolicy.of(scope, policy.security().type().equals("none"), nodeCount),
-                compiledAction.isPresent()
-                        && compiledAction.get().type().supportsStreaming()
-                        && !innerScope.readsBody(),
-                scope.has("request_schema") ? scope.getObject("request_schema").asMap() : Map.of(),
+                TrafficPolicy.of(scope, !policy.security().isRequired(), nodeCount),
+                canStream && !innerScope.readsBody(),
+                scope.findObject("request_schema").map(ConfigReader::asMap).orElse(Map.of()),
                 node.asMap());
     }
 

@@ -43,6 +43,11 @@ public record ApiOperation(
         return List.of("POST", "PUT", "PATCH").contains(method);
     }
 
+    /** Returns whether the default success status is 201 Created. */
+    public boolean createsResource() {
+        return method.equals("POST") && resource.isCollection();
+    }
+
     /** Returns the {@code info} documentation object, or an empty map. */
     public Map<?, ?> info() {
         return source.get("info") instanceof Map<?, ?> info ? info : Map.of();

@@ -11,7 +11,7 @@ import java.util.OptionalInt;
 import java.util.stream.Collectors;
 
 /** Maps WAMP error URIs to HTTP status codes. Immutable. */
-public final class ErrorStatusMapping {
+public record ErrorStatusMapping(Map<String, Integer> codes) {
     /** The defaults as JSON values, because expressions can read them. */
     static final Map<String, Object> BUILT_IN =
             ErrorStatuses.DEFAULTS.entrySet().stream()
@@ -21,12 +21,6 @@ public final class ErrorStatusMapping {
 
     /** Describes a valid status in error messages. */
     public static final String EXPECTED = "a status from 200 to 599";
-
-    private final Map<String, Integer> codes;
-
-    private ErrorStatusMapping(Map<String, Integer> codes) {
-        this.codes = codes;
-    }
 
     static ErrorStatusMapping of(Map<String, Object> codes, String pointer) {
         var statuses = new HashMap<String, Integer>();

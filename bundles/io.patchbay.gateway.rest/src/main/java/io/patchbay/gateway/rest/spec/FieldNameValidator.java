@@ -113,15 +113,14 @@ final class FieldNameValidator {
         var known = new HashSet<>(type.defaults().keySet());
         known.addAll(type.fieldsWithoutDefault());
         known.add("type");
-        aliases.forEach(
-                (alias, name) -> {
-                    if (known.contains(name)) {
-                        known.add(alias);
-                    }
-                    if (unknownKeys == UnknownKeyPolicy.REJECT) {
-                        action.get(name, alias); // throws if both are set
-                    }
-                });
+        for (Map.Entry<String, String> alias : aliases.entrySet()) {
+            if (known.contains(alias.getValue())) {
+                known.add(alias.getKey());
+            }
+            if (unknownKeys == UnknownKeyPolicy.REJECT) {
+                action.get(alias.getValue(), alias.getKey()); // throws if both are set
+            }
+        }
         check(action, known, "timeout", "retries", "details");
     }
 

@@ -29,4 +29,9 @@ public record SecurityScheme(String type, String header, Map<String, Object> set
                 node.get("header_name").asString("authorization").toLowerCase(Locale.ROOT),
                 node.asMap());
     }
+
+    /** Returns whether requests have to authenticate. */
+    public boolean isRequired() {
+        return !type.equals("none");
+    }
 }

@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -88,11 +89,7 @@ final class SpecScope {
 
     static SpecScope root(ConfigReader node, FieldNameValidator fieldNames) {
         return new SpecScope(fieldNames, node, Map.of(), DEFAULTS, ErrorStatusMapping.BUILT_IN)
-                .merge(node);
-    }
-
-    SpecScope child(ConfigReader childNode) {
-        return merge(childNode);
+                .child(node);
     }
 
     /**
@@ -100,36 +97,25 @@ final class SpecScope {
      * defaults.
      */
     SpecScope inner() {
-        return merge(ConfigReader.at("", node.path(), Map.of()));
+        return child(ConfigReader.at("", node.path(), Map.of()));
     }
 
-    private SpecScope merge(ConfigReader childNode) {
+    SpecScope child(ConfigReader childNode) {
         Map<String, Object> mergedVariables = overlay(variables, childNode.get("variables"));
         Map<String, Object> mergedCodes = overlay(codes, childNode.get("status_codes"));
-        return new SpecScope(
-                fieldNames,
-                childNode,
-                mergedVariables,
-                defaults(childNode, mergedVariables, mergedCodes),
-                mergedCodes);
-    }
-
-    /** Merges the child's {@code defaults}, which may be an expression, over the inherited ones. */
-    private Map<String, Object> defaults(
-            ConfigReader childNode,
-            Map<String, Object> mergedVariables,
-            Map<String, Object> mergedCodes) {
+        Map<String, Object> inherited = childDefaults();
+        // The child's own defaults may be an expression.
         ConfigReader own = childNode.get("defaults");
         if (own.value() instanceof String expression) {
             var scope =
-                    new SpecScope(
-                            fieldNames, childNode, mergedVariables, childDefaults(), mergedCodes);
+                    new SpecScope(fieldNames, childNode, mergedVariables, inherited, mergedCodes);
             own = ConfigReader.at("", own.path(), scope.constant(expression, "defaults"));
         }
         if (childNode.has("defaults")) {
             fieldNames.check(own, INHERITABLE_SETTINGS);
         }
-        return overlay(childDefaults(), own);
+        return new SpecScope(
+                fieldNames, childNode, mergedVariables, overlay(inherited, own), mergedCodes);
     }
 
     /** Returns a copy of {@code base} overlaid with the fields of an object. */
@@ -180,6 +166,11 @@ final class SpecScope {
         return node.has(name) || defaults.get(name) != null;
     }
 
+    /** Creates the error for an evaluated or inherited value of a field of this node. */
+    ConfigException invalid(String name, @Nullable Object value, String expected) {
+        return ConfigReader.at("", node.get(name).path(), value).invalid(expected);
+    }
+
     Template template(@Nullable Object value, String pointer) {
         try {
             return expressions.compile(value, pointer);
@@ -227,10 +218,14 @@ final class SpecScope {
     private @Nullable Object constant(@Nullable Object value, String name) {
         Template template = template(value, node.get(name).path());
         if (!template.isConstant()) {
-            throw ConfigReader.at("", node.get(name).path(), value)
-                    .invalid("a value that does not depend on the request");
+            throw invalid(name, value, "a value that does not depend on the request");
         }
         return template.evaluate(Map.of());
+    }
+
+    /** Reads an object setting that has no default. */
+    Optional<ConfigReader> findObject(String name) {
+        return has(name) ? Optional.of(getObject(name)) : Optional.empty();
     }
 
     ConfigReader getObject(String name) {
@@ -253,8 +248,7 @@ final class SpecScope {
         var strings = new ArrayList<String>();
         for (Object item : items) {
             if (!(item instanceof String text) || !itemPattern.matcher(text).matches()) {
-                throw ConfigReader.at("", node.get(name).path(), value)
-                        .invalid("a list of " + expected);
+                throw invalid(name, value, "a list of " + expected);
             }
             strings.add(text);
         }

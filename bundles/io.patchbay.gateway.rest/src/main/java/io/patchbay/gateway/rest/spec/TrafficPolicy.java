@@ -3,13 +3,13 @@ package io.patchbay.gateway.rest.spec;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.gateway.rest.traffic.BodySchema;
 import io.patchbay.gateway.rest.traffic.CircuitBreakerRegistry;
-import io.patchbay.gateway.rest.traffic.ConcurrencyLimiter;
 import io.patchbay.gateway.rest.traffic.RateLimiter;
 import io.patchbay.gateway.rest.traffic.ResponseCache;
 
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.function.IntSupplier;
 
 /**
@@ -18,7 +18,7 @@ import java.util.function.IntSupplier;
  */
 public record TrafficPolicy(
         Optional<RateLimiter> rate,
-        Optional<ConcurrencyLimiter> concurrency,
+        Optional<Semaphore> concurrency,
         Optional<CircuitBreakerRegistry.Policy> breaker,
         Optional<ResponseCache> cache,
         Optional<BodySchema> schema) {
@@ -30,24 +30,15 @@ public record TrafficPolicy(
      */
     static TrafficPolicy of(SpecScope scope, boolean isPublic, IntSupplier nodeCount) {
         return new TrafficPolicy(
-                scope.has("rate_limit")
-                        ? Optional.of(parseRateLimit(scope.getObject("rate_limit"), nodeCount))
-                        : Optional.empty(),
+                scope.findObject("rate_limit").map(node -> parseRateLimit(node, nodeCount)),
                 scope.has("concurrency")
-                        ? Optional.of(new ConcurrencyLimiter(scope.getInt("concurrency", 1)))
+                        ? Optional.of(new Semaphore(scope.getInt("concurrency", 1)))
                         : Optional.empty(),
-                scope.has("circuit_breaker")
-                        ? Optional.of(parseCircuitBreaker(scope.getObject("circuit_breaker")))
-                        : Optional.empty(),
-                scope.has("cache")
-                        ? Optional.of(parseCache(scope.getObject("cache"), isPublic))
-                        : Optional.empty(),
+                scope.findObject("circuit_breaker").map(TrafficPolicy::parseCircuitBreaker),
+                scope.findObject("cache")
+                        .map(node -> SpecScope.maxAge(node, 0))
+                        .map(maxAge -> new ResponseCache(maxAge, isPublic, System::nanoTime)),
                 scope.has("request_schema") ? Optional.of(parseSchema(scope)) : Optional.empty());
-    }
-
-    /** Returns whether no rate limit, concurrency limit or cache is configured. */
-    public boolean isPassThrough() {
-        return rate.isEmpty() && concurrency.isEmpty() && cache.isEmpty();
     }
 
     private static RateLimiter parseRateLimit(ConfigReader node, IntSupplier nodeCount) {
@@ -71,18 +62,12 @@ public record TrafficPolicy(
                 Duration.ofMillis(node.getLong("pause_ms", 10_000, 1, Long.MAX_VALUE)));
     }
 
-    private static ResponseCache parseCache(ConfigReader node, boolean isPublic) {
-        Duration maxAge = SpecScope.maxAge(node, 0);
-        return new ResponseCache(maxAge, isPublic, System::nanoTime);
-    }
-
     private static BodySchema parseSchema(SpecScope scope) {
         Object document = scope.constantValue("request_schema");
         try {
             return new BodySchema(document == null ? true : document);
         } catch (IllegalArgumentException e) {
-            throw ConfigReader.at("", scope.node().get("request_schema").path(), document)
-                    .invalid(String.valueOf(e.getMessage()));
+            throw scope.invalid("request_schema", document, String.valueOf(e.getMessage()));
         }
     }
 }

@@ -65,12 +65,11 @@ public final class BodySchema {
             if (fields.get("patternProperties") instanceof Map<?, ?> patterns) {
                 patterns.keySet().forEach(pattern -> checkPattern(String.valueOf(pattern)));
             }
-            fields.forEach(
-                    (name, value) -> {
-                        if (!LITERAL_KEYWORDS.contains(name)) {
-                            checkSchema(value, resolvedBase);
-                        }
-                    });
+            for (Map.Entry<?, ?> field : fields.entrySet()) {
+                if (!LITERAL_KEYWORDS.contains(field.getKey())) {
+                    checkSchema(field.getValue(), resolvedBase);
+                }
+            }
         }
     }
 
@@ -111,12 +110,10 @@ public final class BodySchema {
             long length = pointerLength + 1 + Integer.toString(items.size()).length();
             items.forEach(item -> chargeValidation(item, length, budget));
         } else if (value instanceof Map<?, ?> fields) {
-            fields.forEach(
-                    (name, member) ->
-                            chargeValidation(
-                                    member,
-                                    pointerLength + 1 + String.valueOf(name).length(),
-                                    budget));
+            for (Map.Entry<?, ?> field : fields.entrySet()) {
+                long length = pointerLength + 1 + String.valueOf(field.getKey()).length();
+                chargeValidation(field.getValue(), length, budget);
+            }
         }
     }
 

@@ -101,11 +101,10 @@ record JsonNodeAdapter(@Nullable Object value, String pointer, SimpleType type)
     public Map<String, JsonNode> asObject() {
         var fields = new LinkedHashMap<String, JsonNode>();
         if (value instanceof Map<?, ?> map) {
-            map.forEach(
-                    (name, fieldValue) -> {
-                        String text = String.valueOf(name);
-                        fields.put(text, of(fieldValue, JsonPointer.member(pointer, text)));
-                    });
+            for (Map.Entry<?, ?> field : map.entrySet()) {
+                String name = String.valueOf(field.getKey());
+                fields.put(name, of(field.getValue(), JsonPointer.member(pointer, name)));
+            }
         }
         return fields;
     }
@@ -113,24 +112,22 @@ record JsonNodeAdapter(@Nullable Object value, String pointer, SimpleType type)
     /** Compares the values, ignoring their JSON Pointers. */
     @Override
     public boolean equals(Object other) {
-        if (!(other instanceof JsonNodeAdapter that) || type != that.type) {
-            return false;
-        }
-        return switch (type) {
-            case INTEGER, NUMBER -> asNumber().compareTo(that.asNumber()) == 0;
-            case ARRAY -> asArray().equals(that.asArray());
-            case OBJECT -> asObject().equals(that.asObject());
-            default -> asString().equals(that.asString());
-        };
+        return other instanceof JsonNodeAdapter that
+                && type == that.type
+                && comparableValue().equals(that.comparableValue());
     }
 
     @Override
     public int hashCode() {
+        return comparableValue().hashCode();
+    }
+
+    private Object comparableValue() {
         return switch (type) {
-            case INTEGER, NUMBER -> asNumber().stripTrailingZeros().hashCode();
-            case ARRAY -> asArray().hashCode();
-            case OBJECT -> asObject().hashCode();
-            default -> asString().hashCode();
+            case INTEGER, NUMBER -> asNumber().stripTrailingZeros();
+            case ARRAY -> asArray();
+            case OBJECT -> asObject();
+            default -> asString();
         };
     }
 }

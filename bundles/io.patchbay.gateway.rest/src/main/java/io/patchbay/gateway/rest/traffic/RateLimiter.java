@@ -90,13 +90,9 @@ public final class RateLimiter {
                     long base = refillTime == null || refillTime - now < 0 ? now : refillTime;
                     long next = base + interval;
                     boolean isAllowed = next - now <= windowNanos;
-                    decision[0] =
-                            isAllowed
-                                    ? new Decision(
-                                            true,
-                                            (windowNanos - (next - now)) / interval,
-                                            seconds(next - now))
-                                    : new Decision(false, 0, seconds(next - now - windowNanos));
+                    long remaining = isAllowed ? (windowNanos - (next - now)) / interval : 0;
+                    long resetNanos = isAllowed ? next - now : next - now - windowNanos;
+                    decision[0] = new Decision(isAllowed, remaining, seconds(resetNanos));
                     return isAllowed ? next : base;
                 });
         return decision[0];

@@ -78,10 +78,8 @@ public final class ResponseCache {
                 response.withHeader("etag", "\"" + digest(response.body()) + "\"")
                         .withHeader("vary", "accept, accept-language");
         if (!maxAge.isZero()) {
-            tagged =
-                    tagged.withHeader(
-                            "cache-control",
-                            (isPublic ? "public" : "private") + ", max-age=" + maxAge.toSeconds());
+            String scope = isPublic ? "public" : "private";
+            tagged = tagged.withHeader("cache-control", scope + ", max-age=" + maxAge.toSeconds());
         }
         if (isPublic && !maxAge.isZero() && response.body().length <= MAX_BODY_BYTES) {
             responses.put(key(request), tagged);
@@ -91,13 +89,15 @@ public final class ResponseCache {
 
     /** Returns whether the response sets a cookie or forbids shared caching. */
     private static boolean isPrivate(HttpResponse response) {
-        return response.headers().entrySet().stream()
-                .anyMatch(
-                        header ->
-                                header.getKey().equalsIgnoreCase("set-cookie")
-                                        || (header.getKey().equalsIgnoreCase("cache-control")
-                                                && header.getValue().stream()
-                                                        .anyMatch(PRIVATE_DIRECTIVE)));
+        for (var header : response.headers().entrySet()) {
+            boolean forbidsSharing =
+                    header.getKey().equalsIgnoreCase("cache-control")
+                            && header.getValue().stream().anyMatch(PRIVATE_DIRECTIVE);
+            if (forbidsSharing || header.getKey().equalsIgnoreCase("set-cookie")) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
@@ -105,14 +105,9 @@ public final class ResponseCache {
      */
     public static HttpResponse applyIfNoneMatch(HttpRequest request, HttpResponse response) {
         List<String> tags = response.headers().getOrDefault("etag", List.of());
-        boolean notModified =
-                !tags.isEmpty()
-                        && request.header("if-none-match").stream()
-                                .anyMatch(
-                                        header ->
-                                                header.strip().equals("*")
-                                                        || header.contains(tags.getFirst()));
-        return notModified
+        Predicate<String> matches =
+                header -> header.strip().equals("*") || header.contains(tags.getFirst());
+        return !tags.isEmpty() && request.header("if-none-match").stream().anyMatch(matches)
                 ? new HttpResponse(304, response.headers(), new byte[0], Optional.empty())
                 : response;
     }

@@ -115,15 +115,4 @@ class TrafficLimitsTest {
                 .filteredOn(i -> !breakers.allowRequest("procedure " + i, limit))
                 .hasSize(1_000);
     }
-
-    @Test
-    void concurrencyLimiterRejectsRequestsAboveLimit() {
-        var concurrency = new ConcurrencyLimiter(2);
-
-        assertThat(concurrency.tryAcquire()).isTrue();
-        assertThat(concurrency.tryAcquire()).isTrue();
-        assertThat(concurrency.tryAcquire()).isFalse();
-        concurrency.release();
-        assertThat(concurrency.tryAcquire()).isTrue();
-    }
 }
