@@ -28,7 +28,7 @@ final class EvaluationContext {
     void charge(int cost) {
         totalCost += cost;
         if (totalCost > MAX_COST) {
-            throw new EvaluationException("", "the result is too large");
+            throw new EvaluationException("", "the result of the expression is too large");
         }
     }
 

@@ -166,7 +166,7 @@ class ExpressionCompilerTest {
                 "{{variables.field ~ integer}}|the value ~ integer: expected a number"
                         + " of at most 400 digits, got text",
                 "{{variables.loop}}|variables.loop -> variables.pool -> variables.loop",
-                "{{variables.bomb9}}|the result is too large"
+                "{{variables.bomb9}}|the result of the expression is too large"
             })
     void reportsLocationAndCauseOfCompileError(String source, String expectedMessage) {
         var variables = new HashMap<String, Object>((Map<String, ?>) CONSTANTS.get("variables"));

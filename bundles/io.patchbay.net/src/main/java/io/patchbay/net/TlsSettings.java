@@ -5,9 +5,9 @@ import io.patchbay.api.config.ConfigReader;
 
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * The {@code tls.*} settings of a listener.
@@ -73,18 +73,13 @@ public record TlsSettings(
         if (certificates.size() != keys.size()) {
             throw settings.invalid(KEY, "a PEM file for each entry of " + CERTIFICATE);
         }
-        var pairs = new ArrayList<CertificateKeyFiles>();
-        for (int i = 0; i < keys.size(); i++) {
-            pairs.add(new CertificateKeyFiles(certificates.get(i), keys.get(i)));
-        }
+        List<CertificateKeyFiles> pairs =
+                IntStream.range(0, keys.size())
+                        .mapToObj(i -> new CertificateKeyFiles(certificates.get(i), keys.get(i)))
+                        .toList();
         Optional<Path> ca = settings.getPath(CLIENT_CA);
-        return Optional.of(
-                new TlsSettings(
-                        List.copyOf(pairs),
-                        ca,
-                        clientAuth(settings),
-                        protocols(settings),
-                        List.of()));
+        var tls = new TlsSettings(pairs, ca, clientAuth(settings), protocols(settings), List.of());
+        return Optional.of(tls);
     }
 
     private static List<Path> paths(ConfigReader settings, String key) {

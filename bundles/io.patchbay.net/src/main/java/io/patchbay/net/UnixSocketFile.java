@@ -46,7 +46,8 @@ record UnixSocketFile(Path path) {
         try {
             Files.deleteIfExists(path);
         } catch (IOException e) {
-            LOG.warn("Failed to delete socket file {}: {}", path, e.toString());
+            LOG.warn(
+                    "Failed to delete socket file {}; leaving it in place: {}", path, e.toString());
         }
     }
 

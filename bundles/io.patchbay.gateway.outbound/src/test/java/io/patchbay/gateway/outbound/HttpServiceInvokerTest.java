@@ -136,6 +136,19 @@ class HttpServiceInvokerTest {
     }
 
     @Test
+    void cachesTokenWhoseLifetimeOverflowsNanoseconds() {
+        String token = "{\"access_token\":\"abc\",\"expires_in\":99999999999999}";
+        response = "HTTP/1.1 200 OK\r\nContent-Length: " + token.length() + "\r\n\r\n" + token;
+        var fetch = Map.of("url", url() + "/token", "body_encoding", "none");
+        CallHandler procedure = procedure(Map.of("auth", Map.of("fetch", fetch)));
+
+        call(procedure, Map.of());
+        call(procedure, Map.of());
+
+        assertThat(requestHeads).hasSize(3).last().asString().contains("Bearer abc");
+    }
+
+    @Test
     void timesOutStalledResponse() throws InterruptedException {
         CallHandler procedure = procedure(Map.of("timeout", "300ms", "pool", Map.of("size", 1)));
         response = STALLED_RESPONSE;

@@ -98,7 +98,10 @@ final class ApiManagementProcedures {
     /** Stores a new revision. The API is active on this node when the returned stage completes. */
     CompletionStage<SpecRevision> store(
             CompiledApi api, Map<String, Object> spec, String author, WriteOrigin origin) {
-        warnings(api).forEach(warning -> LOG.warn("API {}: {}", api.id(), warning));
+        warnings(api)
+                .forEach(
+                        warning ->
+                                LOG.warn("Loading API {} with a warning: {}", api.id(), warning));
         return thenRefresh(repository.put(api.id(), spec, author, origin));
     }
 

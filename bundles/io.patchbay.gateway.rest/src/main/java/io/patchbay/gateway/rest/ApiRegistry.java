@@ -111,7 +111,10 @@ final class ApiRegistry {
         routeTable = buildRouteTable(results.values(), newErrors);
         for (Map.Entry<String, String> error : newErrors.entrySet()) {
             if (!error.getValue().equals(errors.get(error.getKey()))) {
-                LOG.error("Failed to deploy API {}: {}", error.getKey(), error.getValue());
+                LOG.error(
+                        "Failed to deploy API {}: {}; it remains stored",
+                        error.getKey(),
+                        error.getValue());
             }
         }
         compiled = results;
@@ -142,7 +145,7 @@ final class ApiRegistry {
             add(api, table, newErrors);
             if (!newErrors.isEmpty()) {
                 throw ConfigReader.at("API " + api.id(), "/versions", "")
-                        .error("is in conflict, expected " + newErrors.get(api.id()));
+                        .error("cannot be deployed: " + newErrors.get(api.id()));
             }
         }
     }
@@ -211,7 +214,7 @@ final class ApiRegistry {
     }
 
     private static String conflictMessage(PathPattern path, PathPattern existing) {
-        return "distinct paths, but " + path + " conflicts with existing route " + existing;
+        return "path " + path + " conflicts with existing route " + existing;
     }
 
     /**
@@ -237,13 +240,11 @@ final class ApiRegistry {
                                                     Plugins.guard(HttpHandler.class, handler),
                                                     table));
                 } catch (IllegalArgumentException e) {
-                    newErrors.put(
-                            api.id(),
-                            "valid security settings, but found an error: " + e.getMessage());
+                    newErrors.put(api.id(), "invalid security settings: " + e.getMessage());
                 } catch (RuntimeException e) {
                     Plugins.logFailure(
                             LOG, "Login endpoints of API " + api.id() + " failed", provider, e);
-                    newErrors.put(api.id(), "login endpoints, but their provider failed: " + e);
+                    newErrors.put(api.id(), "the provider of its login endpoints failed: " + e);
                 }
             }
         }

@@ -13,12 +13,10 @@ import java.util.Map;
 /**
  * The validated configuration of an HTTP listener.
  *
- * @param name the name by which routes select the listener, such as {@code public}
  * @param bodyMemoryLimitBytes the memory limit for the buffered request bodies of all connections
  * @param headers the headers added to every response that does not set them
  */
 record HttpSettings(
-        String name,
         ListenerSettings listener,
         HttpLimits limits,
         long bodyMemoryLimitBytes,
@@ -36,13 +34,12 @@ record HttpSettings(
     static HttpSettings of(Map<String, Object> properties) {
         ConfigReader settings =
                 ComponentConfig.read(HttpListener.PID, HttpListener.Config.class, properties);
-        String name = name(properties);
+
         HttpLimits limits = limits(settings);
-        ListenerSettings listener = ListenerSettings.of("http-" + name, settings);
+        ListenerSettings listener = ListenerSettings.of("http-" + name(properties), settings);
         boolean useRfc7239 =
                 settings.getChoice("proxy.headers", "x-forwarded", "forwarded").equals("forwarded");
         return new HttpSettings(
-                name,
                 limits.streamsMax() == 0
                         ? listener
                         : listener.withAlpnProtocols(ProtocolNegotiator.ALPN_PROTOCOLS),

@@ -180,6 +180,6 @@ final class ServerExchange implements HttpExchange {
 
     /** Replaces the body reader, so that an ended exchange does not retain its request. */
     private static void failRead(CompletableFuture<byte[]> body) {
-        body.completeExceptionally(new IOException("the request has ended"));
+        body.completeExceptionally(new IOException("Cannot read the body of a finished request"));
     }
 }

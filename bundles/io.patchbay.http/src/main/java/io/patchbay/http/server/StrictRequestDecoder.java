@@ -60,12 +60,9 @@ final class StrictRequestDecoder extends HttpRequestDecoder {
         onBytesRead.run();
         super.channelRead(ctx, msg);
         if (!ctx.isRemoved()) {
-            ChannelMemoryAccount.of(ctx.channel())
-                    .setInput(
-                            internalBuffer().capacity()
-                                    + lineBufferBytes
-                                    + pendingBytes
-                                    + (long) pendingFields * RequestMemoryAccount.OBJECT_BYTES);
+            long buffers = internalBuffer().capacity() + lineBufferBytes;
+            long fields = pendingBytes + (long) pendingFields * RequestMemoryAccount.OBJECT_BYTES;
+            ChannelMemoryAccount.of(ctx.channel()).setInput(buffers + fields);
         }
     }
 
@@ -84,10 +81,8 @@ final class StrictRequestDecoder extends HttpRequestDecoder {
         if (isInHead && (hasFoldedHeader(in) || hasControlInRequestLine(in))) {
             in.skipBytes(in.readableBytes());
             var rejected = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/");
-            rejected.setDecoderResult(
-                    DecoderResult.failure(
-                            new IllegalArgumentException(
-                                    "Folded header or control character in the request line")));
+            String reason = "Folded header or control character in the request line";
+            rejected.setDecoderResult(DecoderResult.failure(new IllegalArgumentException(reason)));
             out.add(rejected);
             return;
         }

@@ -225,7 +225,7 @@ final class HttpWampConnection implements Connection {
             sendRequests.addLast(new SendRequest(body, batch, response));
             queuedBytes += body.length;
             if (queuedBytes - settings.messageLimitBytes() > MAX_BACKLOG_BYTES) {
-                onProtocolViolation("inbound queue limit exceeded");
+                onProtocolViolation("inbound queue limit exceeded by pending send requests");
             }
         } catch (MalformedDocumentException e) {
             onProtocolViolation(String.valueOf(e.getMessage()));

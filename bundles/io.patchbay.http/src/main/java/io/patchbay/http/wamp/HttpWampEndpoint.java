@@ -132,13 +132,14 @@ final class HttpWampEndpoint implements HttpRoute {
                 response.headers().containsKey("cache-control")
                         ? response
                         : response.withHeader("cache-control", "no-store");
-        return origins.isEmpty()
-                ? withCacheControl
-                : withCacheControl
-                        .withHeader("access-control-allow-origin", origins.getFirst())
-                        .withHeader("access-control-allow-credentials", "true")
-                        .withHeader("access-control-expose-headers", "last-event-id")
-                        .withHeader("vary", "origin");
+        if (origins.isEmpty()) {
+            return withCacheControl;
+        }
+        return withCacheControl
+                .withHeader("access-control-allow-origin", origins.getFirst())
+                .withHeader("access-control-allow-credentials", "true")
+                .withHeader("access-control-expose-headers", "last-event-id")
+                .withHeader("vary", "origin");
     }
 
     private CompletionStage<HttpResponse> dispatch(HttpRequest request, Operation operation) {

@@ -82,12 +82,12 @@ final class RawSocketFrameReader extends LengthPrefixedFrameHandler {
     @Override
     protected boolean validateHeader(int header) {
         if (!RawSocketFrameHeader.isValid(header)) {
-            fail("raw socket frame with reserved bits or of a reserved type");
+            fail("RawSocket frame has a reserved bit set or a reserved type");
             return false;
         }
         int limit = connection.inboundLimit(settings.messageLimitBytes());
         if (RawSocketFrameHeader.length(header) > limit) {
-            fail("raw socket frame over the limit of " + limit + " bytes");
+            fail("RawSocket frame is over the limit of " + limit + " bytes");
             return false;
         }
         return true;
@@ -110,7 +110,7 @@ final class RawSocketFrameReader extends LengthPrefixedFrameHandler {
 
     @Override
     protected void onFrameTimeout() {
-        fail("timed out waiting for the rest of a raw socket frame");
+        fail("timed out waiting for the rest of a RawSocket frame");
     }
 
     @Override

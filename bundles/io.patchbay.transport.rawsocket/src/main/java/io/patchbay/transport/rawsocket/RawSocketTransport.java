@@ -162,7 +162,7 @@ public final class RawSocketTransport implements Transport, MetricSource, ReadyC
             ListenerSettings socketSettings = ListenerSettings.of(name, config);
             settings = RawSocketSettings.of(config);
             if (!bind(socketSettings) && !Objects.equals(settings, previous)) {
-                LOG.info("{}: updated limits and timeouts apply to new connections", name);
+                LOG.info("Updated the limits and timeouts of {} for new connections", name);
             }
             configError = "";
         } catch (ConfigException e) {

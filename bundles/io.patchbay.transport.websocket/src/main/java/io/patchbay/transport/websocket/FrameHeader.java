@@ -83,28 +83,28 @@ final class FrameHeader {
      */
     @Nullable String validationError() {
         if (!isMasked()) {
-            return "client frame is not masked";
+            return "WebSocket frame from the client is not masked";
         }
         if ((firstByte & RSV2_OR_3) != 0) {
-            return "frame with reserved bits";
+            return "WebSocket frame has a reserved bit set";
         }
         if (length < 0 || !hasMinimalLengthEncoding()) {
-            return "frame with an invalid length";
+            return "WebSocket frame has an invalid length";
         }
         if (isControl()) {
             return controlFrameError();
         }
-        return opcode() > BINARY ? "frame of a reserved type" : null;
+        return opcode() > BINARY ? "WebSocket frame has a reserved opcode" : null;
     }
 
     private @Nullable String controlFrameError() {
         if (opcode() > PONG) {
-            return "frame of a reserved type";
+            return "WebSocket frame has a reserved opcode";
         }
         if (!isFinal() || length > MAX_CONTROL_LENGTH) {
-            return "control frame is fragmented or too long";
+            return "WebSocket control frame is fragmented or too long";
         }
-        return isCompressed() ? "frame with reserved bits" : null;
+        return isCompressed() ? "WebSocket frame has a reserved bit set" : null;
     }
 
     private boolean hasMinimalLengthEncoding() {

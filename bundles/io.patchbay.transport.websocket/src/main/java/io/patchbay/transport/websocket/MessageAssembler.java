@@ -91,7 +91,7 @@ final class MessageAssembler {
                             : "new message before the end of a fragmented message");
         }
         if (header.isCompressed() && (isContinuation || compression == null)) {
-            return reject(CloseCode.PROTOCOL_ERROR, "frame with reserved bits");
+            return reject(CloseCode.PROTOCOL_ERROR, "unexpected compressed WebSocket frame");
         }
         if (!isContinuation && header.opcode() != opcode) {
             String type = opcode == FrameHeader.TEXT ? "text" : "binary";
@@ -101,7 +101,8 @@ final class MessageAssembler {
         }
         int limit = connection.inboundLimit(frameLimit);
         if (header.declaredLength() > limit) {
-            return reject(CloseCode.TOO_BIG, "frame over the limit of " + limit + " bytes");
+            return reject(
+                    CloseCode.TOO_BIG, "WebSocket frame is over the limit of " + limit + " bytes");
         }
         return fragmentsLength + header.declaredLength() <= messageLimit() || rejectTooBig();
     }
@@ -170,7 +171,7 @@ final class MessageAssembler {
                 connection.abort();
             }
         } catch (DataFormatException e) {
-            reject(CloseCode.INVALID_DATA, "message cannot be decompressed");
+            reject(CloseCode.INVALID_DATA, "WebSocket message cannot be decompressed");
         } finally {
             codec.inflater().releaseLargeBuffer();
         }
@@ -205,7 +206,7 @@ final class MessageAssembler {
         int code =
                 length == 1 ? 0 : ((data[offset] & 0xff) << Byte.SIZE) | (data[offset + 1] & 0xff);
         if (!CloseCode.isValid(code)) {
-            reject(CloseCode.PROTOCOL_ERROR, "close frame with an invalid code");
+            reject(CloseCode.PROTOCOL_ERROR, "WebSocket close frame has an invalid code");
         } else if (Utf8.firstInvalid(data, offset + Short.BYTES, offset + length) >= 0) {
             reject(CloseCode.INVALID_DATA, "close reason is not valid UTF-8");
         } else {
@@ -218,7 +219,9 @@ final class MessageAssembler {
     }
 
     private boolean rejectTooBig() {
-        return reject(CloseCode.TOO_BIG, "message over the limit of " + messageLimit() + " bytes");
+        return reject(
+                CloseCode.TOO_BIG,
+                "WebSocket message is over the limit of " + messageLimit() + " bytes");
     }
 
     private boolean reject(int code, String text) {

@@ -64,10 +64,12 @@ final class UpstreamUri {
         String host = String.valueOf(target.getHost()).toLowerCase(Locale.ROOT);
         return hosts.stream()
                 .map(pattern -> pattern.toLowerCase(Locale.ROOT))
-                .anyMatch(
-                        name ->
-                                name.startsWith("*.")
-                                        ? host.endsWith(name.substring(1))
-                                        : host.equals(name));
+                .anyMatch(pattern -> matches(host, pattern));
+    }
+
+    private static boolean matches(String host, String pattern) {
+        return pattern.startsWith("*.")
+                ? host.endsWith(pattern.substring(1))
+                : host.equals(pattern);
     }
 }

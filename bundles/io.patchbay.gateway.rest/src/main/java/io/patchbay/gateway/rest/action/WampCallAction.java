@@ -81,14 +81,10 @@ public final class WampCallAction implements GatewayActionHandler {
             if (progressRejected) {
                 call.cancel();
             }
-            CompletionStage<ActionResult> succeeded =
-                    call.result()
-                            .thenApply(
-                                    result ->
-                                            new ActionResult.Succeeded(
-                                                    toVariables(
-                                                            result.details(), result.payload())));
-            return succeeded.exceptionally(WampActionParams::toErrorResult);
+            return call.result()
+                    .thenApply(result -> toVariables(result.details(), result.payload()))
+                    .<ActionResult>thenApply(ActionResult.Succeeded::new)
+                    .exceptionally(WampActionParams::toErrorResult);
         }
 
         @Override

@@ -99,20 +99,10 @@ public final class OpenApiExporter {
 
     private Map<String, Object> path(ApiResource resource, PathPattern pattern) {
         var path = new LinkedHashMap<String, Object>();
-        List<?> parameters =
-                pattern.parameterNames().stream()
-                        .map(
-                                name ->
-                                        Map.of(
-                                                "name",
-                                                name,
-                                                "in",
-                                                "path",
-                                                "required",
-                                                true,
-                                                "schema",
-                                                STRING))
-                        .toList();
+        var parameters = new ArrayList<Object>();
+        for (String name : pattern.parameterNames()) {
+            parameters.add(Map.of("name", name, "in", "path", "required", true, "schema", STRING));
+        }
         if (!parameters.isEmpty()) {
             path.put("parameters", parameters);
         }

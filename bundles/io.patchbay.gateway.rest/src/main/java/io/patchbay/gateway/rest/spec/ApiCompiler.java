@@ -114,12 +114,13 @@ public final class ApiCompiler {
 
     private ApiVersion compileVersion(String api, Uri realm, String name, SpecScope scope) {
         ConfigReader node = scope.node();
+        ConfigReader basePath = node.get("base_path");
         var version =
                 new ApiVersion(
                         api,
                         realm,
                         name,
-                        patterns(node.get("base_path").asString(), node.get("base_path").path()),
+                        patterns(basePath.asString(), basePath.path()),
                         node.get("is_deprecated").asBoolean(false),
                         node.has("languages")
                                 ? scope.getStringList("languages", LANGUAGE, "languages")
