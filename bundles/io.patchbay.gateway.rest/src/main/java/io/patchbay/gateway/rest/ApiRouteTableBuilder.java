@@ -1,0 +1,134 @@
+package io.patchbay.gateway.rest;
+
+import static java.util.concurrent.CompletableFuture.completedStage;
+
+import io.patchbay.api.http.HttpHandler;
+import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.http.LoginEndpoints;
+import io.patchbay.api.http.RequestHandling;
+import io.patchbay.gateway.rest.openapi.OpenApiExporter;
+import io.patchbay.gateway.rest.route.ApiRouteTable;
+import io.patchbay.gateway.rest.route.PathEndpoint;
+import io.patchbay.gateway.rest.spec.ApiOperation;
+import io.patchbay.gateway.rest.spec.ApiResource;
+import io.patchbay.gateway.rest.spec.ApiVersion;
+import io.patchbay.gateway.rest.spec.CompiledApi;
+import io.patchbay.gateway.rest.spec.SecurityScheme;
+import io.patchbay.json.Json;
+import io.patchbay.support.http.PathPattern;
+import io.patchbay.support.plugin.Plugins;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Adds the resources, login endpoints and OpenAPI documents of APIs to a new route table. Not
+ * thread-safe.
+ */
+final class ApiRouteTableBuilder {
+    private static final Logger LOG = LoggerFactory.getLogger(ApiRouteTableBuilder.class);
+
+    private final GatewayExchange.Services services;
+    private final Collection<LoginEndpoints> loginProviders;
+    private final ApiRouteTable table = new ApiRouteTable();
+    private final Map<String, String> errors = new HashMap<>();
+
+    ApiRouteTableBuilder(
+            GatewayExchange.Services services, Collection<LoginEndpoints> loginProviders) {
+        this.services = services;
+        this.loginProviders = loginProviders;
+    }
+
+    ApiRouteTable table() {
+        return table;
+    }
+
+    /** Returns the last error of each API that could be added only partially, by API ID. */
+    Map<String, String> errors() {
+        return errors;
+    }
+
+    void add(CompiledApi api) {
+        boolean isWeighted =
+                api.versions().stream()
+                        .anyMatch(version -> version.source().containsKey("traffic"));
+        var weighted = new HashMap<PathPattern, WeightedEndpoint>();
+        for (ApiVersion version : api.versions()) {
+            var securitySchemes = new HashSet<SecurityScheme>();
+            for (ApiResource resource : version.resources()) {
+                for (ApiOperation operation : resource.operations().values()) {
+                    securitySchemes.add(operation.requestPolicy().security());
+                }
+                var endpoint = new ResourceEndpoint(resource, services);
+                for (PathPattern path : paths(version, resource.patterns())) {
+                    if (isWeighted) {
+                        weighted.computeIfAbsent(path, key -> addWeighted(api, key))
+                                .add(version, endpoint);
+                    } else {
+                        addResource(api, path, endpoint);
+                    }
+                }
+            }
+            securitySchemes.forEach(security -> addLogin(api, version, security));
+            byte[] document = Json.write(new OpenApiExporter(api, version, false).document());
+            HttpResponse response = HttpResponse.of(200, "application/json", document);
+            addIfAbsent(api, version, "/openapi.json", request -> completedStage(response));
+        }
+    }
+
+    private WeightedEndpoint addWeighted(CompiledApi api, PathPattern path) {
+        var endpoint = new WeightedEndpoint();
+        addResource(api, path, endpoint);
+        return endpoint;
+    }
+
+    private void addResource(CompiledApi api, PathPattern path, PathEndpoint endpoint) {
+        PathPattern existing = table.add(api.host(), path, endpoint).orElse(null);
+        if (existing != null) {
+            errors.put(api.id(), "path " + path + " conflicts with existing route " + existing);
+        }
+    }
+
+    /** Adds the login endpoints of a security scheme, which all paths of the version share. */
+    private void addLogin(CompiledApi api, ApiVersion version, SecurityScheme security) {
+        for (LoginEndpoints provider : loginProviders) {
+            if (!provider.type().equals(security.type())) {
+                continue;
+            }
+            try {
+                var endpoints = provider.endpoints(version.realm(), security.settings());
+                for (var endpoint : endpoints.entrySet()) {
+                    HttpHandler handler = Plugins.guard(HttpHandler.class, endpoint.getValue());
+                    addIfAbsent(api, version, endpoint.getKey(), handler);
+                }
+            } catch (IllegalArgumentException e) {
+                errors.put(api.id(), "invalid security settings: " + e.getMessage());
+            } catch (RuntimeException e) {
+                Plugins.logFailure(
+                        LOG, "Login endpoints of API " + api.id() + " failed", provider, e);
+                errors.put(api.id(), "the provider of its login endpoints failed: " + e);
+            }
+        }
+    }
+
+    /** Adds a handler below each base path, leaving existing routes in place. */
+    private void addIfAbsent(
+            CompiledApi api, ApiVersion version, String path, HttpHandler handler) {
+        RequestHandling handling = RequestHandling.aggregated(handler);
+        for (PathPattern fullPath : paths(version, PathPattern.parse(path))) {
+            table.add(api.host(), fullPath, (head, bindings) -> handling);
+        }
+    }
+
+    private static List<PathPattern> paths(ApiVersion version, List<PathPattern> relativePaths) {
+        return relativePaths.stream()
+                .flatMap(path -> version.basePaths().stream().map(base -> base.append(path)))
+                .toList();
+    }
+}
