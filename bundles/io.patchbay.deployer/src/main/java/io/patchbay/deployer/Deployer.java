@@ -255,7 +255,8 @@ final class Deployer {
     }
 
     private void execute(Change change) {
-        var transaction = new BundleTransaction(resolver, runner, inspector, timeout.get());
+        var transaction =
+                new BundleTransaction(context, resolver, runner, inspector, timeout.get());
         InstalledBundle current = change.current();
         InstalledBundle next = change.next();
         try {

@@ -41,7 +41,7 @@ final class AdminClient {
      * Sends a request.
      *
      * @param credentials {@code username:password}, a ticket, or an empty string for none
-     * @param body the value to send as JSON, or {@code null} for none
+     * @param body the bytes of a jar, the value to send as JSON, or {@code null} for none
      */
     HttpResponse<String> send(String method, String path, String credentials, Object body)
             throws IOException, InterruptedException {
@@ -54,6 +54,9 @@ final class AdminClient {
         }
         if (body == null) {
             request.method(method, BodyPublishers.noBody());
+        } else if (body instanceof byte[] jar) {
+            request.header("content-type", "application/java-archive");
+            request.method(method, BodyPublishers.ofByteArray(jar));
         } else {
             request.header("content-type", "application/json");
             request.method(method, BodyPublishers.ofByteArray(Json.write(body)));

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.patchbay.itests.client.Caller;
 import io.patchbay.itests.client.Exercises;
 import io.patchbay.itests.client.OperationCoverage;
+import io.patchbay.itests.client.PluginJar;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -37,7 +39,9 @@ class AdminPathsIT {
 
     @BeforeAll
     static void start() throws Exception {
-        router = RouterProcess.in(folder).withEnv("PATCHBAY_ADMIN_PASSWORD", PASSWORD).start();
+        router = RouterProcess.in(folder).withEnv("PATCHBAY_ADMIN_PASSWORD", PASSWORD);
+        Files.writeString(router.etc("io.patchbay.deployer.cfg"), "api.enabled = true");
+        router.start();
         admin = AdminClient.of(router);
         expect(201, admin.send("POST", "/realms", ADMIN, realm("com.paths")));
     }
@@ -642,6 +646,60 @@ class AdminPathsIT {
         assertThat(getList("/cluster/connections")).isEmpty();
         admin.sendOk("POST", "/services/leave_cluster");
         assertThat(getObject("/cluster").get("address")).isEqualTo("");
+    }
+
+    @Test
+    @Exercises({
+        "GET /bundles",
+        "POST /bundles",
+        "GET /bundles/{bundle}",
+        "DELETE /bundles/{bundle}",
+        "POST /bundles/{bundle}/rollback",
+        "GET /cluster/bundles"
+    })
+    void installsRollsBackAndRemovesBundle() throws Exception {
+        String kafka = "io.patchbay.bridge.kafka";
+        String path = "/bundles/" + kafka;
+        byte[] jar = Files.readAllBytes(router.shipped(kafka));
+        expect(403, admin.send("POST", "/bundles", ADMIN, jar));
+        admin.sendOk(
+                "POST",
+                "/realms/com.leapsight.bondy/grants",
+                Map.of(
+                        "roles",
+                        List.of("admin"),
+                        "permissions",
+                        List.of("patchbay.deploy"),
+                        "uri",
+                        "bondy.bundle.",
+                        "match",
+                        "prefix"));
+        expect(415, admin.send("POST", "/bundles", ADMIN, Map.of()));
+
+        admin.sendOk("POST", "/bundles", jar);
+        admin.sendOk("POST", "/bundles", PluginJar.withVersion(router.shipped(kafka), "0.2.0"));
+        assertThat(listField(path, "version")).containsExactly("0.2.0", "0.1.0");
+        admin.sendOk("POST", path + "/rollback");
+        assertThat(listField(path, "version")).containsExactly("0.1.0");
+        assertThat((List<?>) getObject("/cluster/bundles").get("differences")).isEmpty();
+
+        admin.sendOk("DELETE", path);
+        assertThat(listField("/bundles", "name"))
+                .contains("io.patchbay.core")
+                .doesNotContain(kafka);
+    }
+
+    @Test
+    @Exercises({"GET /features", "PUT /features/{feature}", "DELETE /features/{feature}"})
+    void installsAndUninstallsFeature() throws Exception {
+        assertThat(listField("/features", "name")).contains("mqtt");
+
+        admin.sendOk("PUT", "/features/mqtt");
+        assertThat(listField("/bundles/io.patchbay.bridge.mqtt", "state"))
+                .containsExactly("active");
+
+        admin.sendOk("DELETE", "/features/mqtt");
+        expect(404, admin.send("GET", "/bundles/io.patchbay.bridge.mqtt"));
     }
 
     @Test

@@ -10,7 +10,8 @@ public final class ManagementTests {
         BridgeManagementIT.class,
         ApiManagementIT.class,
         RpcGatewayIT.class,
-        RelayIT.class
+        RelayIT.class,
+        DeploymentIT.class
     };
 
     private ManagementTests() {}

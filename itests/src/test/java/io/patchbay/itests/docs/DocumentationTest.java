@@ -27,6 +27,7 @@ class DocumentationTest {
                 "io.patchbay.auth.jwt.JwtIssuer$Config",
                 "io.patchbay.identity.endpoints.LoginEndpointsComponent$Config",
                 "io.patchbay.net.EventLoops$Config",
+                "io.patchbay.deployer.DeployerComponent$Config",
                 "io.patchbay.transport.rawsocket.RawSocketTransport$Config",
                 "io.patchbay.transport.websocket.WebSocketTransport$Config",
                 "io.patchbay.transport.longpoll.LongPollTransport$Config",

@@ -1,0 +1,106 @@
+package io.patchbay.deployer.feature;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.patchbay.api.config.ConfigException;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+class FeatureSelectionTest {
+    @TempDir private Path home;
+
+    @BeforeEach
+    void writeFeatures() throws IOException {
+        Files.createDirectories(home.resolve("features"));
+        Files.createDirectories(home.resolve("etc"));
+        feature("platform", "'bundles': []");
+        feature("core", "'bundles': []");
+        feature("bridge", "'default': true, 'bundles': []");
+        feature("webhook", "'default': true, 'requires': ['bridge'], 'bundles': []");
+        feature("kafka", "'requires': ['bridge'], 'bundles': []");
+        feature("broken", "'bundles': [{'id': 'acme:absent:1', 'start-level': 30}]");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "'' | bridge core webhook",
+                "kafka = true | bridge core kafka webhook",
+                "bridge = false | core",
+                "defaults = false | core",
+                "defaults = false;kafka = true | bridge core kafka"
+            })
+    void selectsFeaturesWithDependencies(String lines, String expected) throws IOException {
+        assertThat(selection(lines).read()).containsExactly(expected.split(" "));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "kafak = true | the closest valid key is \"kafka\"",
+                "platform = false | unknown key",
+                "kafka = yes | true or false",
+                "core = false | the router requires it",
+                "bridge = false;kafka = true | the enabled feature kafka requires it",
+                "broken = true | absent-1.jar is missing"
+            })
+    void rejectsInvalidSelection(String lines, String message) {
+        assertThatThrownBy(() -> selection(lines).read())
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining(message);
+    }
+
+    @Test
+    void editsOnlyTheAffectedLines() throws IOException {
+        FeatureSelection selection = selection("# A comment;#kafka = false;bridge=false");
+
+        assertThat(selection.set("kafka", true)).containsExactly("bridge", "kafka", "webhook");
+        assertThat(selection.set("webhook", false)).containsExactly("webhook");
+        assertThatThrownBy(() -> selection.set("bridge", false))
+                .isInstanceOf(ConfigException.class);
+
+        assertThat(Files.readAllLines(home.resolve("etc/features.properties")))
+                .containsExactly("# A comment", "kafka = true", "bridge = true", "webhook = false");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "'bundles': 7 | a list",
+                "'bundles': [{'id': 'x', 'start-level': 1}] | group:artifact:version",
+                "'bundles': [{'id': 'a:b:1', 'start-level': 100}] | from 1 to 99",
+                "'bundles': [], 'require': [] | requires",
+                "'bundles': [], 'requires': ['absent'] | the name of a feature",
+                "'bundles': [ | cannot be read"
+            })
+    void rejectsInvalidFeatureFile(String members, String message) throws IOException {
+        feature("acme", members);
+
+        assertThatThrownBy(() -> new FeatureCatalog(home))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContainingAll("acme.json", message);
+    }
+
+    private FeatureSelection selection(String lines) throws IOException {
+        Files.writeString(home.resolve("etc/features.properties"), lines.replace(';', '\n'));
+        return new FeatureSelection(new FeatureCatalog(home), home);
+    }
+
+    private void feature(String name, String members) throws IOException {
+        String json = "{'description': 'A feature', " + members + "}";
+        Files.writeString(home.resolve("features/" + name + ".json"), json.replace('\'', '"'));
+    }
+}
