@@ -6,6 +6,7 @@ import io.patchbay.api.auth.AuthRequest;
 import io.patchbay.api.auth.ChannelBinding;
 import io.patchbay.api.auth.CredentialType;
 import io.patchbay.api.auth.WampAuthMethod;
+import io.patchbay.support.crypto.Ed25519;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.InvalidOptionException;
 

@@ -6,10 +6,11 @@ import io.patchbay.api.auth.ChannelBinding;
 import io.patchbay.api.auth.CredentialType;
 import io.patchbay.api.auth.Principal;
 import io.patchbay.api.session.Identity;
+import io.patchbay.support.crypto.Ed25519;
+import io.patchbay.support.crypto.RandomSecrets;
 import io.patchbay.wamp.Dict;
 
 import java.security.MessageDigest;
-import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;
@@ -20,20 +21,19 @@ import java.util.concurrent.CompletionStage;
  */
 final class CryptosignExchange implements AuthExchange {
     static final int CHALLENGE_BYTES = 32;
-    private static final SecureRandom RANDOM = new SecureRandom();
     private static final HexFormat HEX = HexFormat.of();
 
     private final Principal principal;
     private final byte[] publicKey;
     private final ChannelBinding binding;
-    private final byte[] challenge = new byte[CHALLENGE_BYTES];
+    private final byte[] challenge = RandomSecrets.bytes(CHALLENGE_BYTES);
     private final byte[] message;
 
     CryptosignExchange(Principal principal, byte[] publicKey, ChannelBinding binding) {
         this.principal = principal;
         this.publicKey = publicKey;
         this.binding = binding;
-        RANDOM.nextBytes(challenge);
+
         this.message = binding.isNone() ? challenge : xor(challenge, binding.data());
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.patchbay.api.auth.AuthExchange;
 import io.patchbay.api.auth.AuthMethod;
 import io.patchbay.api.auth.AuthOutcome;
+import io.patchbay.support.crypto.Ed25519;
 import io.patchbay.testkit.AuthMethodContract;
 import io.patchbay.testkit.TestPrincipal;
 import io.patchbay.wamp.Dict;

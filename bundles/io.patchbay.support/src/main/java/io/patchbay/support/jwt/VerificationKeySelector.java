@@ -12,6 +12,8 @@ import com.nimbusds.jose.jwk.source.JWKSource;
 import com.nimbusds.jose.proc.JWSVerificationKeySelector;
 import com.nimbusds.jose.proc.SecurityContext;
 
+import io.patchbay.support.crypto.Ed25519;
+
 import java.security.Key;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +45,7 @@ final class VerificationKeySelector extends JWSVerificationKeySelector<SecurityC
 
     private static Optional<Key> ed25519Key(JWK jwk) {
         return jwk instanceof OctetKeyPair pair && pair.getCurve().equals(Curve.Ed25519)
-                ? Ed25519Verifier.decodeKey(pair.getDecodedX())
+                ? Ed25519.decodeKey(pair.getDecodedX()).map(Key.class::cast)
                 : Optional.empty();
     }
 }
