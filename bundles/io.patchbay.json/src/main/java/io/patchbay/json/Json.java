@@ -96,13 +96,8 @@ public final class Json {
         if (location == null) {
             return new InvalidJsonException(problem);
         }
-        return new InvalidJsonException(
-                "line "
-                        + location.getLineNr()
-                        + ", column "
-                        + location.getColumnNr()
-                        + ": "
-                        + problem);
+        String position = "line " + location.getLineNr() + ", column " + location.getColumnNr();
+        return new InvalidJsonException(position + ": " + problem);
     }
 
     private static @Nullable Object readValue(JsonParser parser) throws IOException {

@@ -25,7 +25,6 @@ import io.patchbay.security.dynamic.DynamicAuthenticator;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
 import io.patchbay.security.file.RealmFileWatcher;
 import io.patchbay.security.oauth.OAuthTokenIssuer;
-import io.patchbay.security.operation.AsyncPasswordHasher;
 import io.patchbay.security.operation.MasterRealmCreator;
 import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.operation.RealmAutoCreator;
@@ -39,7 +38,6 @@ import io.patchbay.security.password.VerifiedPasswordCache;
 import io.patchbay.security.procedure.SecurityProcedures;
 import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.realm.StoredRealmSecurity;
-import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.security.ticket.TicketIssuer;
@@ -208,6 +206,8 @@ public final class SecurityComponent
                     task -> Thread.ofPlatform().name("patchbay-security").daemon().unstarted(task));
     private volatile SecuritySettings settings;
     private volatile LoginService loginService;
+    private final RealmPasswordHasher passwordHasher =
+            new RealmPasswordHasher(() -> loginService.hashExecutor());
     private final StoredRealmDirectory directory;
     private final OperationExecutor executor;
     private final SigningKeyProvider signingKeys;
@@ -259,7 +259,7 @@ public final class SecurityComponent
                 new OAuthTokenIssuer(
                         directory, executor, repository, signingKeys, settings.tokens(), clock);
         this.procedures =
-                SecurityProcedures.all(executor, passwordHasher(), directory, tickets, tokens);
+                SecurityProcedures.all(executor, passwordHasher, directory, tickets, tokens);
         executor.addListener(this::publish);
         this.sessionCloser = new SessionCloser(directory, repository);
         executor.addListener(sessionCloser);
@@ -363,25 +363,6 @@ public final class SecurityComponent
         return loginService.begin(security, authid, connection);
     }
 
-    /**
-     * Returns a hasher that uses the current hash executor, which is replaced on reconfiguration.
-     */
-    private AsyncPasswordHasher passwordHasher() {
-        return new AsyncPasswordHasher() {
-            @Override
-            public CompletionStage<Map<String, Object>> hash(String password, RealmRecord realm) {
-                return new RealmPasswordHasher(loginService.hashExecutor()).hash(password, realm);
-            }
-
-            @Override
-            public CompletionStage<Boolean> verify(
-                    Map<String, Object> passwordHash, String password) {
-                return new RealmPasswordHasher(loginService.hashExecutor())
-                        .verify(passwordHash, password);
-            }
-        };
-    }
-
     private void publish(SecurityEvent event) {
         ManagementEvents publisher = events;
         if (publisher != null) {
@@ -390,12 +371,6 @@ public final class SecurityComponent
                     Uri.of(event.topic()),
                     Payload.of(List.<Object>copyOf(event.arguments()), Map.of()));
         }
-    }
-
-    private Map<String, Object> hashBlocking(
-            String username, String password, RealmRecord realm, Map<String, Object> previous) {
-        return new RealmPasswordHasher(loginService.hashExecutor())
-                .hashBlocking(username, password, realm, previous);
     }
 
     /**
@@ -418,7 +393,7 @@ public final class SecurityComponent
 
     private RealmFileWatcher createWatcher(SecuritySettings newSettings) {
         return new RealmFileWatcher(
-                baseDir.resolve(newSettings.realmsFile()), repository, this::hashBlocking);
+                baseDir.resolve(newSettings.realmsFile()), repository, passwordHasher);
     }
 
     @Deactivate

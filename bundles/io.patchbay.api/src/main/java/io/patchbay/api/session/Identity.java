@@ -65,6 +65,17 @@ public record Identity(
         return new Identity(username, "", authmethod, REALM_USER, Dict.EMPTY);
     }
 
+    /**
+     * Returns the identity of a client whose roles an external provider has asserted.
+     *
+     * @param roles at least one role; the first becomes the {@code authrole}
+     */
+    public static Identity ofExternal(
+            String authid, List<String> roles, String authmethod, String authprovider) {
+        List<String> active = roles.size() == 1 ? List.of() : roles;
+        return new Identity(authid, roles.get(0), authmethod, authprovider, Dict.EMPTY, active);
+    }
+
     /** Returns a copy with the given {@code authextra}. */
     public Identity withExtra(Dict extra) {
         return new Identity(

@@ -1,9 +1,11 @@
 package io.patchbay.auth.jwt;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.support.jwt.IssuerClient;
 import io.patchbay.support.jwt.IssuerMetadata;
 import io.patchbay.support.jwt.JwtVerifier;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Locale;
@@ -14,28 +16,20 @@ import java.util.stream.Collectors;
 /**
  * The validated configuration of a JWT issuer.
  *
- * @param jwksUrl the JWKS URL; empty to use OpenID Connect Discovery
- * @param insecure whether plain HTTP is allowed for non-loopback hosts
+ * @param connection the issuer and the settings for fetching its keys
  * @param audiences the accepted audiences; a token must name at least one
  * @param rolesClaim the dot-separated path of the roles claim; empty for none
  * @param rolesMap roles by claim value; empty to use the claim values as roles
- * @param jwksCacheTtlS the time to live of the JWKS cache, in seconds
- * @param jwksRateLimitS the rate limit interval for JWKS fetches, in seconds
  */
 record JwtIssuerSettings(
-        String issuer,
-        String jwksUrl,
-        boolean insecure,
+        IssuerClient.Options connection,
         Set<String> audiences,
         Set<String> realms,
         Set<String> algorithms,
         String authidClaim,
         String rolesClaim,
         Map<String, String> rolesMap,
-        int clockSkewS,
-        int jwksCacheTtlS,
-        int jwksRateLimitS,
-        int fetchTimeoutMs) {
+        int clockSkewS) {
 
     private static final int MAX_DURATION_S = 86_400;
     private static final int MAX_TIMEOUT_MS = 60_000;
@@ -47,27 +41,34 @@ record JwtIssuerSettings(
      */
     static JwtIssuerSettings of(ConfigReader settings) {
         return new JwtIssuerSettings(
-                requiredString(settings, "issuer", "the value of the iss claim"),
-                url(settings),
-                settings.getBoolean("jwks.insecure"),
+                connection(settings),
                 requiredSet(settings, "audience", "one or more values of the aud claim"),
                 realms(settings),
                 algorithms(settings),
                 requiredString(settings, "authid.claim", "the name of a claim"),
                 settings.getString("roles.claim"),
                 rolesMap(settings),
-                settings.getInt("clock.skew.s", 0, 600),
-                settings.getInt("jwks.cache.ttl.s", 1, MAX_DURATION_S),
-                rateLimitInterval(settings),
-                settings.getInt("fetch.timeout.ms", 1, MAX_TIMEOUT_MS));
+                settings.getInt("clock.skew.s", 0, 600));
     }
 
-    private static int rateLimitInterval(ConfigReader settings) {
+    private static IssuerClient.Options connection(ConfigReader settings) {
+        String issuer = requiredString(settings, "issuer", "the value of the iss claim");
+        int cacheTtlS = settings.getInt("jwks.cache.ttl.s", 1, MAX_DURATION_S);
         int intervalS = settings.getInt("jwks.rate.limit.interval.s", 1, MAX_DURATION_S);
-        if (intervalS >= settings.getInt("jwks.cache.ttl.s", 1, MAX_DURATION_S)) {
+        if (intervalS >= cacheTtlS) {
             throw settings.invalid("jwks.rate.limit.interval.s", "less than jwks.cache.ttl.s");
         }
-        return intervalS;
+        return new IssuerClient.Options(
+                issuer,
+                url(settings),
+                settings.getBoolean("jwks.insecure"),
+                Duration.ofMillis(settings.getInt("fetch.timeout.ms", 1, MAX_TIMEOUT_MS)),
+                Duration.ofSeconds(cacheTtlS),
+                Duration.ofSeconds(intervalS));
+    }
+
+    String issuer() {
+        return connection.issuer();
     }
 
     private static String requiredString(ConfigReader settings, String key, String expected) {

@@ -3,7 +3,6 @@ package io.patchbay.auth.jwt;
 import io.patchbay.api.auth.AuthRequest;
 import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
-import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 
 import java.util.List;
@@ -26,12 +25,6 @@ record JwtSubject(String authid, List<String> roles, long expiresAt) {
         return roles.isEmpty()
                 ? Identity.ofUser(authid, JwtAuth.NAME)
                         .withAuthentication(Authentication.unbound(realm, expiresAt))
-                : new Identity(
-                        authid,
-                        roles.get(0),
-                        JwtAuth.NAME,
-                        JwtAuth.NAME,
-                        Dict.EMPTY,
-                        roles.size() == 1 ? List.of() : roles);
+                : Identity.ofExternal(authid, roles, JwtAuth.NAME, JwtAuth.NAME);
     }
 }

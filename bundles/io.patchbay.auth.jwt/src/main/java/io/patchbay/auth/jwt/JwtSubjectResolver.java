@@ -17,7 +17,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.text.ParseException;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -40,20 +39,10 @@ final class JwtSubjectResolver {
 
     JwtSubjectResolver(BoundedHttpClient http, JwtIssuerSettings settings) {
         this.settings = settings;
-        var options =
-                new IssuerClient.Options(
-                        settings.issuer(),
-                        settings.jwksUrl(),
-                        settings.insecure(),
-                        Duration.ofMillis(settings.fetchTimeoutMs()),
-                        Duration.ofSeconds(settings.jwksCacheTtlS()),
-                        Duration.ofSeconds(settings.jwksRateLimitS()));
+        var client = new IssuerClient(http, settings.connection());
         this.verifier =
                 new JwtVerifier(
-                        new IssuerClient(http, options),
-                        settings.algorithms(),
-                        settings.audiences(),
-                        settings.clockSkewS());
+                        client, settings.algorithms(), settings.audiences(), settings.clockSkewS());
     }
 
     /** Returns the token's {@code iss} claim without verifying the token. */

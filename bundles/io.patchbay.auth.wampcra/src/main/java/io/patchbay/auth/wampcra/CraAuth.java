@@ -8,13 +8,18 @@ import io.patchbay.api.auth.CraKey;
 import io.patchbay.api.auth.CredentialType;
 import io.patchbay.api.auth.Principal;
 import io.patchbay.api.auth.WampAuthMethod;
+import io.patchbay.api.session.Identity;
+import io.patchbay.json.Json;
 import io.patchbay.support.crypto.Hashes;
+import io.patchbay.support.crypto.RandomSecrets;
 import io.patchbay.wamp.Dict;
 
 import org.osgi.service.component.annotations.Component;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Set;
@@ -30,6 +35,8 @@ import java.util.concurrent.CompletionStage;
 public final class CraAuth implements AuthMethod {
     static final String NAME = "wampcra";
 
+    private static final int NONCE_BYTES = 24;
+
     @Override
     public Set<CredentialType> requiredCredentials() {
         return Set.of(CredentialType.CRA);
@@ -37,7 +44,21 @@ public final class CraAuth implements AuthMethod {
 
     @Override
     public AuthExchange begin(AuthRequest request) {
-        return new CraExchange(request, CraChallenge.of(request));
+        return new CraExchange(request, challenge(request));
+    }
+
+    /** Builds the challenge: a JSON object with the session details and a nonce. */
+    private static String challenge(AuthRequest request) {
+        var json = new LinkedHashMap<String, Object>();
+        // Echo the client's authid: the resolved username would reveal that it is an alias.
+        json.put("authid", request.details().string("authid", ""));
+        json.put("authrole", request.details().string("authrole", "default"));
+        json.put("authmethod", NAME);
+        json.put("authprovider", Identity.REALM_USER);
+        json.put("nonce", RandomSecrets.base64Url(NONCE_BYTES));
+        json.put("timestamp", Instant.now().truncatedTo(ChronoUnit.MILLIS).toString());
+        json.put("session", request.session());
+        return new String(Json.write(json), StandardCharsets.UTF_8);
     }
 
     private record CraExchange(AuthRequest request, String challenge) implements AuthExchange {

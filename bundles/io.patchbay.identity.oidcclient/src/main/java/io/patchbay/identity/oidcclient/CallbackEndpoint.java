@@ -33,7 +33,7 @@ record CallbackEndpoint(OidcProviders providers, LoginCookies cookies, OidcClien
         OidcProvider provider = providers.get(pending.provider());
         return client.metadata(provider)
                 .thenCompose(metadata -> fetchClaims(request, provider, pending, metadata))
-                .thenCompose(claims -> issueTicket(request, provider, pending, claims));
+                .thenCompose(claims -> issueTicket(request, provider, pending.target(), claims));
     }
 
     private static boolean matchesPendingLogin(HttpRequest request, PendingLogin login) {
@@ -103,17 +103,14 @@ record CallbackEndpoint(OidcProviders providers, LoginCookies cookies, OidcClien
      * must be a user of the realm.
      */
     private CompletionStage<HttpResponse> issueTicket(
-            HttpRequest request,
-            OidcProvider provider,
-            PendingLogin pending,
-            Map<String, Object> claims) {
+            HttpRequest request, OidcProvider provider, String target, Map<String, Object> claims) {
         Optional<List<String>> roles = provider.roles(claims);
         if (roles.filter(List::isEmpty).isPresent()) {
             throw noAccount();
         }
         String authid = provider.authid(claims);
         long lifetimeS = provider.ticketLifetimeS();
-        HttpResponse redirect = redirect(pending.target());
+        HttpResponse redirect = redirect(target);
         return providers
                 .logins()
                 .issueTicket(providers.realm(), authid, roles.orElse(List.of()), lifetimeS)

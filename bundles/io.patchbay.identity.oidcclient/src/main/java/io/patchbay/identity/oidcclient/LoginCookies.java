@@ -47,11 +47,8 @@ record LoginCookies(Uri realm) {
 
     private static String attributes(HttpRequest request, OidcProvider provider) {
 
-        return "; Path=/"
-                + domain(provider)
-                + "; SameSite="
-                + provider.sameSite()
-                + secure(request);
+        String sameSite = "; SameSite=" + provider.sameSite();
+        return "; Path=/" + domain(provider) + sameSite + secure(request);
     }
 
     private static String secure(HttpRequest request) {

@@ -42,11 +42,10 @@ final class OidcClient implements AutoCloseable {
     private Issuer newIssuer(OidcProvider provider) {
         String url = provider.issuer().toString();
         boolean allowHttp = url.startsWith("http:"); // requires allow_unsafe_http
-        var client =
-                new IssuerClient(
-                        http,
-                        new IssuerClient.Options(
-                                url, "", allowHttp, TIMEOUT, CACHE_TTL, JWKS_RATE_LIMIT_INTERVAL));
+        var options =
+                new IssuerClient.Options(
+                        url, "", allowHttp, TIMEOUT, CACHE_TTL, JWKS_RATE_LIMIT_INTERVAL);
+        var client = new IssuerClient(http, options);
         return new Issuer(
                 client,
                 new JwtVerifier(

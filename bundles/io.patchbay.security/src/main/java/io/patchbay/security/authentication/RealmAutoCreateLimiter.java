@@ -92,7 +92,8 @@ public final class RealmAutoCreateLimiter {
             case null -> LOG.info("Auto-created realm {} for client {}", uri, client.remote());
             case OperationRejectedException rejection ->
                     LOG.warn("Rejected auto-creation of realm {}: {}", uri, rejection.getMessage());
-            default -> LOG.error("Failed to auto-create realm {}", uri, cause);
+            default ->
+                    LOG.error("Failed to auto-create realm {}; rejecting the client", uri, cause);
         }
         return failure == null;
     }

@@ -12,24 +12,31 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * Hashes passwords with their realm's options. Passwords from the static realm file are hashed on
  * the calling thread, with salts derived from the realm and username; all others on the hash
  * executor.
+ *
+ * @param executor supplies the current hash executor, which is replaced on reconfiguration
  */
-public record RealmPasswordHasher(PasswordHashExecutor hashExecutor)
+public record RealmPasswordHasher(Supplier<PasswordHashExecutor> executor)
         implements BlockingPasswordHasher, AsyncPasswordHasher {
+    public RealmPasswordHasher(PasswordHashExecutor executor) {
+        this(() -> executor);
+    }
+
     @Override
     public CompletionStage<Map<String, Object>> hash(String password, RealmRecord realm) {
-        return hashExecutor.hash(password, options(realm)).thenApply(PasswordRecord::toMap);
+        return executor.get().hash(password, options(realm)).thenApply(PasswordRecord::toMap);
     }
 
     @Override
     public CompletionStage<Boolean> verify(Map<String, Object> passwordHash, String password) {
         return passwordHash.isEmpty()
                 ? CompletableFuture.completedStage(false)
-                : hashExecutor.verify(PasswordRecord.of(passwordHash), password);
+                : executor.get().verify(PasswordRecord.of(passwordHash), password);
     }
 
     @Override
@@ -38,11 +45,11 @@ public record RealmPasswordHasher(PasswordHashExecutor hashExecutor)
         PasswordOptions options = options(realm);
         if (!previous.isEmpty()) {
             PasswordRecord stored = PasswordRecord.of(previous);
-            if (options.matches(stored) && hashExecutor.matches(stored, password)) {
+            if (options.matches(stored) && executor.get().matches(stored, password)) {
                 return previous;
             }
         }
-        return hashExecutor
+        return executor.get()
                 .hashDeterministic(realm.uri().toString(), username, password, options)
                 .toMap();
     }

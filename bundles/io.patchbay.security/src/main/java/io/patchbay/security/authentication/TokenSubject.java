@@ -2,7 +2,6 @@ package io.patchbay.security.authentication;
 
 import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
-import io.patchbay.wamp.Dict;
 
 import org.jspecify.annotations.Nullable;
 
@@ -26,12 +25,6 @@ public record TokenSubject(
     Identity identity(String method) {
         return roles.isEmpty()
                 ? Identity.ofUser(authid, method).withAuthentication(authentication)
-                : new Identity(
-                        authid,
-                        roles.get(0),
-                        method,
-                        PROVIDER,
-                        Dict.EMPTY,
-                        roles.size() == 1 ? List.of() : roles);
+                : Identity.ofExternal(authid, roles, method, PROVIDER);
     }
 }

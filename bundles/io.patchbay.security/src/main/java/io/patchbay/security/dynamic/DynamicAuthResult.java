@@ -27,12 +27,6 @@ public record DynamicAuthResult(
 
     /** Returns the identity that the client has after authenticating with the given method. */
     public Identity identity(String method) {
-        return new Identity(
-                authid,
-                roles.get(0),
-                method,
-                PROVIDER,
-                extra,
-                roles.size() == 1 ? List.of() : roles);
+        return Identity.ofExternal(authid, roles, method, PROVIDER).withExtra(extra);
     }
 }

@@ -270,17 +270,12 @@ public final class OAuthTokenIssuer implements AccessTokens {
 
     private Optional<Account> account(Uri realm, StoredOAuthGrant stored) {
         return directory
-                .find(realm)
-                .flatMap(security -> security.exactAccount(stored.username()))
+                .exactAccount(realm, stored.username())
                 .filter(found -> found.isEnabled() && stored.binding().matches(realm, found));
     }
 
     private String clientAccount(Uri realm, String client) {
-        return directory
-                .find(realm)
-                .flatMap(security -> security.account(client))
-                .map(Account::id)
-                .orElse("");
+        return directory.account(realm, client).map(Account::id).orElse("");
     }
 
     private boolean hasSameClient(Uri realm, StoredOAuthGrant stored) {
@@ -386,21 +381,19 @@ public final class OAuthTokenIssuer implements AccessTokens {
     public Optional<Map<String, Object>> introspect(Uri realm, String token) {
         return verify(realm, token)
                 .filter(claims -> claims.binding().isEmpty())
-                .filter(
-                        claims ->
-                                findCurrent(realm, claims)
-                                        .flatMap(stored -> account(realm, stored))
-                                        .isPresent())
+                .filter(claims -> isActive(realm, claims))
                 .map(claims -> claims.introspection(realm.toString()));
+    }
+
+    private boolean isActive(Uri realm, TokenClaims claims) {
+        return findCurrent(realm, claims).flatMap(stored -> account(realm, stored)).isPresent();
     }
 
     /** Returns the grant of a token, unless the token has been rotated. */
     private Optional<StoredOAuthGrant> findCurrent(Uri realm, TokenClaims claims) {
+        Optional<Long> generation = claims.generation();
         return findStored(repository, realm, claims)
-                .filter(
-                        stored ->
-                                claims.generation().stream()
-                                        .allMatch(each -> each == stored.generation()));
+                .filter(stored -> generation.isEmpty() || generation.get() == stored.generation());
     }
 
     @Override

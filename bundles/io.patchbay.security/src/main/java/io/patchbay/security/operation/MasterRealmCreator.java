@@ -1,5 +1,6 @@
 package io.patchbay.security.operation;
 
+import io.patchbay.security.record.InheritableSettings;
 import io.patchbay.security.record.RealmDefinition;
 import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RealmRecord;
@@ -23,8 +24,6 @@ public record MasterRealmCreator(OperationExecutor executor) {
 
     private static final String ADMIN_GROUP = "bondy.administrators";
 
-    private static final List<String> METHODS =
-            List.of("password", "wampcra", "wamp-scram", "cryptosign", "ticket");
     private static final List<String> PERMISSIONS =
             List.of(
                     "wamp.register",
@@ -91,7 +90,7 @@ public record MasterRealmCreator(OperationExecutor executor) {
 
     private static RealmDefinition initialDefinition(RecordView records) {
         var sources = new ArrayList<Map<String, Object>>();
-        for (String method : METHODS) {
+        for (String method : InheritableSettings.MASTER_AUTHMETHODS) {
             sources.add(Map.of("usernames", "all", "authmethod", method, "cidr", "0.0.0.0/0"));
             sources.add(Map.of("usernames", "all", "authmethod", method, "cidr", "::/0"));
         }

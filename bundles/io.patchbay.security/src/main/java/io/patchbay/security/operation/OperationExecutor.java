@@ -183,9 +183,11 @@ public final class OperationExecutor implements AutoCloseable {
             }
         } catch (RuntimeException e) {
             if (e.getCause() instanceof StoreException failure) {
-                LOG.warn("Failed to commit security changes: {}", failure.getMessage());
+                LOG.warn(
+                        "Failed to commit security changes: {}; failing the batch",
+                        failure.getMessage());
             } else {
-                LOG.error("Failed to commit security changes", e);
+                LOG.error("Failed to commit security changes; failing the batch", e);
             }
             tasks.forEach(task -> task.future.completeExceptionally(e));
             return;
@@ -201,7 +203,10 @@ public final class OperationExecutor implements AutoCloseable {
             try {
                 listener.onEvent(event);
             } catch (RuntimeException e) {
-                LOG.error("Security event listener failed for topic {}", event.topic(), e);
+                LOG.error(
+                        "Listener failed on security event {}; the change is committed",
+                        event.topic(),
+                        e);
             }
         }
     }

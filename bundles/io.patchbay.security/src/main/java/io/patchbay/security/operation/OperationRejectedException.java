@@ -17,12 +17,10 @@ public final class OperationRejectedException extends RuntimeException {
     public static final String INVALID_DATA = PREFIX + "invalid_data";
     public static final String INVALID_VALUE = PREFIX + "invalid_value";
     public static final String MISSING = PREFIX + "missing_required_value";
-    public static final String NO_SUCH_GROUPS = PREFIX + "no_such_groups";
     public static final String NO_SUCH_USERS = PREFIX + "no_such_users";
     public static final String NOT_ALLOWED = PREFIX + "not_authorized";
     public static final String NOT_FOUND = PREFIX + "not_found";
     public static final String TOO_MANY_REQUESTS = PREFIX + "too_many_requests";
-    public static final String UNKNOWN_ROLES = PREFIX + "unknown_roles";
     public static final String BAD_SIGNATURE = PREFIX + "bad_signature";
 
     private final String error;
@@ -57,13 +55,7 @@ public final class OperationRejectedException extends RuntimeException {
     static OperationRejectedException of(ConfigException invalid) {
         String error = invalid.isMissing() ? MISSING : INVALID_DATA;
         if (invalid instanceof RecordReferenceException reference) {
-            error =
-                    switch (reference.reason()) {
-                        case EXISTS -> ALREADY_EXISTS;
-                        case NO_SUCH_GROUP -> NO_SUCH_GROUPS;
-                        case NO_SUCH_USER -> NO_SUCH_USERS;
-                        case NO_SUCH_ROLE -> UNKNOWN_ROLES;
-                    };
+            error = PREFIX + reference.errorName();
         }
         return new OperationRejectedException(
                 error, invalid.getMessage(), invalid.path().replaceFirst("^/", ""));

@@ -195,13 +195,21 @@ public final class StoredRealmDirectory implements RealmDirectory, AutoCloseable
 
     /** Returns the account with the given username or alias if it is enabled. */
     public Optional<Account> enabledAccount(Uri realm, String username) {
-        return find(realm)
-                .flatMap(security -> security.account(username))
-                .filter(Account::isEnabled);
+        return account(realm, username).filter(Account::isEnabled);
     }
 
     @Override
     public void close() {
         storeRegistration.close();
+    }
+
+    /** Returns the account with exactly this username, ignoring aliases. */
+    public Optional<Account> exactAccount(Uri realm, String username) {
+        return find(realm).flatMap(security -> security.exactAccount(username));
+    }
+
+    /** Returns the account with the given username or alias. */
+    public Optional<Account> account(Uri realm, String authid) {
+        return find(realm).flatMap(security -> security.account(authid));
     }
 }

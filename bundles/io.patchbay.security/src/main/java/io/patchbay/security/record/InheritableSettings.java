@@ -21,6 +21,10 @@ public record InheritableSettings(
         @Nullable Boolean allowConnections,
         @Nullable Boolean securityEnabled,
         @Nullable Uri ssoRealmUri) {
+    /** The default authentication methods of the master realm. */
+    public static final List<String> MASTER_AUTHMETHODS =
+            List.of("password", "wampcra", "wamp-scram", "cryptosign", "ticket");
+
     private static final List<String> DEFAULT_AUTHMETHODS =
             List.of("anonymous", "password", "oauth2", "wampcra", "ticket");
 
@@ -28,11 +32,7 @@ public record InheritableSettings(
             new InheritableSettings(DEFAULT_AUTHMETHODS, true, true, null);
 
     private static final InheritableSettings MASTER_DEFAULTS =
-            new InheritableSettings(
-                    List.of("password", "wampcra", "wamp-scram", "cryptosign", "ticket"),
-                    true,
-                    true,
-                    null);
+            new InheritableSettings(MASTER_AUTHMETHODS, true, true, null);
 
     /** Returns the default settings for a realm. */
     public static InheritableSettings defaults(Uri realm) {

@@ -243,7 +243,7 @@ public final class RealmReader {
         for (ConfigReader item : list.optionalItems("an array of group names")) {
             if (!allGroups.containsKey(PrincipalNames.readGroup(item))) {
                 throw new RecordReferenceException(
-                        item, "a group of this realm", Reason.NO_SUCH_GROUP);
+                        item, "a group of this realm", Reason.NO_SUCH_GROUPS);
             }
         }
     }
@@ -288,7 +288,7 @@ public final class RealmReader {
                 throw new RecordReferenceException(
                         item.get("username"),
                         "a name that is not an alias of another user",
-                        Reason.EXISTS);
+                        Reason.ALREADY_EXISTS);
             }
             for (ConfigReader alias : item.get("aliases").optionalItems("an array of aliases")) {
                 checkAlias(alias, username);
@@ -302,7 +302,7 @@ public final class RealmReader {
             boolean isTaken = !storedOwner.equals(username) && !byName.containsKey(storedOwner);
             if (duplicateOwner != null || isTaken || hasUser(realm, alias)) {
                 throw new RecordReferenceException(
-                        reader, "a name that no other user has", Reason.EXISTS);
+                        reader, "a name that no other user has", Reason.ALREADY_EXISTS);
             }
         }
     }
@@ -311,11 +311,10 @@ public final class RealmReader {
         RealmRecord realm = get(realms, uri);
         Uri own = realm.inheritable().ssoRealmUri();
         Uri prototypeUri = realm.prototypeUri();
-        return own != null || prototypeUri == null
-                ? own
-                : realm(prototypeUri)
-                        .map(prototype -> prototype.inheritable().ssoRealmUri())
-                        .orElse(null);
+        if (own != null || prototypeUri == null) {
+            return own;
+        }
+        return realm(prototypeUri).map(found -> found.inheritable().ssoRealmUri()).orElse(null);
     }
 
     private boolean hasUser(Uri realm, String name) {
@@ -361,7 +360,7 @@ public final class RealmReader {
             if (!isBuiltInRole(name) && !hasUser(realm, name)) {
                 ConfigReader username = item.get("usernames").oneOrMore().get(i);
                 throw new RecordReferenceException(
-                        username, "a user of this realm", Reason.NO_SUCH_USER);
+                        username, "a user of this realm", Reason.NO_SUCH_USERS);
             }
         }
         return parsed;
@@ -403,7 +402,7 @@ public final class RealmReader {
             throw new RecordReferenceException(
                     reader,
                     "\"all\", \"anonymous\", or a user or a group of this realm",
-                    Reason.NO_SUCH_ROLE);
+                    Reason.UNKNOWN_ROLES);
         }
         return isUser ? RoleNameFormat.user(unqualified) : RoleNameFormat.group(unqualified);
     }

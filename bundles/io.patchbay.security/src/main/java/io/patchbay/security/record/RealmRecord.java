@@ -168,29 +168,21 @@ public record RealmRecord(
 
     /** Returns a copy that accepts no connections. */
     public RealmRecord closed() {
-        return new RealmRecord(
-                uri,
-                description,
-                isPrototype,
-                null,
-                isSso,
-                new InheritableSettings(List.of(), false, true, null),
-                rules,
-                trustRules,
-                passwordOpts,
-                info,
-                dynamicAuth,
-                keys);
+        return with(null, new InheritableSettings(List.of(), false, true, null), keys);
     }
 
     public RealmRecord withKeys(Keys newKeys) {
+        return with(prototypeUri, inheritable, newKeys);
+    }
+
+    private RealmRecord with(@Nullable Uri prototype, InheritableSettings settings, Keys newKeys) {
         return new RealmRecord(
                 uri,
                 description,
                 isPrototype,
-                prototypeUri,
+                prototype,
                 isSso,
-                inheritable,
+                settings,
                 rules,
                 trustRules,
                 passwordOpts,

@@ -9,12 +9,12 @@ public final class RecordReferenceException extends ConfigException {
 
     private final Reason reason;
 
-    /** The machine-readable cause. */
+    /** The machine-readable cause. Its lower-case name ends the error URI. */
     public enum Reason {
-        EXISTS,
-        NO_SUCH_GROUP,
-        NO_SUCH_USER,
-        NO_SUCH_ROLE
+        ALREADY_EXISTS,
+        NO_SUCH_GROUPS,
+        NO_SUCH_USERS,
+        UNKNOWN_ROLES
     }
 
     RecordReferenceException(ConfigReader name, String expected, Reason reason) {
@@ -22,7 +22,8 @@ public final class RecordReferenceException extends ConfigException {
         this.reason = reason;
     }
 
-    public Reason reason() {
-        return reason;
+    /** Returns the last component of the error URI. */
+    public String errorName() {
+        return EnumNames.of(reason);
     }
 }

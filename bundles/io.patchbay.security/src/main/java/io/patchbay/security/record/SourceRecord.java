@@ -62,15 +62,10 @@ public record SourceRecord(
     }
 
     public Map<String, Object> toJson() {
+        List<String> usernames = List.of(username);
+        String range = cidr.toString();
         return Map.of(
-                "usernames",
-                List.of(username),
-                "authmethod",
-                authmethod,
-                "cidr",
-                cidr.toString(),
-                "meta",
-                meta);
+                "usernames", usernames, "authmethod", authmethod, "cidr", range, "meta", meta);
     }
 
     /** Returns whether this source applies to a user, or to {@code anonymous}. */

@@ -324,17 +324,17 @@ public final class TicketIssuer implements AutoCloseable {
                     : Optional.empty();
         }
         TokenAccountBinding binding = stored.get().binding();
-        List<String> roleLimit = binding.roleLimit(realm);
-        return directory
-                .find(realm)
-                .flatMap(security -> security.exactAccount(ticket.authid()))
-                .filter(account -> isValidIn(realm, ticket, account))
-                .filter(account -> binding.matches(realm, account))
-                .map(
-                        account ->
-                                account.authentication(
-                                        ticket.authrealm(), roleLimit, ticket.expiresAt()))
-                .map(verified -> TokenSubject.ofUser(ticket.authid(), verified));
+
+        Account account = directory.exactAccount(realm, ticket.authid()).orElse(null);
+        if (account == null
+                || !isValidIn(realm, ticket, account)
+                || !binding.matches(realm, account)) {
+            return Optional.empty();
+        }
+        Authentication verified =
+                account.authentication(
+                        ticket.authrealm(), binding.roleLimit(realm), ticket.expiresAt());
+        return Optional.of(TokenSubject.ofUser(ticket.authid(), verified));
     }
 
     /** Checks the scope. Earlier versions stored SSO tickets for any method; those are rejected. */
@@ -357,8 +357,7 @@ public final class TicketIssuer implements AutoCloseable {
 
     /** Revokes all of a user's tickets in the realm and its SSO realm. */
     public CompletionStage<Void> revokeAll(Uri realm, String username) {
-        Optional<Account> account =
-                directory.find(realm).flatMap(security -> security.account(username));
+        Optional<Account> account = directory.account(realm, username);
         String name = account.map(Account::username).orElse(username);
         Uri sso = account.map(found -> found.user().ssoRealmUri()).orElse(null);
         return executor.execute(

@@ -39,14 +39,6 @@ public final class FileWatch {
         return changed;
     }
 
-    /**
-     * Forces the next {@link #hasChanged} call to report a change, for example to retry a failed
-     * reload.
-     */
-    public void reset() {
-        lastStates = List.of();
-    }
-
     private static String state(Path file) {
         try {
             var attributes = Files.readAttributes(file, BasicFileAttributes.class);

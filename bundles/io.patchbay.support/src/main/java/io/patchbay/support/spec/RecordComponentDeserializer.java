@@ -40,7 +40,7 @@ final class RecordComponentDeserializer extends JsonDeserializer<Object>
         final transient Consumer<ConfigReader> read;
 
         ScalarException(JsonParser parser, Consumer<ConfigReader> read, ConfigException cause) {
-            super(parser, "invalid scalar", cause);
+            super(parser, "invalid value for a scalar record component", cause);
             this.read = read;
         }
     }

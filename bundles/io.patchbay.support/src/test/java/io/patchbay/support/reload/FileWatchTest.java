@@ -45,12 +45,4 @@ class FileWatchTest {
 
         assertThat(watch.hasChanged()).isTrue();
     }
-
-    @Test
-    void reportsChangeAfterReset() {
-        var watch = new FileWatch(directory.resolve("one"));
-        watch.hasChanged();
-        watch.reset();
-        assertThat(watch.hasChanged()).isTrue();
-    }
 }

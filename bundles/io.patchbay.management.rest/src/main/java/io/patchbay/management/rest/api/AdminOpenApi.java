@@ -20,26 +20,32 @@ import java.util.Objects;
 final class AdminOpenApi {
     static final String PATH = "/openapi.json";
 
+    private static final String DESCRIPTION =
+            "Management of realms, users, groups, grants and sources. Each path is also available"
+                    + " under /v1.0.";
+
     private AdminOpenApi() {}
 
     static Map<String, Object> document() {
+        Object info =
+                object("title", "Patchbay admin API", "version", "1.0", "description", DESCRIPTION);
+        Object problem = json("Error details", reference("schemas", "Problem"));
+        Object components =
+                object(
+                        "securitySchemes", securitySchemes(),
+                        "schemas", schemas(),
+                        "responses", object("Problem", problem));
         return object(
-                "openapi", "3.1.0",
+                "openapi",
+                "3.1.0",
                 "info",
-                        object(
-                                "title", "Patchbay admin API",
-                                "version", "1.0",
-                                "description",
-                                        "Management of realms, users, groups, grants"
-                                                + " and sources. Each path is also available"
-                                                + " under /v1.0."),
-                "security", List.of(object("basic", List.of()), object("bearer", List.of())),
-                "paths", paths(),
+                info,
+                "security",
+                List.of(object("basic", List.of()), object("bearer", List.of())),
+                "paths",
+                paths(),
                 "components",
-                        object(
-                                "securitySchemes", securitySchemes(),
-                                "schemas", schemas(),
-                                "responses", responses()));
+                components);
     }
 
     private static Map<String, Object> securitySchemes() {
@@ -60,10 +66,6 @@ final class AdminOpenApi {
         }
     }
 
-    private static Map<String, Object> responses() {
-        return object("Problem", json("Error details", reference("schemas", "Problem")));
-    }
-
     private static Map<String, ?> paths() {
         var paths = new LinkedHashMap<String, Map<String, Object>>();
         paths.put("/ping", object("get", publicOperation("Check liveness")));
@@ -80,14 +82,9 @@ final class AdminOpenApi {
 
     /** Describes an operation that requires no authentication. */
     private static Map<String, Object> publicOperation(String summary) {
-        Object response = object("description", "The status code indicates the result");
-        return object(
-                "summary",
-                summary,
-                "security",
-                List.of(),
-                "responses",
-                object("default", response));
+        Object responses =
+                object("default", object("description", "The status code indicates the result"));
+        return object("summary", summary, "security", List.of(), "responses", responses);
     }
 
     private static Map<String, Object> genericCall() {
@@ -139,15 +136,9 @@ final class AdminOpenApi {
     }
 
     private static Object parameter(String name, String location, String type) {
-        return object(
-                "name",
-                name,
-                "in",
-                location,
-                "required",
-                location.equals("path"),
-                "schema",
-                object("type", type));
+        boolean isRequired = location.equals("path");
+        Object schema = object("type", type);
+        return object("name", name, "in", location, "required", isRequired, "schema", schema);
     }
 
     private static Object body(String schema) {
