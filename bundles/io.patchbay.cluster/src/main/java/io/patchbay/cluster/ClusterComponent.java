@@ -21,6 +21,7 @@ import io.patchbay.cluster.membership.MembershipListeners.View;
 import io.patchbay.cluster.membership.MembershipRuntime;
 import io.patchbay.net.EventLoops;
 import io.patchbay.net.NettyLoop;
+import io.patchbay.support.plugin.Providers;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -42,6 +43,7 @@ import org.slf4j.LoggerFactory;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -139,7 +141,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     private final Path base;
     private final Node self;
     private final MembershipListeners listeners;
-    private final List<ClusterProtocol> protocols = new ArrayList<>();
+    private final Providers<ClusterProtocol> protocols = new Providers<>(ClusterProtocol.class);
     private final Runnable shutdownAction;
     private final List<String> joinedSeeds = new ArrayList<>();
     private final List<NodeRemovalListener> removalListeners = new CopyOnWriteArrayList<>();
@@ -245,7 +247,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
                     new MembershipRuntime(
                             context,
                             settings,
-                            protocols,
+                            protocols.asMap().values(),
                             listeners,
                             this::onNameConflict,
                             this::evict);
@@ -397,17 +399,25 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    synchronized void addProtocol(ClusterProtocol protocol) {
-        protocols.add(protocol);
-        if (membership != null) {
-            membership.links().add(protocol);
-        }
+    void addProtocol(ClusterProtocol protocol, Map<String, Object> properties) {
+        changeProtocols(
+                () ->
+                        protocols.addAll(
+                                protocol, properties, () -> Map.of(protocol.name(), protocol)));
     }
 
-    synchronized void removeProtocol(ClusterProtocol protocol) {
-        protocols.remove(protocol);
+    void removeProtocol(ClusterProtocol protocol) {
+        changeProtocols(() -> protocols.remove(protocol));
+    }
+
+    /** Applies a change, and updates the links for each name whose selected protocol differs. */
+    private synchronized void changeProtocols(Runnable change) {
+        Collection<ClusterProtocol> before = protocols.asMap().values();
+        change.run();
+        Collection<ClusterProtocol> after = protocols.asMap().values();
         if (membership != null) {
-            membership.links().remove(protocol);
+            before.stream().filter(it -> !after.contains(it)).forEach(membership.links()::remove);
+            after.stream().filter(it -> !before.contains(it)).forEach(membership.links()::add);
         }
     }
 

@@ -100,7 +100,7 @@ final class ClusterNodeFixture implements ClusterIdentity, AutoCloseable {
     }
 
     ClusterNodeFixture withProtocol(ClusterProtocol protocol) {
-        cluster.addProtocol(protocol);
+        cluster.addProtocol(protocol, Map.of());
         return this;
     }
 

@@ -19,7 +19,7 @@ final class ConnectionOutput implements SessionOutput {
     private final MessageCodec codec;
     private final LoopState loopState;
     private int pauseCount;
-    private boolean hasEncoderFailed;
+    private boolean hasFailed;
 
     ConnectionOutput(
             WampConnectionHandler handler,
@@ -38,39 +38,41 @@ final class ConnectionOutput implements SessionOutput {
             if (!codec.tryEncode(message, connection.maxMessageBytes())) {
                 return false;
             }
+            Payload tail = codec.tail();
+            loopState.sent(message.type());
+            connection.send(
+                    codec.head(), codec.headLength(), tail.bytes(), tail.offset(), tail.length());
+            return true;
         } catch (RuntimeException | Error e) {
-            return closeAfterEncoderFailure(e);
+            return closeAfterFailure(e);
         }
-        Payload tail = codec.tail();
-        loopState.sent(message.type());
-        connection.send(
-                codec.head(), codec.headLength(), tail.bytes(), tail.offset(), tail.length());
-        return true;
     }
 
     @Override
     public boolean send(EncodedEvent event) {
-        byte[] bytes;
         try {
-            bytes = event.bytes(codec);
+            byte[] bytes = event.bytes(codec);
+            if (bytes == null || bytes.length > connection.maxMessageBytes()) {
+                return false;
+            }
+            loopState.sent(Message.EVENT);
+            connection.send(bytes, bytes.length, bytes, 0, 0);
+            return true;
         } catch (RuntimeException | Error e) {
-            return closeAfterEncoderFailure(e);
+            return closeAfterFailure(e);
         }
-        if (bytes == null || bytes.length > connection.maxMessageBytes()) {
-            return false;
-        }
-        loopState.sent(Message.EVENT);
-        connection.send(bytes, bytes.length, bytes, 0, 0);
-        return true;
     }
 
-    /** Closes this connection instead of failing the sender, which may be on the call stack. */
-    private boolean closeAfterEncoderFailure(Throwable failure) {
+    /**
+     * Closes this connection after its serializer or transport threw, instead of failing the
+     * sender, which may be on the call stack.
+     */
+    private boolean closeAfterFailure(Throwable failure) {
         if (failure instanceof ProtocolViolationException malformedBySender) {
             throw malformedBySender;
         }
-        if (!hasEncoderFailed) {
-            hasEncoderFailed = true;
+        if (!hasFailed) {
+            hasFailed = true;
             loopState.loop().execute(() -> handler.onInternalError(failure));
         }
         return false;

@@ -2,22 +2,26 @@ package io.patchbay.store.replication;
 
 import io.patchbay.api.store.MergeRule;
 import io.patchbay.store.replication.replica.ConflictPriority;
+import io.patchbay.support.plugin.Providers;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /** The registered merge rules, by map name. Thread-safe. */
 final class MergeRuleRegistry implements ConflictPriority {
-    private final Map<String, MergeRule> rules = new ConcurrentHashMap<>();
+    private final Providers<MergeRule> rules = new Providers<>(MergeRule.class);
 
-    void add(MergeRule rule) {
-        rule.maps().forEach(map -> rules.put(map, rule));
+    void add(MergeRule rule, Map<String, ?> properties) {
+        rules.addAll(
+                rule,
+                properties,
+                () -> rule.maps().stream().collect(Collectors.toMap(map -> map, map -> rule)));
     }
 
     void remove(MergeRule rule) {
-        rule.maps().forEach(map -> rules.remove(map, rule));
+        rules.remove(rule);
     }
 
     @Override

@@ -162,8 +162,8 @@ public final class ReplicationComponent
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    void addRule(MergeRule rule) {
-        rules.add(rule);
+    void addRule(MergeRule rule, Map<String, Object> properties) {
+        rules.add(rule, properties);
         currentReplication().ifPresent(ReplicationLifecycle::reevaluateConflicts);
     }
 
