@@ -159,7 +159,7 @@ public final class Router {
     void modified(Map<String, Object> properties) {
         try {
             context.setSettings(CoreSettings.of(properties));
-            LOG.info("Configuration changed");
+            LOG.info("Applied the changed configuration of {}", PID);
         } catch (ConfigException e) {
             LOG.error("{}; keeping the previous configuration", e.getMessage());
         }
@@ -305,7 +305,7 @@ public final class Router {
             }
         }
         LOG.info(
-                "Stopping: {} sessions, {} calls in flight",
+                "Shutting down the router with {} open sessions; waiting for {} calls in flight",
                 context.counters().openSessions(),
                 context.counters().openCalls());
         connections.awaitCalls();

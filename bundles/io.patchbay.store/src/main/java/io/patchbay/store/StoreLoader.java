@@ -72,11 +72,6 @@ final class StoreLoader implements Consumer<StoredRecord> {
         return maps.computeIfAbsent(name, DurableMap::new);
     }
 
-    /** Returns the full name under which a corrupt record is quarantined. */
-    static String quarantineName(String name) {
-        return StoredRecord.name(StoredRecord.QUARANTINE, name);
-    }
-
     /**
      * Adds removals for the quarantine entries of records that are being overwritten or removed.
      */
@@ -86,7 +81,7 @@ final class StoreLoader implements Consumer<StoredRecord> {
             var record = new StoredRecord(name, new byte[0]);
             DurableMap map = maps.get(record.map());
             if (map != null && map.isCorrupt(record.key())) {
-                changes.put(quarantineName(name), null);
+                changes.put(StoredRecord.name(StoredRecord.QUARANTINE, name), null);
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.patchbay.store;
 
 import io.patchbay.api.metrics.MetricSource.Sink;
+import io.patchbay.store.file.IoStats;
 
 /** Reports store metrics. */
 final class StoreMetrics {
@@ -49,16 +50,16 @@ final class StoreMetrics {
                 "Compactions of the data file",
                 counters.compactions.sum());
 
-        var ioStats = store.ioStats();
-        sink.counter("patchbay_store_writes_total", "Writes to the data file", ioStats.writes());
+        IoStats io = store.ioStats();
+        sink.counter("patchbay_store_writes_total", "Writes to the data file", io.writes.sum());
         sink.counter(
                 "patchbay_store_written_bytes_total",
                 "Bytes written to the data file",
-                ioStats.bytes());
-        sink.counter("patchbay_store_syncs_total", "Fsync calls on the data file", ioStats.syncs());
+                io.bytes.sum());
+        sink.counter("patchbay_store_syncs_total", "Fsync calls on the data file", io.syncs.sum());
         sink.counter(
                 "patchbay_store_sync_seconds_total",
                 "Time spent in fsync",
-                ioStats.syncNanos() / NANOS_PER_SECOND);
+                io.syncNanos.sum() / NANOS_PER_SECOND);
     }
 }

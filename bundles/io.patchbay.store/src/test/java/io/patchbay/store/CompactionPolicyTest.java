@@ -50,7 +50,7 @@ class CompactionPolicyTest {
                 assertThat(CorruptionTest.dataFiles(directory)).isNotEmpty();
                 assertThat(store.fileBytes()).isLessThan(16 * MEGABYTE);
             }
-            assertThat(store.ioStats().bytes()).isGreaterThan(40 * MEGABYTE);
+            assertThat(store.ioStats().bytes.sum()).isGreaterThan(40 * MEGABYTE);
             assertThat(store.counters().compactions.sum()).isPositive();
         }
         assertThat(CorruptionTest.dataFiles(directory)).hasSize(1);

@@ -63,7 +63,7 @@ class ScaleTest {
 
     /** Returns the bytes written per single-record commit at the given concurrency. */
     private long writtenPerCommit(DurableStore store, int concurrency) {
-        long before = store.ioStats().bytes();
+        long before = store.ioStats().bytes.sum();
         long start = System.nanoTime();
         int commits = COMMITS * concurrency;
         for (int i = 0; i < COMMITS; i++) {
@@ -74,7 +74,7 @@ class ScaleTest {
             CompletableFuture.allOf(stages.toArray(CompletableFuture[]::new)).join();
         }
         double seconds = (System.nanoTime() - start) / 1e9;
-        long bytesPerCommit = (store.ioStats().bytes() - before) / commits;
+        long bytesPerCommit = (store.ioStats().bytes.sum() - before) / commits;
         LOG.info(
                 "{} records, {} commits in flight: {} bytes written per commit, {} commits/s",
                 RECORDS,

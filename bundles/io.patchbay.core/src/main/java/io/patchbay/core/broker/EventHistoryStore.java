@@ -161,13 +161,13 @@ public final class EventHistoryStore {
     }
 
     private static HistoryEvent toHistoryEvent(Publish message) {
+        Dict options = message.options();
         return new HistoryEvent(
-                new EventPosition(
-                        message.options().integer(PublishOptions.PUBLISHED, 0), message.request()),
+                new EventPosition(options.integer(PublishOptions.PUBLISHED, 0), message.request()),
                 message.topic(),
-                message.options().dict(PublishOptions.DETAILS),
+                options.dict(PublishOptions.DETAILS),
                 message.payload().detach(),
-                SubscriberFilter.of(message.options()),
+                SubscriberFilter.of(options),
                 EventSizeEstimator.of(message));
     }
 }

@@ -1,5 +1,7 @@
 package io.patchbay.core.cluster;
 
+import static io.patchbay.core.meta.SurrogateSession.NODE_IDENTITY;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.core.dealer.DealerSession;
@@ -8,7 +10,9 @@ import io.patchbay.core.realm.Realm;
 import io.patchbay.core.registry.LongMap;
 import io.patchbay.core.remote.RouteDigest;
 import io.patchbay.core.remote.RouteEntry;
+import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.SessionContext;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
@@ -193,15 +197,11 @@ final class ChannelReader {
         Consumer<Message.ToClient> reply =
                 response ->
                         channel.writer.send(FrameType.QUERY_RESULT, realm.uri(), session, response);
-        RouterSession surrogate =
-                SurrogateSession.open(
-                        channel.protocol.context,
-                        channel.loopState,
-                        realm.policy(),
-                        channel.connection.info(),
-                        session,
-                        SurrogateSession.NODE_IDENTITY,
-                        reply);
+        var client = ClientInfo.inProcess(session, NODE_IDENTITY, channel.connection.info());
+        SessionContext context = channel.protocol.context;
+        var output = new SurrogateSession(reply);
+        var surrogate =
+                new RouterSession(client, realm.policy(), context, channel.loopState, output);
         realm.meta().handleNodeQuery(surrogate, query);
     }
 

@@ -1,10 +1,8 @@
 package io.patchbay.core.cluster;
 
-import io.patchbay.api.session.Identity;
-import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.core.dealer.DealerSession;
 import io.patchbay.core.realm.Realm;
-import io.patchbay.core.session.ClientFeatures;
+import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionOutput;
 import io.patchbay.wamp.Dict;
@@ -20,27 +18,12 @@ abstract class ChannelSession implements SessionOutput {
     final RouterSession session;
     final DealerSession dealerSession;
 
-    ChannelSession(
-            PeerChannel channel,
-            Realm realm,
-            long id,
-            Identity identity,
-            ConnectionInfo connection,
-            ClientFeatures features,
-            Dict attributes) {
+    ChannelSession(PeerChannel channel, Realm realm, ClientInfo client) {
         this.channel = channel;
         this.realm = realm;
         this.session =
                 new RouterSession(
-                        id,
-                        realm.policy(),
-                        identity,
-                        connection,
-                        features,
-                        attributes,
-                        channel.protocol.context,
-                        channel.loopState,
-                        this);
+                        client, realm.policy(), channel.protocol.context, channel.loopState, this);
         this.dealerSession = new DealerSession(session);
     }
 

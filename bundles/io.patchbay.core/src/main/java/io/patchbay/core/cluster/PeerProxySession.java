@@ -1,16 +1,17 @@
 package io.patchbay.core.cluster;
 
+import static io.patchbay.core.meta.SurrogateSession.NODE_IDENTITY;
+
 import io.patchbay.api.realm.Feature;
 import io.patchbay.core.dealer.DealerSession;
 import io.patchbay.core.dealer.RemoteDealer;
-import io.patchbay.core.meta.SurrogateSession;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.session.ClientFeatures;
+import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.Message.Call;
 import io.patchbay.wamp.Message.Cancel;
 import io.patchbay.wamp.Message.Publish;
@@ -34,14 +35,7 @@ final class PeerProxySession extends ChannelSession implements RemoteDealer.Prox
                             Feature.PROGRESSIVE_CALL_INVOCATIONS);
 
     PeerProxySession(PeerChannel channel, Realm realm) {
-        super(
-                channel,
-                realm,
-                Ids.random(),
-                SurrogateSession.NODE_IDENTITY,
-                channel.connection.info(),
-                FEATURES,
-                Dict.EMPTY);
+        super(channel, realm, ClientInfo.of(NODE_IDENTITY, channel.connection.info(), FEATURES));
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.core.dealer.CallOrigin;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.session.ClientFeatures;
+import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionDetails;
@@ -39,21 +40,16 @@ final class RemoteCallerSession extends ChannelSession implements CallOrigin {
      * @param details the result of {@link #callerDetails} on the caller's node
      */
     RemoteCallerSession(PeerChannel channel, Realm realm, long id, Dict details) {
-        super(
-                channel,
-                realm,
-                id,
-                identity(details),
-                connection(details.dict("transport")),
-                features(details),
-                attributes(details));
+        super(channel, realm, client(id, details));
     }
 
-    private static Dict attributes(Dict details) {
+    private static ClientInfo client(long id, Dict details) {
         var attributes = new LinkedHashMap<>(details.asMap());
         attributes.keySet().removeAll(SessionDetails.RESERVED_KEYS);
         attributes.remove(PASSTHRU);
-        return Dict.of(attributes);
+        ConnectionInfo connection = connection(details.dict("transport"));
+        return new ClientInfo(
+                id, identity(details), connection, features(details), Dict.of(attributes));
     }
 
     /** Returns the details that a peer needs to create a proxy session for the caller. */

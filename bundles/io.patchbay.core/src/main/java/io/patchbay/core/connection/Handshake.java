@@ -14,6 +14,7 @@ import io.patchbay.core.connection.HandshakeService.NamedMethod;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.runtime.ErrorText;
 import io.patchbay.core.session.ClientFeatures;
+import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.support.plugin.Plugins;
 import io.patchbay.wamp.Dict;
@@ -311,7 +312,8 @@ public final class Handshake {
 
     private void admit(Identity identity) {
         Realm joinedRealm = Objects.requireNonNull(realm);
-        client.admit(joinedRealm, id, identity, features, attributes());
+        client.admit(
+                joinedRealm, new ClientInfo(id, identity, client.info(), features, attributes()));
         if (!Objects.requireNonNull(login).confirmJoin(identity)) {
             client.abort(
                     WampError.AUTHENTICATION_FAILED,

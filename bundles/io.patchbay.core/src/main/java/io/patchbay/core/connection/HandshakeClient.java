@@ -1,11 +1,9 @@
 package io.patchbay.core.connection;
 
-import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.realm.Realm;
-import io.patchbay.core.session.ClientFeatures;
-import io.patchbay.wamp.Dict;
+import io.patchbay.core.session.ClientInfo;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
 
@@ -25,7 +23,7 @@ public interface HandshakeClient {
     void challenge(Message.Challenge challenge);
 
     /** Creates the session and adds it to the realm, without notifying the client yet. */
-    void admit(Realm realm, long id, Identity identity, ClientFeatures features, Dict attributes);
+    void admit(Realm realm, ClientInfo client);
 
     /** Completes the handshake with WELCOME. */
     void welcome();

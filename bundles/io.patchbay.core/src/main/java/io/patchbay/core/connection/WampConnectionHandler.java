@@ -1,7 +1,6 @@
 package io.patchbay.core.connection;
 
 import io.patchbay.api.serializer.Serializer;
-import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
@@ -12,7 +11,7 @@ import io.patchbay.core.realm.RealmSession;
 import io.patchbay.core.runtime.ErrorText;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.runtime.RouterCounters;
-import io.patchbay.core.session.ClientFeatures;
+import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionContext;
 import io.patchbay.support.plugin.Plugins;
@@ -220,19 +219,8 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
     }
 
     @Override
-    public void admit(
-            Realm realm, long id, Identity identity, ClientFeatures features, Dict attributes) {
-        var joined =
-                new RouterSession(
-                        id,
-                        realm.policy(),
-                        identity,
-                        connection.info(),
-                        features,
-                        attributes,
-                        context,
-                        loopState,
-                        output);
+    public void admit(Realm realm, ClientInfo client) {
+        var joined = new RouterSession(client, realm.policy(), context, loopState, output);
         member = new RealmSession(realm, joined);
         member.join();
     }

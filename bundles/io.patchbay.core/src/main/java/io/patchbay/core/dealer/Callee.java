@@ -18,8 +18,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 public class Callee implements CallTarget {
     private final Registration registration;
     private final DealerSession state;
-    private final boolean disclosesCaller;
-    private final boolean disclosesSession;
+
+    /** Whether the callee requested caller disclosure. */
+    final boolean disclosesCaller;
+
+    /** Whether the callee requested the caller's full session details. */
+    final boolean disclosesSession;
+
     private final boolean forwardsTimeout;
     private final boolean supportsReroute;
     private final @Nullable AtomicInteger load;
@@ -55,16 +60,6 @@ public class Callee implements CallTarget {
 
     public RouterSession session() {
         return state.session();
-    }
-
-    /** Returns whether the callee requested caller disclosure. */
-    boolean disclosesCaller() {
-        return disclosesCaller;
-    }
-
-    /** Returns whether the callee requested the caller's full session details. */
-    boolean disclosesSession() {
-        return disclosesSession;
     }
 
     /** Returns whether the callee enforces call timeouts itself. */

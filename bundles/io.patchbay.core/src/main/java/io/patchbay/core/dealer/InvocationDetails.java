@@ -24,7 +24,7 @@ final class InvocationDetails {
         boolean isPattern = callee.registration().match() != MatchPolicy.EXACT;
         boolean isDisclosed = isDisclosed(call);
         boolean includesSessionInfo =
-                callee.disclosesSession()
+                callee.disclosesSession
                         && call.caller.policy().callerDisclosure() != DisclosurePolicy.NEVER;
         boolean forwardsTimeout = timeout > 0 && callee.forwardsTimeout();
         if (options == CallOptions.NONE
@@ -68,8 +68,8 @@ final class InvocationDetails {
     private static boolean isDisclosed(PendingCall call) {
         return switch (call.caller.policy().callerDisclosure()) {
             case ALWAYS -> true;
-            case NEVER -> call.callee.disclosesCaller() && call.callee.session().isTrusted();
-            case ON_REQUEST -> call.options.disclosesMe() || call.callee.disclosesCaller();
+            case NEVER -> call.callee.disclosesCaller && call.callee.session().isTrusted();
+            case ON_REQUEST -> call.options.disclosesMe() || call.callee.disclosesCaller;
         };
     }
 }

@@ -218,12 +218,10 @@ public final class RegistrationTable {
      */
     public @Nullable Registration find(Uri procedure) {
         Registration found = registry.bestMatch(procedure);
-        return found == null
-                        || found.match() == MatchPolicy.EXACT
-                        || !procedure.isReserved()
-                        || found.uri().isReserved()
-                ? found
-                : null;
+        if (found == null || found.match() == MatchPolicy.EXACT) {
+            return found;
+        }
+        return procedure.isReserved() && !found.uri().isReserved() ? null : found;
     }
 
     /**

@@ -7,11 +7,10 @@ import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmSession;
-import io.patchbay.core.session.ClientFeatures;
+import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.RouterHost;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionOutput;
-import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 
 /** The base of the sessions whose client is a bundle in this process. */
@@ -21,27 +20,10 @@ abstract class InProcessSession implements Session, SessionOutput {
     private final RouterHost host;
 
     /** Creates the session without joining the realm. Thread-safe. */
-    InProcessSession(
-            RouterHost host,
-            EventLoopExecutor loop,
-            Realm realm,
-            long id,
-            Identity identity,
-            ConnectionInfo connection,
-            ClientFeatures features,
-            Dict attributes) {
+    InProcessSession(RouterHost host, EventLoopExecutor loop, Realm realm, ClientInfo client) {
         this.host = host;
         this.session =
-                new RouterSession(
-                        id,
-                        realm.policy(),
-                        identity,
-                        connection,
-                        features,
-                        attributes,
-                        host,
-                        host.acquireLoop(loop),
-                        this);
+                new RouterSession(client, realm.policy(), host, host.acquireLoop(loop), this);
         this.member = new RealmSession(realm, session);
     }
 

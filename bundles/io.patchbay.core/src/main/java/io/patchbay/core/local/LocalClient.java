@@ -1,12 +1,10 @@
 package io.patchbay.core.local;
 
-import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;
-import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.realm.Realm;
-import io.patchbay.core.session.ClientFeatures;
+import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.RouterHost;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
@@ -50,15 +48,8 @@ final class LocalClient extends InProcessSession implements LocalSession {
     private volatile boolean hasEnded;
 
     /** Creates a client. Its requests are queued on the event loop behind the join. Thread-safe. */
-    LocalClient(
-            RouterHost host,
-            EventLoopExecutor loop,
-            Realm realm,
-            long id,
-            Identity identity,
-            ConnectionInfo connection,
-            Dict attributes) {
-        super(host, loop, realm, id, identity, connection, ClientFeatures.LOCAL, attributes);
+    LocalClient(RouterHost host, EventLoopExecutor loop, Realm realm, ClientInfo client) {
+        super(host, loop, realm, client);
     }
 
     @Override
@@ -99,13 +90,13 @@ final class LocalClient extends InProcessSession implements LocalSession {
         }
 
         void start(Uri procedure, Dict options, Payload payload) {
-            LocalClient.this.send(
+            LongFunction<Message> message =
                     id -> {
                         request = id;
                         calls.put(id, this);
                         return new Message.Call(id, options, procedure, payload);
-                    },
-                    response);
+                    };
+            send(message, response);
             response.whenComplete((done, failure) -> calls.remove(request));
         }
 
@@ -341,10 +332,11 @@ final class LocalClient extends InProcessSession implements LocalSession {
         if (!session.isOpen()) {
             return;
         }
-        member.handle(
-                result != null
-                        ? new Message.Yield(invocation, Dict.EMPTY, result)
-                        : error(invocation, failure));
+        if (result == null) {
+            member.handle(error(invocation, failure));
+        } else {
+            member.handle(new Message.Yield(invocation, Dict.EMPTY, result));
+        }
     }
 
     private static Message.Error error(long invocation, @Nullable Throwable failure) {

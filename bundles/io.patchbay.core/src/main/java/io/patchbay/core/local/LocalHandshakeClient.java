@@ -1,6 +1,5 @@
 package io.patchbay.core.local;
 
-import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.ConnectionInfo;
@@ -10,6 +9,7 @@ import io.patchbay.core.connection.HandshakeClient;
 import io.patchbay.core.connection.HandshakeService;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.session.ClientFeatures;
+import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.RouterHost;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
@@ -118,9 +118,15 @@ final class LocalHandshakeClient implements HandshakeClient {
     }
 
     @Override
-    public void admit(
-            Realm realm, long id, Identity identity, ClientFeatures features, Dict attributes) {
-        client = new LocalClient(host, loop, realm, id, identity, connection, attributes);
+    public void admit(Realm realm, ClientInfo admitted) {
+        var info =
+                new ClientInfo(
+                        admitted.id(),
+                        admitted.identity(),
+                        connection,
+                        ClientFeatures.LOCAL,
+                        admitted.attributes());
+        client = new LocalClient(host, loop, realm, info);
         client.member.join();
     }
 

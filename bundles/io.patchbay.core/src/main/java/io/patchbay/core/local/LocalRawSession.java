@@ -1,15 +1,12 @@
 package io.patchbay.core.local;
 
-import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.RawSession;
 import io.patchbay.api.session.RawSessionHandler;
-import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.realm.Realm;
-import io.patchbay.core.session.ClientFeatures;
+import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.RouterHost;
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.ToClient;
 import io.patchbay.wamp.Uri;
@@ -27,21 +24,11 @@ final class LocalRawSession extends InProcessSession implements RawSession {
 
     LocalRawSession(
             RouterHost host,
-            Realm realm,
-            Identity identity,
-            ConnectionInfo connection,
-            Dict roles,
             EventLoopExecutor loop,
+            Realm realm,
+            ClientInfo info,
             RawSessionHandler client) {
-        super(
-                host,
-                loop,
-                realm,
-                Ids.random(),
-                identity,
-                connection,
-                ClientFeatures.of(roles),
-                Dict.EMPTY);
+        super(host, loop, realm, info);
         this.client = client;
     }
 

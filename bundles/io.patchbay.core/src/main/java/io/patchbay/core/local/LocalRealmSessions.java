@@ -12,10 +12,11 @@ import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.connection.HandshakeService;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmRegistry;
+import io.patchbay.core.session.ClientFeatures;
+import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.RouterHost;
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
 
@@ -91,7 +92,8 @@ public final class LocalRealmSessions implements LocalSessions {
         if (found == null) {
             return Optional.empty();
         }
-        var session = new LocalRawSession(host, found, identity, CONNECTION, roles, loop, client);
+        ClientInfo info = ClientInfo.of(identity, CONNECTION, ClientFeatures.of(roles));
+        var session = new LocalRawSession(host, loop, found, info, client);
         session.member.join();
         return Optional.of(session);
     }
@@ -102,8 +104,8 @@ public final class LocalRealmSessions implements LocalSessions {
     }
 
     private LocalSession open(Realm realm, Identity identity) {
-        LocalClient client =
-                new LocalClient(host, loop, realm, Ids.random(), identity, CONNECTION, Dict.EMPTY);
+        ClientInfo info = ClientInfo.of(identity, CONNECTION, ClientFeatures.LOCAL);
+        var client = new LocalClient(host, loop, realm, info);
         loop.execute(client.member::join);
         return client;
     }

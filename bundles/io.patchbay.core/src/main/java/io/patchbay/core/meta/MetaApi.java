@@ -105,14 +105,10 @@ public final class MetaApi implements RealmMeta {
         if (strategy == null || peers.length == 0) {
             return local;
         }
-        return call ->
-                ScatterGather.call(
-                        call.caller(),
-                        message,
-                        strategy,
-                        PageRequest.of(call).limit(),
-                        peers,
-                        local);
+        return call -> {
+            int limit = PageRequest.of(call).limit();
+            ScatterGather.call(call.caller(), message, strategy, limit, peers, local);
+        };
     }
 
     @Override

@@ -20,22 +20,14 @@ final class RegistrationProcedures extends RegistryProcedures<Registration> {
         super(realm, realm.dealer().registry(), "registration", WampError.NO_SUCH_REGISTRATION);
     }
 
+    @Override
     Map<String, MetaProcedure> byName() {
-        return Map.of(
-                "list",
-                this::list,
-                "lookup",
-                this::lookup,
-                "match",
-                this::match,
-                "get",
-                this::get,
-                "list_callees",
-                this::listCallees,
-                "count_callees",
-                call -> call.respond(find(call).calleeCount()),
-                "remove_callee",
-                this::removeSession);
+        Map<String, MetaProcedure> byName = super.byName();
+        byName.put("match", this::match);
+        byName.put("list_callees", this::listCallees);
+        byName.put("count_callees", call -> call.respond(find(call).calleeCount()));
+        byName.put("remove_callee", this::removeSession);
+        return byName;
     }
 
     @Override

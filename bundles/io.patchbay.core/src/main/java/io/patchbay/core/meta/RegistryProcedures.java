@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,11 +42,20 @@ abstract class RegistryProcedures<E extends RegistryEntry> {
         this.noSuchEntry = noSuchEntry;
     }
 
+    /** Returns the procedures by the last component of their URI. Subclasses add their own. */
+    Map<String, MetaProcedure> byName() {
+        var byName = new HashMap<String, MetaProcedure>();
+        byName.put("list", this::list);
+        byName.put("lookup", this::lookup);
+        byName.put("get", call -> call.respond(details(find(call))));
+        return byName;
+    }
+
     /** Revokes an entry on the session's event loop and returns whether the session had it. */
     abstract boolean revoke(RealmSession member, long entry, @Nullable String reason);
 
     /** Responds with the entry IDs, grouped by match policy. */
-    void list(MetaCall call) {
+    private void list(MetaCall call) {
         var ids = new LinkedHashMap<String, List<Long>>();
         for (MatchPolicy policy : MatchPolicy.values()) {
             ids.put(policy.wireName(), new ArrayList<>());
@@ -60,14 +70,10 @@ abstract class RegistryProcedures<E extends RegistryEntry> {
     }
 
     /** Responds with the ID of the entry with the exact URI and match policy, or {@code null}. */
-    void lookup(MetaCall call) {
+    private void lookup(MetaCall call) {
         MatchPolicy match = MatchPolicy.of(MetaCall.dict("options", call.get(1)));
         E found = registry.find(match, Uri.of(call.string(0, "uri")));
         call.respondWith(found == null ? null : found.id());
-    }
-
-    void get(MetaCall call) {
-        call.respond(details(find(call)));
     }
 
     /** Returns the details of an entry, as reported by the meta API. */

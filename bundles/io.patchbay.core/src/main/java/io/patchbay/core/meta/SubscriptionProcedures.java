@@ -21,22 +21,14 @@ final class SubscriptionProcedures extends RegistryProcedures<Subscription> {
         super(realm, realm.broker().registry(), "subscription", WampError.NO_SUCH_SUBSCRIPTION);
     }
 
+    @Override
     Map<String, MetaProcedure> byName() {
-        return Map.of(
-                "list",
-                this::list,
-                "lookup",
-                this::lookup,
-                "match",
-                this::match,
-                "get",
-                this::get,
-                "list_subscribers",
-                this::listSubscribers,
-                "count_subscribers",
-                call -> call.respond(find(call).subscriberCount()),
-                "remove_subscriber",
-                this::removeSession);
+        Map<String, MetaProcedure> byName = super.byName();
+        byName.put("match", this::match);
+        byName.put("list_subscribers", this::listSubscribers);
+        byName.put("count_subscribers", call -> call.respond(find(call).subscriberCount()));
+        byName.put("remove_subscriber", this::removeSession);
+        return byName;
     }
 
     @Override

@@ -1,12 +1,8 @@
 package io.patchbay.core.meta;
 
 import io.patchbay.api.session.Identity;
-import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.core.runtime.LoopState;
-import io.patchbay.core.session.ClientFeatures;
-import io.patchbay.core.session.RealmPolicy;
+import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.RouterSession;
-import io.patchbay.core.session.SessionContext;
 import io.patchbay.core.session.SessionOutput;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message.ToClient;
@@ -25,45 +21,20 @@ public final class SurrogateSession implements SessionOutput {
 
     private final Consumer<ToClient> responseHandler;
 
-    private SurrogateSession(Consumer<ToClient> responseHandler) {
+    /**
+     * @param responseHandler receives the single response
+     */
+    public SurrogateSession(Consumer<ToClient> responseHandler) {
         this.responseHandler = responseHandler;
     }
 
     /** Creates a surrogate with the ID, connection and event loop of another session. */
     static RouterSession open(
-            RouterSession session, Identity identity, Consumer<ToClient> responseHandler) {
-        return open(
-                session.context(),
-                session.loopState(),
-                session.policy(),
-                session.connection(),
-                session.id(),
-                identity,
-                responseHandler);
-    }
-
-    /**
-     * @param session the ID of the session to act for
-     * @param responseHandler receives the single response
-     */
-    public static RouterSession open(
-            SessionContext context,
-            LoopState loopState,
-            RealmPolicy policy,
-            ConnectionInfo connection,
-            long session,
-            Identity identity,
-            Consumer<ToClient> responseHandler) {
+            RouterSession other, Identity identity, Consumer<ToClient> responseHandler) {
+        ClientInfo client = ClientInfo.inProcess(other.id(), identity, other.connection());
+        var output = new SurrogateSession(responseHandler);
         return new RouterSession(
-                session,
-                policy,
-                identity,
-                connection,
-                ClientFeatures.LOCAL,
-                Dict.EMPTY,
-                context,
-                loopState,
-                new SurrogateSession(responseHandler));
+                client, other.policy(), other.context(), other.loopState(), output);
     }
 
     @Override

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -28,27 +29,36 @@ final class WildcardIndex<E> {
 
     /** Returns the matching entry with the highest precedence, or {@code null}. */
     @Nullable E bestMatch(String text) {
-        MatchCursor cursor = cursor(text);
-        return cursor == null ? null : cursor.next();
+        return shapes.snapshot().length == 0 ? null : findMatch(text, entry -> true);
     }
 
     void forEachMatch(String text, Consumer<? super E> consumer) {
-        MatchCursor cursor = cursor(text);
-        if (cursor != null) {
-            for (E entry = cursor.next(); entry != null; entry = cursor.next()) {
-                consumer.accept(entry);
-            }
+        if (shapes.snapshot().length > 0) {
+            findMatch(
+                    text,
+                    entry -> {
+                        consumer.accept(entry);
+                        return false;
+                    });
         }
     }
 
-    private @Nullable MatchCursor cursor(String text) {
-        long[] activeShapes = shapes.snapshot();
+    /** Tests the matching entries in order of precedence, and returns the first that passes. */
+    private @Nullable E findMatch(String text, Predicate<E> test) {
         // Each lookup copies the text, and meta procedures pass URIs that are too long to route.
-        if (activeShapes.length == 0 || text.length() > Uri.MAX_LENGTH) {
+        UriComponents components = text.length() > Uri.MAX_LENGTH ? null : UriComponents.of(text);
+        if (components == null) {
             return null;
         }
-        var components = UriComponents.of(text);
-        return components == null ? null : new MatchCursor(components, activeShapes);
+        long[] activeShapes = shapes.snapshot();
+        int end = end(activeShapes, components);
+        for (int i = start(activeShapes, components); i < end; i++) {
+            E entry = entries.get(components.pattern(activeShapes[i]));
+            if (entry != null && test.test(entry)) {
+                return entry;
+            }
+        }
+        return null;
     }
 
     boolean accepts(Uri pattern) {
@@ -92,31 +102,5 @@ final class WildcardIndex<E> {
     private static int lowerBound(long[] activeShapes, long shape) {
         int found = Arrays.binarySearch(activeShapes, shape);
         return found >= 0 ? found : -found - 1;
-    }
-
-    /** Iterates over the entries matching a URI, in order of precedence. */
-    private final class MatchCursor {
-        private final UriComponents components;
-        private final long[] activeShapes;
-        private final int end;
-        private int next;
-
-        MatchCursor(UriComponents components, long[] activeShapes) {
-            this.components = components;
-            this.activeShapes = activeShapes;
-            this.next = start(activeShapes, components);
-            this.end = end(activeShapes, components);
-        }
-
-        /** Returns the next match, or {@code null} if there are no more. */
-        @Nullable E next() {
-            while (next < end) {
-                E entry = entries.get(components.pattern(activeShapes[next++]));
-                if (entry != null) {
-                    return entry;
-                }
-            }
-            return null;
-        }
     }
 }

@@ -59,25 +59,18 @@ public final class RouterSession implements Session, FlowControlled {
     private volatile boolean open = true;
     private volatile boolean overloaded;
 
-    /**
-     * @param attributes session details in addition to the identity and connection
-     */
     public RouterSession(
-            long id,
+            ClientInfo client,
             RealmPolicy policy,
-            Identity identity,
-            ConnectionInfo connection,
-            ClientFeatures features,
-            Dict attributes,
             SessionContext context,
             LoopState loopState,
             SessionOutput output) {
-        this.id = id;
+        this.id = client.id();
+        this.identity = client.identity();
+        this.connection = client.connection();
+        this.features = client.features();
+        this.attributes = client.attributes();
         this.policy = policy;
-        this.identity = identity;
-        this.connection = connection;
-        this.features = features;
-        this.attributes = attributes;
         this.context = context;
         this.loopState = loopState;
         this.output = output;

@@ -74,7 +74,8 @@ public final class CountingFilePath extends FilePathWrapper {
         }
 
         private int count(int written) {
-            ioStats.recordWrite(written);
+            ioStats.writes.increment();
+            ioStats.bytes.add(written);
             return written;
         }
 
@@ -82,7 +83,8 @@ public final class CountingFilePath extends FilePathWrapper {
         public void force(boolean metaData) throws IOException {
             long start = System.nanoTime();
             file.force(metaData);
-            ioStats.recordSync(System.nanoTime() - start);
+            ioStats.syncNanos.add(System.nanoTime() - start);
+            ioStats.syncs.increment();
         }
 
         @Override

@@ -1,5 +1,7 @@
 package io.patchbay.store.file;
 
+import static java.lang.Long.toHexString;
+
 import org.h2.mvstore.DataUtils;
 
 import java.io.IOException;
@@ -80,9 +82,10 @@ final class MvStoreChunks {
         }
         String updated =
                 header.group(1)
-                        .replaceFirst(",block:[0-9a-f]+", ",block:" + hex(chunk.block()))
+                        .replaceFirst(",block:[0-9a-f]+", ",block:" + toHexString(chunk.block()))
                         .replaceFirst(",chunk:[0-9a-f]+", ",chunk:" + chunk.id())
-                        .replaceFirst(",version:[0-9a-f]+", ",version:" + hex(chunk.version()))
+                        .replaceFirst(
+                                ",version:[0-9a-f]+", ",version:" + toHexString(chunk.version()))
                         .replaceFirst(",clean:[0-9a-f]+", "");
         byte[] bytes = updated.getBytes(StandardCharsets.ISO_8859_1);
         var text = new StringBuilder(updated);
@@ -90,9 +93,5 @@ final class MvStoreChunks {
         bytes = text.append('\n').toString().getBytes(StandardCharsets.ISO_8859_1);
         channel.write(ByteBuffer.wrap(bytes), 0);
         channel.write(ByteBuffer.wrap(bytes), BLOCK_BYTES);
-    }
-
-    private static String hex(long number) {
-        return Long.toHexString(number);
     }
 }

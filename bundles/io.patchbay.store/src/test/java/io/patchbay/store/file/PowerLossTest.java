@@ -116,9 +116,9 @@ class PowerLossTest {
     @Test
     void writesLargeCommitAsSingleChunk() throws IOException {
         try (RecordDirectory opened = RecordDirectory.open(directory, "", record -> {})) {
-            long before = opened.ioStats().writes();
+            long before = opened.ioStats().writes.sum();
             opened.commit(put("small", "1"));
-            long small = opened.ioStats().writes() - before;
+            long small = opened.ioStats().writes.sum() - before;
             var changes = new LinkedHashMap<String, byte @Nullable []>();
             for (int i = 0; i < 40; i++) {
                 changes.putAll(put("key" + i, "x".repeat(1 << 20)));
@@ -126,7 +126,7 @@ class PowerLossTest {
 
             opened.commit(changes);
 
-            assertThat(opened.ioStats().writes() - before - small).isEqualTo(small);
+            assertThat(opened.ioStats().writes.sum() - before - small).isEqualTo(small);
         }
     }
 
