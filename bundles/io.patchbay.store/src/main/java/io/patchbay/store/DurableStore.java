@@ -8,7 +8,7 @@ import io.patchbay.api.store.RecordMap;
 import io.patchbay.api.store.StoreException;
 import io.patchbay.store.backup.BackupFile;
 import io.patchbay.store.file.IoStats;
-import io.patchbay.store.file.RecordDirectory;
+import io.patchbay.store.file.StoreFiles;
 import io.patchbay.store.file.StoredRecord;
 
 import org.jspecify.annotations.Nullable;
@@ -42,7 +42,7 @@ final class DurableStore implements LocalStore, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DurableStore.class);
     private static final long IDLE_MILLIS = 1000;
 
-    private final RecordDirectory directory;
+    private final StoreFiles directory;
     private final ConcurrentHashMap<String, DurableMap> maps;
     private final WriteQueue queue;
     private final List<ChangeListener> listeners = new CopyOnWriteArrayList<>();
@@ -56,7 +56,7 @@ final class DurableStore implements LocalStore, AutoCloseable {
     private volatile long liveBytes;
     private volatile @Nullable Throwable failure;
 
-    private DurableStore(StoreSettings settings, RecordDirectory directory, StoreLoader loader) {
+    private DurableStore(StoreSettings settings, StoreFiles directory, StoreLoader loader) {
         this.settings = settings;
         this.directory = directory;
         this.maps = loader.maps();
@@ -81,7 +81,7 @@ final class DurableStore implements LocalStore, AutoCloseable {
      */
     static DurableStore open(StoreSettings settings, String scheme) throws IOException {
         var loader = new StoreLoader();
-        RecordDirectory directory = RecordDirectory.open(settings.directory(), scheme, loader);
+        StoreFiles directory = StoreFiles.open(settings.directory(), scheme, loader);
         try {
             loader.quarantine(directory);
             var store = new DurableStore(settings, directory, loader);

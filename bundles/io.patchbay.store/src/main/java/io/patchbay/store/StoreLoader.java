@@ -1,6 +1,6 @@
 package io.patchbay.store;
 
-import io.patchbay.store.file.RecordDirectory;
+import io.patchbay.store.file.StoreFiles;
 import io.patchbay.store.file.StoredRecord;
 
 import org.jspecify.annotations.Nullable;
@@ -45,7 +45,7 @@ final class StoreLoader implements Consumer<StoredRecord> {
     /**
      * Moves corrupt records to the quarantine map, where they stay until overwritten or removed.
      */
-    void quarantine(RecordDirectory directory) throws IOException {
+    void quarantine(StoreFiles directory) throws IOException {
         var changes = new LinkedHashMap<String, byte @Nullable []>();
         for (StoredRecord record : corrupt) {
             StoredRecord quarantined = record.quarantined();

@@ -3,7 +3,7 @@ package io.patchbay.store;
 import io.patchbay.store.backup.BackupFile;
 import io.patchbay.store.backup.BackupKey;
 import io.patchbay.store.file.CorruptStoreException;
-import io.patchbay.store.file.RecordDirectory;
+import io.patchbay.store.file.StoreFiles;
 import io.patchbay.store.file.StoreSalvager;
 import io.patchbay.store.file.StoredRecord;
 
@@ -72,7 +72,7 @@ public final class StoreTool {
     private int check(Path directory) throws IOException {
         requireStore(directory);
         var records = new ArrayList<StoredRecord>();
-        try (var opened = RecordDirectory.open(directory, "", records::add)) {
+        try (var opened = StoreFiles.open(directory, "", records::add)) {
             int corrupt = reportCorrupt(records);
             out.printf(
                     "%d records, %d of them corrupt, in %d bytes%n",

@@ -31,16 +31,16 @@ public enum InvocationPolicy {
                     .map(policy -> '"' + policy.wireName() + '"')
                     .collect(Collectors.joining(", "));
 
-    private final Supplier<BalancerState> balancerState;
+    private final Supplier<RegistrationBalancers> balancers;
 
     /** Creates a policy whose stateless balancer is shared by all registrations. */
     InvocationPolicy(Balancer shared) {
-        var balancerState = new BalancerState(this, shared, shared);
-        this.balancerState = () -> balancerState;
+        var balancers = new RegistrationBalancers(this, shared, shared);
+        this.balancers = () -> balancers;
     }
 
     InvocationPolicy(Supplier<Balancer> balancer) {
-        this.balancerState = () -> new BalancerState(this, balancer.get(), balancer.get());
+        this.balancers = () -> new RegistrationBalancers(this, balancer.get(), balancer.get());
     }
 
     /** Returns the value of the {@code invoke} option. */
@@ -49,8 +49,8 @@ public enum InvocationPolicy {
     }
 
     /** Returns the balancers for one registration. */
-    public BalancerState balancerState() {
-        return balancerState.get();
+    public RegistrationBalancers balancers() {
+        return balancers.get();
     }
 
     /** Returns whether callees are interchangeable, so that local ones may be preferred. */

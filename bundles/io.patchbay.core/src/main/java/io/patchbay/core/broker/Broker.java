@@ -59,7 +59,7 @@ public final class Broker {
     private final RouteRegistry<Subscription> subscriptions;
     private final RetainedEvents retained = new RetainedEvents();
     private final PublishTapRegistry taps;
-    private final History history;
+    private final EventHistory history;
     private final RealmPolicy policy;
     private final RealmPeers peers;
     private final SubscriptionListener listener;
@@ -78,7 +78,7 @@ public final class Broker {
         this.listener = listener;
         this.subscriptions = new RouteRegistry<>(realm);
         this.taps = new PublishTapRegistry(realm);
-        this.history = new History(realm, historyStore);
+        this.history = new EventHistory(realm, historyStore);
     }
 
     public UriRegistry<Subscription> registry() {
@@ -90,7 +90,7 @@ public final class Broker {
     }
 
     /** Returns the history of events published on this node. */
-    public History history() {
+    public EventHistory history() {
         return history;
     }
 
@@ -302,7 +302,7 @@ public final class Broker {
             retain(session.counters(), message, options, time, publication);
         }
         CompletableFuture<Void> historyWrite =
-                history.isEmpty() ? History.COMPLETED : updateHistory(publication, message);
+                history.isEmpty() ? EventHistory.COMPLETED : updateHistory(publication, message);
         publication.fanOut(subscriptions);
         if (options.retain()) {
             publication.addRemoteRealms(peers.remoteRealms());
@@ -321,7 +321,7 @@ public final class Broker {
     private CompletableFuture<Void> updateHistory(Publication publication, Publish message) {
         HistoryEvent event = publication.toHistoryEvent(WallClock.nowMicros(), message);
         return event == null
-                ? History.COMPLETED
+                ? EventHistory.COMPLETED
                 : history.add(event, publication.publisher().loopState().codecs());
     }
 
@@ -512,7 +512,7 @@ public final class Broker {
         publication.fanOut(subscriptions);
         publication.forward(session, Dict.EMPTY);
         if (!taps.isEmpty()) {
-            taps.dispatch(publication, session, History.COMPLETED);
+            taps.dispatch(publication, session, EventHistory.COMPLETED);
         }
     }
 }

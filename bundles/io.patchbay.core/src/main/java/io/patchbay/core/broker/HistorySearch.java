@@ -39,7 +39,7 @@ final class HistorySearch {
             if (query.matches(batch[i])) {
                 results.add(batch[i]);
                 bytes += batch[i].bytes();
-                limitReached = ++count == query.limit() || bytes >= History.MAX_RESULT_BYTES;
+                limitReached = ++count == query.limit() || bytes >= EventHistory.MAX_RESULT_BYTES;
             }
         }
         if (limitReached || copied < BATCH_SIZE) {

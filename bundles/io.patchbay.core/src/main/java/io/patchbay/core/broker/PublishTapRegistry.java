@@ -52,7 +52,7 @@ final class PublishTapRegistry {
     /**
      * Passes an event to all matching taps. Runs on the publisher's event loop.
      *
-     * @param earlier the pending write to the event history, or {@link History#COMPLETED}
+     * @param earlier the pending write to the event history, or {@link EventHistory#COMPLETED}
      * @return a future that completes when that write is done and all taps have handled the event
      */
     CompletableFuture<Void> dispatch(
@@ -77,6 +77,6 @@ final class PublishTapRegistry {
     /** Returns a future that completes when both futures have completed. */
     private static CompletableFuture<Void> both(
             CompletableFuture<Void> first, CompletableFuture<Void> second) {
-        return first == History.COMPLETED ? second : CompletableFuture.allOf(first, second);
+        return first == EventHistory.COMPLETED ? second : CompletableFuture.allOf(first, second);
     }
 }

@@ -36,7 +36,7 @@ final class PeerChannel implements ConnectionHandler {
     final LoopState loopState;
     final ChannelWriter writer;
     final ChannelFlowControl flow;
-    final PendingNodeRequests pendingQueries;
+    final PendingNodeQueries pendingQueries;
 
     // Used only on the control channel, which has index 0.
     final RouteAdvertiser advertiser = new RouteAdvertiser(this);
@@ -71,7 +71,7 @@ final class PeerChannel implements ConnectionHandler {
         this.reader = new ChannelReader(this, symbols);
         this.writer = new ChannelWriter(connection, loopState, symbols);
         this.flow = new ChannelFlowControl(connection, protocol.context);
-        this.pendingQueries = new PendingNodeRequests(writer, loopState.loop());
+        this.pendingQueries = new PendingNodeQueries(writer, loopState.loop());
     }
 
     EventLoopExecutor loop() {

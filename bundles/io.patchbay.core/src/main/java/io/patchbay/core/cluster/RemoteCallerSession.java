@@ -3,7 +3,7 @@ package io.patchbay.core.cluster;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.core.dealer.CallOrigin;
+import io.patchbay.core.dealer.RemoteCallerNode;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.session.ClientFeatures;
 import io.patchbay.core.session.ClientInfo;
@@ -24,7 +24,7 @@ import java.util.List;
  * A proxy session for a caller on another node. Responses are sent to the realm's {@link
  * PeerProxySession} on that node. Confined to the channel's event loop.
  */
-final class RemoteCallerSession extends ChannelSession implements CallOrigin {
+final class RemoteCallerSession extends ChannelSession implements RemoteCallerNode {
     /** Inter-node detail that indicates whether the caller supports payload passthru mode. */
     private static final String PASSTHRU = "payload_passthru_mode";
 

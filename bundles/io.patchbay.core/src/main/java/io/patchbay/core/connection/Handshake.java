@@ -12,7 +12,7 @@ import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.core.connection.HandshakeService.NamedMethod;
 import io.patchbay.core.realm.Realm;
-import io.patchbay.core.runtime.ErrorText;
+import io.patchbay.core.runtime.ErrorTextLimit;
 import io.patchbay.core.session.ClientFeatures;
 import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.ClientRole;
@@ -271,7 +271,7 @@ public final class Handshake {
     /** Returns the client-supplied session attributes. */
     private Dict attributes() {
         String agent = hello.details().string("agent");
-        return agent == null ? Dict.EMPTY : Dict.of("agent", ErrorText.truncate(agent));
+        return agent == null ? Dict.EMPTY : Dict.of("agent", ErrorTextLimit.truncate(agent));
     }
 
     /** Runs a step unless the handshake has ended in the meantime. */

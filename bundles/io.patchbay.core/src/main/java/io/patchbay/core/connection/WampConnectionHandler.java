@@ -8,7 +8,7 @@ import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmSession;
-import io.patchbay.core.runtime.ErrorText;
+import io.patchbay.core.runtime.ErrorTextLimit;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.session.ClientInfo;
@@ -268,7 +268,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
         if (state == State.DISCONNECTED) {
             return;
         }
-        String message = ErrorText.truncate(text);
+        String message = ErrorTextLimit.truncate(text);
         boolean isViolation = reason.equals(WampError.PROTOCOL_VIOLATION);
         context.counters().aborted(reason);
         if (isViolation) {

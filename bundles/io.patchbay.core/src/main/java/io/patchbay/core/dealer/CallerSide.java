@@ -1,7 +1,7 @@
 package io.patchbay.core.dealer;
 
 import io.patchbay.api.realm.Feature;
-import io.patchbay.core.runtime.ErrorText;
+import io.patchbay.core.runtime.ErrorTextLimit;
 import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.RouterSession;
@@ -282,14 +282,14 @@ final class CallerSide {
     static void returnToOrigin(
             RouterSession caller, long request, Payload payload, Uri error, String text) {
         caller.counters().callsUndeliverable.increment();
-        if (!(caller.output() instanceof CallOrigin origin
+        if (!(caller.output() instanceof RemoteCallerNode origin
                 && origin.returnCall(request, payload, error, text))) {
             caller.send(error(request, error, text));
         }
     }
 
     private static Message.Error error(long request, Uri error, String text) {
-        return Message.Error.of(Message.CALL, request, error, ErrorText.truncate(text));
+        return Message.Error.of(Message.CALL, request, error, ErrorTextLimit.truncate(text));
     }
 
     /** Fails the call with a router error and interrupts the callee. */

@@ -1,8 +1,8 @@
 package io.patchbay.core.dealer;
 
 import io.patchbay.core.balance.Balancer;
-import io.patchbay.core.balance.BalancerState;
 import io.patchbay.core.balance.InvocationPolicy;
+import io.patchbay.core.balance.RegistrationBalancers;
 import io.patchbay.core.remote.RegistryEntry;
 import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.remote.RouteEntry;
@@ -34,7 +34,7 @@ public final class Registration extends RegistryEntry {
      */
     private final String procedure;
 
-    private volatile BalancerState balancerState;
+    private volatile RegistrationBalancers balancers;
     private volatile Callee[] callees = NO_CALLEES;
     private volatile RemoteCalleeGroup[] remoteGroups = NO_GROUPS;
     private volatile @Nullable CallQueue queue;
@@ -45,7 +45,7 @@ public final class Registration extends RegistryEntry {
     Registration(long id, Uri procedure, MatchPolicy match, InvocationPolicy policy, long created) {
         super(id, match, created);
         this.procedure = procedure.toString();
-        this.balancerState = policy.balancerState();
+        this.balancers = policy.balancers();
     }
 
     /** Creates a registration from a route advertised by another node. */
@@ -59,7 +59,7 @@ public final class Registration extends RegistryEntry {
     }
 
     public InvocationPolicy policy() {
-        return balancerState.policy();
+        return balancers.policy();
     }
 
     /** Returns the local callees in registration order. */
@@ -101,7 +101,7 @@ public final class Registration extends RegistryEntry {
     }
 
     boolean tracksLoad() {
-        return balancerState.balancer().usesLoad();
+        return balancers.balancer().usesLoad();
     }
 
     boolean hasMultipleTargets() {
@@ -248,7 +248,7 @@ public final class Registration extends RegistryEntry {
 
     private void adoptPolicy(InvocationPolicy newPolicy) {
         if (newPolicy != policy()) {
-            balancerState = newPolicy.balancerState();
+            balancers = newPolicy.balancers();
         }
     }
 
@@ -264,7 +264,7 @@ public final class Registration extends RegistryEntry {
      */
     @Nullable Callee select(RouterSession caller, CallOptions options) {
         CallTarget[] candidates = candidates(caller, options);
-        Balancer balancer = balancerState.balancer();
+        Balancer balancer = balancers.balancer();
         if (balancer.isKeyed()) {
             options.checkKey();
         }
@@ -276,7 +276,7 @@ public final class Registration extends RegistryEntry {
 
     /** Selects a local callee for a call forwarded by another node. */
     @Nullable Callee selectLocal(RouterSession caller, CallOptions options) {
-        Balancer balancer = balancerState.incoming();
+        Balancer balancer = balancers.incoming();
         if (isKeyed(options)) {
             // Hash over all targets so that a key maps to the same callee on every node.
             CallTarget[] all = targets;
@@ -301,7 +301,7 @@ public final class Registration extends RegistryEntry {
 
     /** Returns whether the call is routed by key and therefore waits for one specific callee. */
     boolean isKeyed(CallOptions options) {
-        return options.isPartitioned() || balancerState.balancer().isKeyed();
+        return options.isPartitioned() || balancers.balancer().isKeyed();
     }
 
     private @Nullable Callee select(
@@ -343,7 +343,7 @@ public final class Registration extends RegistryEntry {
         if (candidates.length == 0) {
             return null;
         }
-        Balancer balancer = balancerState.balancer();
+        Balancer balancer = balancers.balancer();
         if (!balancer.isOrdered()) {
             CallTarget[] others =
                     Arrays.stream(candidates)

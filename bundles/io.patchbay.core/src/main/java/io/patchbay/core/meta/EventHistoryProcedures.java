@@ -1,8 +1,8 @@
 package io.patchbay.core.meta;
 
 import io.patchbay.api.permission.Action;
+import io.patchbay.core.broker.EventHistory;
 import io.patchbay.core.broker.EventPosition;
-import io.patchbay.core.broker.History;
 import io.patchbay.core.broker.HistoryEvent;
 import io.patchbay.core.broker.HistoryQuery;
 import io.patchbay.core.broker.Subscription;
@@ -105,7 +105,7 @@ final class EventHistoryProcedures {
      * history.
      */
     private List<Long> timestamps(List<Object> publications) {
-        History history = realm.broker().history();
+        EventHistory history = realm.broker().history();
         return publications.stream()
                 .map(id -> history.position((Long) id))
                 .map(position -> position == null ? 0L : position.timestampMicros())

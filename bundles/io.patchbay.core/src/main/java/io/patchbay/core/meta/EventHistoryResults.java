@@ -1,7 +1,7 @@
 package io.patchbay.core.meta;
 
+import io.patchbay.core.broker.EventHistory;
 import io.patchbay.core.broker.EventPosition;
-import io.patchbay.core.broker.History;
 import io.patchbay.core.broker.HistoryEvent;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
@@ -70,7 +70,7 @@ final class EventHistoryResults {
         var page = new ArrayList<Object>();
         long bytes = 0;
         for (Map<?, ?> event : events) {
-            if (page.size() == limit || bytes >= History.MAX_RESULT_BYTES) {
+            if (page.size() == limit || bytes >= EventHistory.MAX_RESULT_BYTES) {
                 break;
             }
             bytes += number(event, BYTES);

@@ -3,7 +3,7 @@ package io.patchbay.core.meta;
 import io.patchbay.api.cluster.Node;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.core.realm.Realm;
-import io.patchbay.core.realm.RealmMeta;
+import io.patchbay.core.realm.RealmMetaApi;
 import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RequestValidator;
@@ -23,7 +23,7 @@ import java.util.Map;
  *
  * <p>Specification: Advanced Profile, "Meta API".
  */
-public final class MetaApi implements RealmMeta {
+public final class MetaApi implements RealmMetaApi {
     /** Limited because decoded arguments use many times their encoded size. */
     private static final int MAX_ARGUMENT_BYTES = 64 << 10;
 

@@ -48,13 +48,13 @@ public final class RoutingProcedures implements ManagementProcedures {
                 inRealm("subscription.summary", call -> views(call).subscriptionSummary()));
     }
 
-    private RegistryViews views(ManagementCall call) {
+    private RegistryReports views(ManagementCall call) {
         Realm realm = realms.find(call.realm()).orElse(null);
         if (realm == null) {
             throw ManagementError.exception(
                     ManagementError.NOT_FOUND, "there is no realm '" + call.realm() + "'");
         }
-        return new RegistryViews(realm, call, caller(call));
+        return new RegistryReports(realm, call, caller(call));
     }
 
     private RouterSession caller(ManagementCall call) {

@@ -34,7 +34,7 @@ import java.util.function.Predicate;
 public final class Realm implements RealmPeers {
     private final Broker broker;
     private final Dealer dealer;
-    private final RealmMeta meta;
+    private final RealmMetaApi meta;
     private final ClusterPeerView peers;
     private final RealmPolicy policy;
     private final RealmEventListener listener;
@@ -50,7 +50,7 @@ public final class Realm implements RealmPeers {
             ClusterPeerView peers,
             EventHistoryStore historyStore,
             Function<Realm, RealmEventListener> listenerFactory,
-            Function<Realm, RealmMeta> metaFactory) {
+            Function<Realm, RealmMetaApi> metaFactory) {
         this.peers = peers;
         this.policy = new RealmPolicy(security);
         this.listener = listenerFactory.apply(this);
@@ -106,7 +106,7 @@ public final class Realm implements RealmPeers {
         return routeDigest;
     }
 
-    public RealmMeta meta() {
+    public RealmMetaApi meta() {
         return meta;
     }
 

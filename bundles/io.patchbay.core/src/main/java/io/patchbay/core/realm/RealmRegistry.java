@@ -41,7 +41,7 @@ public final class RealmRegistry implements SessionTerminator {
             EventHistoryStore historyStore,
             ClusterPeerView peers,
             Function<Realm, RealmEventListener> listenerFactory,
-            Function<Realm, RealmMeta> metaFactory) {
+            Function<Realm, RealmMetaApi> metaFactory) {
         this.peers = peers;
         this.realmFactory =
                 security -> new Realm(security, peers, historyStore, listenerFactory, metaFactory);

@@ -29,7 +29,7 @@ public class UriRegistry<E> {
     private final UriTable<E> exact = new UriTable<>();
     private final PrefixIndex<E> prefixes = new PrefixIndex<>();
     private final WildcardIndex<E> wildcards = new WildcardIndex<>();
-    private final IdTable<E> ids = new IdTable<>();
+    private final IdBPlusTree<E> ids = new IdBPlusTree<>();
 
     public UriRegistry(Uri realm) {
         this.realm = realm;

@@ -31,8 +31,8 @@ public final class RealmPolicy {
     public void update(RealmSecurity newSecurity) {
         security = newSecurity;
         rules = newSecurity.rules();
-        disabledFeatures = FeatureUse.withDependents(rules.disabledFeatures());
-        announcedRoles = FeatureUse.announcedRoles(disabledFeatures);
+        disabledFeatures = FeatureRequirement.withDependents(rules.disabledFeatures());
+        announcedRoles = FeatureRequirement.announcedRoles(disabledFeatures);
     }
 
     public Uri uri() {
@@ -65,7 +65,9 @@ public final class RealmPolicy {
     /** Returns a disabled feature that the message requires, or {@code null}. */
     public @Nullable Feature findDisabledFeature(int messageType, Dict options) {
         Set<Feature> disabled = disabledFeatures;
-        return disabled.isEmpty() ? null : FeatureUse.findRequested(disabled, messageType, options);
+        return disabled.isEmpty()
+                ? null
+                : FeatureRequirement.findRequested(disabled, messageType, options);
     }
 
     public DisclosurePolicy callerDisclosure() {

@@ -2,7 +2,7 @@ package io.patchbay.core.session;
 
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.realm.DisclosurePolicy;
-import io.patchbay.core.runtime.ErrorText;
+import io.patchbay.core.runtime.ErrorTextLimit;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
@@ -99,7 +99,7 @@ public record RequestValidator(RouterSession session, int type, long id, boolean
         if (isSilent) {
             session.counters().publishesRejected.increment();
         } else {
-            session.send(Message.Error.of(type, id, error, ErrorText.truncate(text)));
+            session.send(Message.Error.of(type, id, error, ErrorTextLimit.truncate(text)));
         }
         return false;
     }

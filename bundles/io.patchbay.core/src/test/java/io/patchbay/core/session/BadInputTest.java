@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.core.RouterKit;
-import io.patchbay.core.runtime.ErrorText;
+import io.patchbay.core.runtime.ErrorTextLimit;
 import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
@@ -434,10 +434,10 @@ class BadInputTest {
 
     @Test
     void truncatesQuotedTextBeforeExplanation() {
-        assertThat(ErrorText.truncate("'" + "x".repeat(500) + "' is not a valid URI"))
+        assertThat(ErrorTextLimit.truncate("'" + "x".repeat(500) + "' is not a valid URI"))
                 .hasSize(200)
                 .startsWith("'xxx")
                 .endsWith("…' is not a valid URI");
-        assertThat(ErrorText.truncate("x".repeat(500))).hasSize(201).endsWith("x…");
+        assertThat(ErrorTextLimit.truncate("x".repeat(500))).hasSize(201).endsWith("x…");
     }
 }

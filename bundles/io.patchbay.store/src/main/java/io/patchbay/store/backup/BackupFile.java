@@ -55,7 +55,7 @@ public final class BackupFile {
         }
         var header =
                 BackupHeader.of(key.isPresent(), created, Long.parseUnsignedLong(incarnation, 16));
-        FrameCipher cipher = FrameCipher.of(header, key);
+        BackupFrameCipher cipher = BackupFrameCipher.of(header, key);
         PrivateFiles.writeAtomically(file, channel -> writeTo(channel, header, records, cipher));
         return summary(header, records.size(), file);
     }
@@ -64,13 +64,13 @@ public final class BackupFile {
             FileChannel channel,
             BackupHeader header,
             Collection<StoredRecord> records,
-            FrameCipher cipher)
+            BackupFrameCipher cipher)
             throws IOException {
         var out =
                 new DataOutputStream(
                         new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES));
         out.write(header.bytes());
-        try (var frames = new DataOutputStream(new FrameOutput(out, cipher))) {
+        try (var frames = new DataOutputStream(new BackupFrameOutputStream(out, cipher))) {
             frames.writeLong(records.size());
             for (StoredRecord record : records) {
                 frames.writeUTF(record.name());
@@ -104,7 +104,9 @@ public final class BackupFile {
                 new DataInputStream(
                         new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES))) {
             BackupHeader header = BackupHeader.read(in);
-            var frames = new DataInputStream(new FrameInput(in, FrameCipher.of(header, key)));
+            var frames =
+                    new DataInputStream(
+                            new BackupFrameInputStream(in, BackupFrameCipher.of(header, key)));
             long records = frames.readLong();
             for (long i = 0; i < records; i++) {
                 visitor.accept(readRecord(frames));

@@ -19,7 +19,7 @@ record ScanResult(CommitRecord commitRecord, List<StoredRecord> records, List<St
      */
     static ScanResult scan(StoreDirectory directory, ManifestFile.Position position)
             throws IOException {
-        RecordFile file = RecordFile.open(directory, position.fileNumber());
+        DataFile file = DataFile.open(directory, position.fileNumber());
         try {
             return scan(file, position);
         } finally {
@@ -27,7 +27,7 @@ record ScanResult(CommitRecord commitRecord, List<StoredRecord> records, List<St
         }
     }
 
-    static ScanResult scan(RecordFile file, ManifestFile.Position position) {
+    static ScanResult scan(DataFile file, ManifestFile.Position position) {
         ScanResult read = file.read();
         var problems = new ArrayList<>(read.problems);
         CommitRecord commitRecord = file.commitRecord();

@@ -27,7 +27,7 @@ public final class StoreSalvager {
         var problems = new ArrayList<String>();
         try (var directory = StoreDirectory.acquire(path, "")) {
             for (long fileNumber : candidates(directory, problems)) {
-                RecordFile file = RecordFile.open(directory, fileNumber);
+                DataFile file = DataFile.open(directory, fileNumber);
                 try {
                     ScanResult scan = file.read();
                     scan.records().forEach(visitor);
@@ -49,7 +49,7 @@ public final class StoreSalvager {
     private static List<Long> candidates(StoreDirectory directory, List<String> problems)
             throws IOException {
         try {
-            return RecordDirectory.readManifest(directory)
+            return StoreFiles.readManifest(directory)
                     .map(ManifestFile.Position::fileNumber)
                     .stream()
                     .toList();
@@ -81,7 +81,7 @@ public final class StoreSalvager {
             long sequence;
             String name = directory.mvStoreName(fileNumber);
             try (var file =
-                    RecordFile.create(name, CommitRecord.initial(fileNumber), new IoStats())) {
+                    DataFile.create(name, CommitRecord.initial(fileNumber), new IoStats())) {
                 file.fill(records);
                 sequence = file.commitRecord().sequence();
             }

@@ -62,11 +62,11 @@ class BackupFileTest {
     @Test
     void detectsSwappedFrames() throws IOException {
         Path file = directory.resolve("backup");
-        var record = StoredRecord.of("m", "key", new byte[3 * FrameOutput.FRAME_BYTES]);
+        var record = StoredRecord.of("m", "key", new byte[3 * BackupFrameOutputStream.FRAME_BYTES]);
         BackupFile.write(file, INCARNATION, Instant.now(), List.of(record), key("ab"));
         byte[] backup = Files.readAllBytes(file);
         int first = BackupHeader.of(true, Instant.EPOCH, 0).bytes().length;
-        int second = first + FrameOutput.FRAME_BYTES + FRAME_OVERHEAD;
+        int second = first + BackupFrameOutputStream.FRAME_BYTES + FRAME_OVERHEAD;
         byte[] firstFrame = Arrays.copyOfRange(backup, first, second);
         System.arraycopy(backup, second, backup, first, firstFrame.length);
         System.arraycopy(firstFrame, 0, backup, second, firstFrame.length);

@@ -57,7 +57,7 @@ class PowerLossTest {
     /** Manifest updates are not synced, so a crash may leave the initial manifest. */
     @Test
     void recoversRecordsWithStaleManifest() throws IOException {
-        RecordDirectory opened = RecordDirectory.open(directory, "", record -> {});
+        StoreFiles opened = StoreFiles.open(directory, "", record -> {});
         opened.commit(put("alice", "1"));
         opened.commit(put("bob", "2"));
         opened.closeImmediately();
@@ -71,7 +71,7 @@ class PowerLossTest {
 
     @Test
     void syncsManifestOfNewStore() throws IOException {
-        RecordDirectory opened = RecordDirectory.open(directory, "", record -> {});
+        StoreFiles opened = StoreFiles.open(directory, "", record -> {});
 
         // An unsynced update would be in only one of the two slots.
         byte[] manifest = Files.readAllBytes(directory.resolve(ManifestFile.FILE_NAME));
@@ -98,7 +98,7 @@ class PowerLossTest {
 
     @Test
     void rollsBackMultipleTornCommits() throws IOException {
-        RecordDirectory opened = RecordDirectory.open(directory, "", record -> {});
+        StoreFiles opened = StoreFiles.open(directory, "", record -> {});
         opened.commit(put("first", "whole"));
         ManifestFile.Position acknowledged = ManifestFile.read(directory).orElseThrow();
         opened.commit(put("second", "torn"));
@@ -115,7 +115,7 @@ class PowerLossTest {
     /** By default, MVStore auto-commits once enough uncommitted data has accumulated. */
     @Test
     void writesLargeCommitAsSingleChunk() throws IOException {
-        try (RecordDirectory opened = RecordDirectory.open(directory, "", record -> {})) {
+        try (StoreFiles opened = StoreFiles.open(directory, "", record -> {})) {
             long before = opened.ioStats().writes.sum();
             opened.commit(put("small", "1"));
             long small = opened.ioStats().writes.sum() - before;
@@ -134,7 +134,7 @@ class PowerLossTest {
     @Test
     void keepsCurrentFileWhenCompactionFails() throws IOException {
         var random = new Random(1);
-        RecordDirectory opened = RecordDirectory.open(directory, LossyDisk.SCHEME, record -> {});
+        StoreFiles opened = StoreFiles.open(directory, LossyDisk.SCHEME, record -> {});
         opened.commit(put("before", "1"));
         int failures = 0;
         do {
@@ -175,7 +175,7 @@ class PowerLossTest {
     private static Map<String, String> writeUntilPowerIsLost(
             Path store, Random random, Map<String, String> acknowledged) throws IOException {
         Map<String, String> next = new HashMap<>(acknowledged);
-        RecordDirectory opened = RecordDirectory.open(store, LossyDisk.SCHEME, record -> {});
+        StoreFiles opened = StoreFiles.open(store, LossyDisk.SCHEME, record -> {});
         LossyDisk.losePowerAfter(random.nextInt(400));
         try {
             while (true) {
@@ -214,7 +214,7 @@ class PowerLossTest {
 
     private static Map<String, String> read(Path store) throws IOException {
         var actual = new HashMap<String, String>();
-        RecordDirectory.open(
+        StoreFiles.open(
                         store,
                         "",
                         record -> {

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /** The outstanding queries to a peer node. Confined to the channel's event loop. */
-final class PendingNodeRequests {
+final class PendingNodeQueries {
     /** Longer than any requester waits. A peer can stay connected and still never respond. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -28,7 +28,7 @@ final class PendingNodeRequests {
         }
     }
 
-    PendingNodeRequests(ChannelWriter writer, EventLoopExecutor loop) {
+    PendingNodeQueries(ChannelWriter writer, EventLoopExecutor loop) {
         this.writer = writer;
         this.loop = loop;
     }

@@ -19,14 +19,14 @@ import java.util.function.Consumer;
  * the manifest switches to another data file atomically. Not thread-safe, and locked against other
  * processes.
  */
-public final class RecordDirectory implements AutoCloseable {
+public final class StoreFiles implements AutoCloseable {
     private final StoreDirectory directory;
     private final IoStats ioStats;
     private ManifestFile manifest;
-    private RecordFile file;
+    private DataFile file;
     private long fileNumber;
 
-    private RecordDirectory(StoreDirectory directory, long fileNumber, RecordFile file)
+    private StoreFiles(StoreDirectory directory, long fileNumber, DataFile file)
             throws IOException {
         this.directory = directory;
         this.ioStats = file.ioStats();
@@ -45,7 +45,7 @@ public final class RecordDirectory implements AutoCloseable {
      *     modified
      * @throws IOException if I/O fails or the store is in use
      */
-    public static RecordDirectory open(Path path, String scheme, Consumer<StoredRecord> visitor)
+    public static StoreFiles open(Path path, String scheme, Consumer<StoredRecord> visitor)
             throws IOException {
         StoreDirectory directory = StoreDirectory.acquire(path, scheme);
         try {
@@ -56,7 +56,7 @@ public final class RecordDirectory implements AutoCloseable {
         }
     }
 
-    private static RecordDirectory open(StoreDirectory directory, Consumer<StoredRecord> visitor)
+    private static StoreFiles open(StoreDirectory directory, Consumer<StoredRecord> visitor)
             throws IOException {
         Optional<Position> position = readManifest(directory);
         if (position.isEmpty()) {
@@ -76,7 +76,7 @@ public final class RecordDirectory implements AutoCloseable {
      * version did not sync the first manifest update. Recovers the data file if possible; otherwise
      * leaves it in place and creates a new one.
      */
-    private static RecordDirectory recoverOrCreate(
+    private static StoreFiles recoverOrCreate(
             StoreDirectory directory, Position position, Consumer<StoredRecord> visitor)
             throws IOException {
         try {
@@ -105,18 +105,18 @@ public final class RecordDirectory implements AutoCloseable {
         }
     }
 
-    private static RecordDirectory create(StoreDirectory directory) throws IOException {
+    private static StoreFiles create(StoreDirectory directory) throws IOException {
         long fileNumber = StoreDirectory.randomId();
         ManifestFile.replace(directory.path(), new Position(fileNumber, 0, false));
         var empty = new ScanResult(CommitRecord.initial(fileNumber), List.of(), List.of());
-        return new RecordDirectory(
+        return new StoreFiles(
                 directory, fileNumber, rewrite(directory, fileNumber, empty, new IoStats()));
     }
 
-    private static RecordDirectory reopen(
+    private static StoreFiles reopen(
             StoreDirectory directory, Position position, Consumer<StoredRecord> visitor)
             throws IOException {
-        RecordFile file = RecordFile.open(directory, position.fileNumber());
+        DataFile file = DataFile.open(directory, position.fileNumber());
         try {
             ScanResult scan = ScanResult.scan(file, position);
             if (!scan.problems().isEmpty()) {
@@ -124,7 +124,7 @@ public final class RecordDirectory implements AutoCloseable {
             }
             scan.records().forEach(visitor);
             ManifestFile.replace(directory.path(), position.reopened());
-            return new RecordDirectory(directory, position.fileNumber(), file);
+            return new StoreFiles(directory, position.fileNumber(), file);
         } catch (IOException | RuntimeException | Error e) {
             file.closeImmediately();
             throw e;
@@ -135,23 +135,23 @@ public final class RecordDirectory implements AutoCloseable {
      * Recovers after a crash by copying the verified records to a new file. The old file is only
      * read, because MVStore's own recovery relies on metadata that may be stale.
      */
-    private static RecordDirectory recover(
+    private static StoreFiles recover(
             StoreDirectory directory, Position position, Consumer<StoredRecord> visitor)
             throws IOException {
         ScanResult scan = CrashRecovery.read(directory, position);
         long fileNumber = position.fileNumber() + 1;
-        RecordFile file = rewrite(directory, fileNumber, scan, new IoStats());
+        DataFile file = rewrite(directory, fileNumber, scan, new IoStats());
         scan.records().forEach(visitor);
-        return new RecordDirectory(directory, fileNumber, file);
+        return new StoreFiles(directory, fileNumber, file);
     }
 
     /** Writes the scanned records to a new data file and points the manifest at it. */
-    private static RecordFile rewrite(
+    private static DataFile rewrite(
             StoreDirectory directory, long fileNumber, ScanResult scan, IoStats ioStats)
             throws IOException {
         Files.deleteIfExists(directory.file(fileNumber));
         CommitRecord initial = scan.commitRecord().withEmptyDigest();
-        RecordFile file = RecordFile.create(directory.mvStoreName(fileNumber), initial, ioStats);
+        DataFile file = DataFile.create(directory.mvStoreName(fileNumber), initial, ioStats);
         try {
             file.fill(scan.records());
             PrivateFiles.syncDirectory(directory.path());
@@ -210,7 +210,7 @@ public final class RecordDirectory implements AutoCloseable {
                     "the data file is corrupt, but the records in memory are intact;"
                             + " create a backup now and restore it while the router is stopped");
         }
-        RecordFile compacted;
+        DataFile compacted;
         try {
             compacted = rewrite(directory, fileNumber + 1, scan, ioStats);
         } catch (IOException e) {

@@ -34,8 +34,8 @@ import java.util.Set;
  * @param option the option that requires the feature, or {@code null} if the message itself does
  * @param defaultValue the option value that does not require the feature
  */
-record FeatureUse(Feature feature, int type, @Nullable String option, Object defaultValue) {
-    private static final List<FeatureUse> ALL =
+record FeatureRequirement(Feature feature, int type, @Nullable String option, Object defaultValue) {
+    private static final List<FeatureRequirement> ALL =
             List.of(
                     option(PATTERN_BASED_SUBSCRIPTION, Message.SUBSCRIBE, "match", "exact"),
                     option(SHARDED_SUBSCRIPTION, Message.SUBSCRIBE, "nkey", ""),
@@ -48,7 +48,7 @@ record FeatureUse(Feature feature, int type, @Nullable String option, Object def
                     list("eligible"),
                     list("eligible_authid"),
                     list("eligible_authrole"),
-                    new FeatureUse(CALL_CANCELING, Message.CANCEL, null, false),
+                    new FeatureRequirement(CALL_CANCELING, Message.CANCEL, null, false),
                     option(CALL_TIMEOUT, Message.CALL, "timeout", 0L),
                     option(CALL_TIMEOUT, Message.REGISTER, "forward_timeout", false),
                     option(CALLER_IDENTIFICATION, Message.CALL, "disclose_me", false),
@@ -60,13 +60,13 @@ record FeatureUse(Feature feature, int type, @Nullable String option, Object def
 
     private static final List<String> ROLES = List.of("broker", "dealer");
 
-    private static FeatureUse option(
+    private static FeatureRequirement option(
             Feature feature, int type, String option, Object defaultValue) {
-        return new FeatureUse(feature, type, option, defaultValue);
+        return new FeatureRequirement(feature, type, option, defaultValue);
     }
 
     /** Defines a subscriber list option, which requires the feature regardless of its value. */
-    private static FeatureUse list(String option) {
+    private static FeatureRequirement list(String option) {
         return option(SUBSCRIBER_BLACKWHITE_LISTING, Message.PUBLISH, option, false);
     }
 
@@ -89,7 +89,7 @@ record FeatureUse(Feature feature, int type, @Nullable String option, Object def
 
     /** Returns the first of the given features that the message requires, or {@code null}. */
     static @Nullable Feature findRequested(Set<Feature> features, int messageType, Dict options) {
-        for (FeatureUse use : ALL) {
+        for (FeatureRequirement use : ALL) {
             if (use.type == messageType
                     && features.contains(use.feature)
                     && use.isRequested(options)) {

@@ -32,12 +32,12 @@ import java.util.stream.Stream;
  * Builds the management API's details and summaries of a realm's registrations, callees and
  * subscriptions. Thread-safe.
  */
-record RegistryViews(Realm realm, ManagementCall call, RouterSession caller) {
+record RegistryReports(Realm realm, ManagementCall call, RouterSession caller) {
     private static final String SUBSCRIBERS = "subscribers";
     private static final String PROCEDURE = "procedure";
 
     CompletionStage<Payload> registrations() {
-        Stream<Registration> visible = page(realm.dealer().registry(), RegistryViews::isVisible);
+        Stream<Registration> visible = page(realm.dealer().registry(), RegistryReports::isVisible);
         return completedStage(call.listResult(visible.map(this::details).toList()));
     }
 
@@ -52,7 +52,7 @@ record RegistryViews(Realm realm, ManagementCall call, RouterSession caller) {
      */
     private Registration registration(long id) {
         return Optional.ofNullable(realm.dealer().registry().get(id))
-                .filter(RegistryViews::isVisible)
+                .filter(RegistryReports::isVisible)
                 .orElseThrow(() -> notFound("registration", id));
     }
 
@@ -145,10 +145,10 @@ record RegistryViews(Realm realm, ManagementCall call, RouterSession caller) {
     /** Counts callees and registrations, the latter also by match and invocation policy. */
     CompletionStage<Payload> registrationSummary() {
         List<Registration> all =
-                realm.dealer().registry().streamFrom(1).filter(RegistryViews::isVisible).toList();
+                realm.dealer().registry().streamFrom(1).filter(RegistryReports::isVisible).toList();
         var summary = new LinkedHashMap<String, Object>();
         summary.put("registrations", (long) all.size());
-        summary.put("callees", all.stream().mapToLong(RegistryViews::calleeCount).sum());
+        summary.put("callees", all.stream().mapToLong(RegistryReports::calleeCount).sum());
         summary.put("match_policy", countBy(all, entry -> entry.match().wireName()));
         summary.put("invoke", countBy(all, entry -> entry.policy().wireName()));
         return completedStage(Payload.of(summary));

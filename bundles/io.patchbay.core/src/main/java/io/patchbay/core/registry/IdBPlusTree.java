@@ -14,7 +14,7 @@ import java.util.Objects;
  * <p>It needs about 14 bytes per entry, where a {@code ConcurrentSkipListMap} needs about 59. The
  * difference is some 15 % of the heap used by a subscription or a remote registration.
  */
-final class IdTable<E> {
+final class IdBPlusTree<E> {
     private static final int MAX_NODE_SIZE = 32;
 
     private static final int CAPACITY_INCREMENT = 6;
@@ -190,7 +190,7 @@ final class IdTable<E> {
         }
 
         private void loadLeaf(long first) {
-            synchronized (IdTable.this) {
+            synchronized (IdBPlusTree.this) {
                 nextId = Long.MAX_VALUE;
                 TreeNode node = root;
                 while (node.level > 0) {

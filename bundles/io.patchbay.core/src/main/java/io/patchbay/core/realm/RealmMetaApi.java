@@ -6,7 +6,7 @@ import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Message;
 
 /** The meta API of a realm, as seen by the dealer and by other nodes. Thread-safe. */
-public interface RealmMeta extends BuiltInProcedures {
+public interface RealmMetaApi extends BuiltInProcedures {
     /**
      * Handles another node's query using only local state. Runs on the surrogate session's event
      * loop.

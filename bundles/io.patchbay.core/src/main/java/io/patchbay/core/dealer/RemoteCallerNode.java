@@ -7,7 +7,7 @@ import io.patchbay.wamp.Uri;
  * The node of a remote caller, implemented by the output of its proxy session. Confined to the
  * event loop of the caller's proxy session.
  */
-public interface CallOrigin {
+public interface RemoteCallerNode {
     /**
      * Returns an undeliverable call so that the node can reroute it.
      *

@@ -6,14 +6,14 @@ import java.io.IOException;
 import java.io.OutputStream;
 
 /** Splits a stream into encrypted or checksummed frames. Closing it writes the last frame. */
-final class FrameOutput extends OutputStream {
+final class BackupFrameOutputStream extends OutputStream {
     static final int FRAME_BYTES = 64 * 1024;
 
     private final DataOutputStream out;
-    private final FrameCipher cipher;
+    private final BackupFrameCipher cipher;
     private final ByteArrayOutputStream frame = new ByteArrayOutputStream(FRAME_BYTES);
 
-    FrameOutput(DataOutputStream out, FrameCipher cipher) {
+    BackupFrameOutputStream(DataOutputStream out, BackupFrameCipher cipher) {
         this.out = out;
         this.cipher = cipher;
     }

@@ -16,7 +16,7 @@ import javax.crypto.spec.GCMParameterSpec;
  * checksum covers the header, the frame index and the last-frame flag, which detects truncation,
  * reordering and insertion.
  */
-final class FrameCipher {
+final class BackupFrameCipher {
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BITS = 128;
 
@@ -24,19 +24,19 @@ final class FrameCipher {
     private final Optional<SecretKey> key;
     private int frameIndex;
 
-    private FrameCipher(BackupHeader header, Optional<SecretKey> key) {
+    private BackupFrameCipher(BackupHeader header, Optional<SecretKey> key) {
         this.header = header.bytes();
         this.key = key;
     }
 
-    static FrameCipher of(BackupHeader header, Optional<BackupKey> key) throws IOException {
+    static BackupFrameCipher of(BackupHeader header, Optional<BackupKey> key) throws IOException {
         if (!header.encrypted()) {
-            return new FrameCipher(header, Optional.empty());
+            return new BackupFrameCipher(header, Optional.empty());
         }
         if (key.isEmpty()) {
             throw new IOException("the backup is encrypted, but no key was provided");
         }
-        return new FrameCipher(header, Optional.of(key.get().derive(header.salt())));
+        return new BackupFrameCipher(header, Optional.of(key.get().derive(header.salt())));
     }
 
     byte[] seal(byte[] plain, boolean last) throws IOException {

@@ -7,4 +7,5 @@ package io.patchbay.core.balance;
  * @param incoming selects local callees for remote callers; separate because a shared rotation
  *     could starve some callees
  */
-public record BalancerState(InvocationPolicy policy, Balancer balancer, Balancer incoming) {}
+public record RegistrationBalancers(
+        InvocationPolicy policy, Balancer balancer, Balancer incoming) {}

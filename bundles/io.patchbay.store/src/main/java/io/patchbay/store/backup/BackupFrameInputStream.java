@@ -5,16 +5,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 
-/** Reads and verifies the frames written by {@link FrameOutput}. */
-final class FrameInput extends InputStream {
+/** Reads and verifies the frames written by {@link BackupFrameOutputStream}. */
+final class BackupFrameInputStream extends InputStream {
     private static final int OVERHEAD_LIMIT = 64;
 
     private final DataInputStream in;
-    private final FrameCipher cipher;
+    private final BackupFrameCipher cipher;
     private ByteBuffer frame = ByteBuffer.allocate(0);
     private boolean last;
 
-    FrameInput(DataInputStream in, FrameCipher cipher) {
+    BackupFrameInputStream(DataInputStream in, BackupFrameCipher cipher) {
         this.in = in;
         this.cipher = cipher;
     }
@@ -42,7 +42,7 @@ final class FrameInput extends InputStream {
             if (flag < 0
                     || flag > 1
                     || length < 0
-                    || length > FrameOutput.FRAME_BYTES + OVERHEAD_LIMIT) {
+                    || length > BackupFrameOutputStream.FRAME_BYTES + OVERHEAD_LIMIT) {
                 throw new IOException("the backup is corrupt: invalid frame header");
             }
             byte[] bytes = new byte[length];

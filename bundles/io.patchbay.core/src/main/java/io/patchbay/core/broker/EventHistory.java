@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  *
  * <p>Specification: Advanced Profile, "Event History".
  */
-public final class History {
+public final class EventHistory {
     /**
      * Soft size limit of a query result. The event that reaches the limit is the last one included.
      */
@@ -32,7 +32,7 @@ public final class History {
     private volatile HistoryLog[] logs = {};
     private List<HistoryRule> rules = List.of();
 
-    History(Uri realm, EventHistoryStore historyStore) {
+    EventHistory(Uri realm, EventHistoryStore historyStore) {
         this.realm = realm;
         this.historyStore = historyStore;
     }

@@ -15,17 +15,17 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 
-class IdTableTest {
+class IdBPlusTreeTest {
     private static final long STEP = Ids.MAX / 100;
 
-    private final IdTable<Long> table = new IdTable<>();
+    private final IdBPlusTree<Long> table = new IdBPlusTree<>();
 
     @Property(tries = 200)
     void behavesLikeTreeMap(
             @ForAll @Size(max = 10_000) List<@LongRange(min = Ids.MIN, max = Ids.MAX) Long> ids,
             @ForAll @LongRange(min = Ids.MIN, max = Ids.MAX) long first,
             @ForAll long order) {
-        var actual = new IdTable<String>();
+        var actual = new IdBPlusTree<String>();
         var model = new TreeMap<Long, String>();
 
         for (int i = 0; i < ids.size(); i++) {

@@ -18,7 +18,7 @@ import java.util.Map;
  * A data file: one MVStore map of records by full name, and one with the {@link CommitRecord}. Not
  * thread-safe.
  */
-final class RecordFile implements AutoCloseable {
+final class DataFile implements AutoCloseable {
     /** Small pages limit write amplification, because every commit rewrites several of them. */
     private static final int PAGE_BYTES = 4096;
 
@@ -45,7 +45,7 @@ final class RecordFile implements AutoCloseable {
     private CommitRecord commitRecord;
     private long liveBytes;
 
-    private RecordFile(String name, @Nullable CommitRecord initial, IoStats ioStats) {
+    private DataFile(String name, @Nullable CommitRecord initial, IoStats ioStats) {
         this.name = name;
         this.ioStats = ioStats;
         this.store =
@@ -78,10 +78,9 @@ final class RecordFile implements AutoCloseable {
      * @param previous the commit record whose incarnation and sequence the file continues
      * @throws IOException if the file cannot be written
      */
-    static RecordFile create(String file, CommitRecord previous, IoStats ioStats)
-            throws IOException {
+    static DataFile create(String file, CommitRecord previous, IoStats ioStats) throws IOException {
         try {
-            return new RecordFile(file, previous, ioStats);
+            return new DataFile(file, previous, ioStats);
         } catch (RuntimeException e) {
             throw diskFailure(file, e);
         }
@@ -93,7 +92,7 @@ final class RecordFile implements AutoCloseable {
      * @throws CorruptStoreException if the file is missing or corrupt
      * @throws IOException if it is locked or not accessible
      */
-    static RecordFile open(StoreDirectory directory, long number) throws IOException {
+    static DataFile open(StoreDirectory directory, long number) throws IOException {
         Path path = directory.file(number);
         if (!Files.exists(path)) {
             throw new CorruptStoreException(
@@ -107,7 +106,7 @@ final class RecordFile implements AutoCloseable {
             if (Files.size(path) == 0) {
                 throw new IllegalStateException("the file is empty");
             }
-            return new RecordFile(directory.mvStoreName(number), null, new IoStats());
+            return new DataFile(directory.mvStoreName(number), null, new IoStats());
         } catch (RuntimeException | OutOfMemoryError e) {
             // A corrupt length field can cause an arbitrarily large allocation.
             if (e instanceof MVStoreException failure

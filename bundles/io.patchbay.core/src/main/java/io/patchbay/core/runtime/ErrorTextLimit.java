@@ -1,10 +1,10 @@
 package io.patchbay.core.runtime;
 
 /** Limits the length of ABORT and ERROR text, which may quote arbitrarily long client input. */
-public final class ErrorText {
+public final class ErrorTextLimit {
     private static final int MAX_LENGTH = 200;
 
-    private ErrorText() {}
+    private ErrorTextLimit() {}
 
     /**
      * Truncates the quoted part if that is sufficient, so that the explanation is preserved.
