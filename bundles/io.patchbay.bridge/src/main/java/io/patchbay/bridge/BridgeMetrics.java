@@ -1,150 +1,88 @@
 package io.patchbay.bridge;
 
 import io.patchbay.api.metrics.MetricSource.Sink;
-import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.bridge.support.MappingStats;
-
-import java.util.Map;
-import java.util.concurrent.atomic.LongAdder;
+import io.patchbay.support.metrics.ScopedSink;
 
 /** Exports the metrics of bridge links and mappings. */
 final class BridgeMetrics {
+    private static final String PREFIX = "patchbay_bridge_";
     private static final double MILLIS_PER_SECOND = 1e3;
 
     private BridgeMetrics() {}
 
-    static void collect(LinkAndMappingManager bridges, Sink sink) {
-        bridges.mappings().forEach(mapping -> collect(mapping, sink));
-        bridges.links()
-                .forEach(
-                        (name, link) ->
-                                sink.gauge(
-                                        "patchbay_bridge_link_up",
-                                        "Whether the connection to the broker is healthy",
-                                        link.currentError().isEmpty() ? 1 : 0,
-                                        "link",
-                                        name));
+    static void collect(LinkAndMappingManager bridges, Sink target) {
+        for (RunningMapping mapping : bridges.mappings()) {
+            var sink = new ScopedSink(target, PREFIX, "mapping", mapping.spec().name());
+            collectCounters(mapping, sink);
+            collectGauges(mapping, sink);
+        }
+        for (var link : bridges.links().entrySet()) {
+            var sink = new ScopedSink(target, PREFIX, "link", link.getKey());
+            boolean isUp = link.getValue().currentError().isEmpty();
+            sink.gauge("link_up", "Whether the connection to the broker is healthy", isUp ? 1 : 0);
+        }
     }
 
-    private static void collect(RunningMapping mapping, Sink sink) {
-        String name = mapping.spec().name();
+    private static void collectCounters(RunningMapping mapping, Sink sink) {
         MappingStats stats = mapping.stats;
-        counter(
-                sink,
-                "patchbay_bridge_received_total",
+        sink.counter(
+                "received_total",
                 "Events and records received by the mapping",
-                stats.received,
-                name);
-        counter(
-                sink,
-                "patchbay_bridge_delivered_total",
+                stats.received.sum());
+        sink.counter(
+                "delivered_total",
                 "Events and records accepted by the destination",
-                stats.delivered,
-                name);
-        counter(
-                sink,
-                "patchbay_bridge_retried_total",
+                stats.delivered.sum());
+        sink.counter(
+                "retried_total",
                 "Delivery attempts that failed with a retriable error",
-                stats.retried,
-                name);
-        counter(
-                sink,
-                "patchbay_bridge_failed_total",
+                stats.retried.sum());
+        sink.counter(
+                "failed_total",
                 "Events and records sent to the dead-letter queue",
-                stats.failed,
-                name);
-        counter(
-                sink,
-                "patchbay_bridge_filtered_total",
+                stats.failed.sum());
+        sink.counter(
+                "filtered_total",
                 "Events and records excluded by the mapping's filter",
-                stats.filtered,
-                name);
-        counter(
-                sink,
-                "patchbay_bridge_looped_total",
+                stats.filtered.sum());
+        sink.counter(
+                "looped_total",
                 "Events and records discarded by loop detection",
-                stats.looped,
-                name);
-        Map.of(
-                        "full", stats.droppedFull,
-                        "expired", stats.droppedExpired,
-                        "at_most_once", stats.droppedAtMostOnce)
-                .forEach((reason, count) -> dropped(sink, name, reason, count.sum()));
-        dropped(sink, name, "dead_letter_overflow", mapping.deadLetters.dropped());
-        RunningMapping.QueueDepth depth = mapping.queueDepth();
-        gauge(sink, "patchbay_bridge_queue_events", "Number of queued events", depth.size(), name);
-        gauge(
-                sink,
-                "patchbay_bridge_queue_bytes",
-                "Size of the queued events, in bytes",
-                depth.bytes(),
-                name);
-        gauge(
-                sink,
-                "patchbay_bridge_lag",
-                "Records on the broker that the mapping has not consumed yet",
-                mapping.lag(),
-                name);
-        double age = RunningMapping.ageMillis(depth.oldestTimestamp()) / MILLIS_PER_SECOND;
-        gauge(
-                sink,
-                "patchbay_bridge_oldest_event_age_seconds",
-                "Age of the oldest queued event, in seconds",
-                age,
-                name);
-        gauge(
-                sink,
-                "patchbay_bridge_dead_letters",
-                "Number of entries in the dead-letter queue",
-                mapping.deadLetters.size(),
-                name);
-        counter(
-                sink,
-                "patchbay_bridge_failover_events_total",
+                stats.looped.sum());
+        sink.counter(
+                "failover_events_total",
                 "Events taken over from the queues of failed nodes",
-                stats.takenOver,
-                name);
-        QueueReplicator.ReplicationStatus replication = mapping.context.replicator().status(name);
-        gauge(
-                sink,
-                "patchbay_bridge_unreplicated_bytes",
+                stats.takenOver.sum());
+        String help = "Events and records dropped, by reason";
+        mapping.dropCounts()
+                .forEach((reason, n) -> sink.counter("dropped_total", help, n, "reason", reason));
+    }
+
+    private static void collectGauges(RunningMapping mapping, Sink sink) {
+        RunningMapping.QueueDepth depth = mapping.queueDepth();
+        double age = RunningMapping.ageMillis(depth.oldestTimestamp()) / MILLIS_PER_SECOND;
+        int deadLetters = mapping.deadLetters.size();
+        boolean isUp = mapping.currentError().isEmpty();
+        sink.gauge("queue_events", "Number of queued events", depth.size());
+        sink.gauge("queue_bytes", "Size of the queued events, in bytes", depth.bytes());
+        sink.gauge(
+                "lag",
+                "Records on the broker that the mapping has not consumed yet",
+                mapping.lag());
+        sink.gauge("oldest_event_age_seconds", "Age of the oldest queued event, in seconds", age);
+        sink.gauge("dead_letters", "Number of entries in the dead-letter queue", deadLetters);
+        sink.gauge("mapping_up", "Whether the mapping is healthy", isUp ? 1 : 0);
+
+        var replication = mapping.context.replicator().status(mapping.spec().name());
+        sink.gauge(
+                "unreplicated_bytes",
                 "Queued bytes not yet replicated to another node",
-                replication.unreplicatedBytes(),
-                name);
+                replication.unreplicatedBytes());
+        String help = "Bytes held in the replica of another node's queue";
         replication
                 .replicaBytes()
-                .forEach(
-                        (node, bytes) ->
-                                sink.gauge(
-                                        "patchbay_bridge_replica_bytes",
-                                        "Bytes held in the replica of another node's queue",
-                                        bytes,
-                                        "mapping",
-                                        name,
-                                        "node",
-                                        node));
-        double isUp = mapping.currentError().isEmpty() ? 1 : 0;
-        gauge(sink, "patchbay_bridge_mapping_up", "Whether the mapping is healthy", isUp, name);
-    }
-
-    private static void counter(
-            Sink sink, String name, String help, LongAdder count, String mapping) {
-        sink.counter(name, help, count.sum(), "mapping", mapping);
-    }
-
-    private static void gauge(Sink sink, String name, String help, double value, String mapping) {
-        sink.gauge(name, help, value, "mapping", mapping);
-    }
-
-    private static void dropped(Sink sink, String mapping, String reason, double count) {
-        sink.counter(
-                "patchbay_bridge_dropped_total",
-                "Events and records dropped, by reason",
-                count,
-                "mapping",
-                mapping,
-                "reason",
-                reason);
+                .forEach((node, bytes) -> sink.gauge("replica_bytes", help, bytes, "node", node));
     }
 }

@@ -1,6 +1,7 @@
 package io.patchbay.bridge;
 
 import static io.patchbay.api.management.ManagementProcedure.onMaster;
+import static io.patchbay.bridge.config.BridgeSpecRepository.PAUSED;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.management.ManagementCall;
@@ -19,15 +20,15 @@ import io.patchbay.support.spec.SpecRepository;
 import io.patchbay.wamp.Payload;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
  * The {@code bondy.bridge.*} management procedures. Queue operations apply to the local node only.
@@ -77,21 +78,14 @@ final class BridgeProcedures {
 
     Collection<ManagementProcedure> procedures() {
         return List.of(
-                onMaster("bridge.link.add", call -> onWorker(() -> addLink(call)), LINK),
-                onMaster(
-                        "bridge.link.update", call -> onWorker(() -> updateLink(call)), NAME, LINK),
+                onMaster("bridge.link.add", onWorker(this::addLink), LINK),
+                onMaster("bridge.link.update", onWorker(this::updateLink), NAME, LINK),
                 onMaster("bridge.link.remove", call -> remove(call, links), NAME),
-                onMaster(
-                        "bridge.link.get",
-                        call -> result(describeLink(requireLinkSpec(call))),
-                        NAME),
+                onMaster("bridge.link.get", call -> result(describeLink(requireLink(call))), NAME),
                 onMaster("bridge.link.list", this::listLinks),
                 onMaster("bridge.add", this::add, MAPPING),
                 onMaster("bridge.update", this::update, NAME, MAPPING),
-                onMaster(
-                        "bridge.remove",
-                        call -> remove(call, mappings, BridgeSpecRepository.PAUSED),
-                        NAME),
+                onMaster("bridge.remove", call -> remove(call, mappings, PAUSED), NAME),
                 onMaster("bridge.get", call -> result(requireMappingSpec(call).json()), NAME),
                 onMaster("bridge.list", this::list),
                 onMaster("bridge.pause", call -> pause(call, true), NAME),
@@ -108,25 +102,24 @@ final class BridgeProcedures {
     }
 
     /** Leaves the caller's thread, because validating a link reads secret and certificate files. */
-    private CompletionStage<Payload> onWorker(Supplier<CompletionStage<Payload>> procedure) {
-        return CompletableFuture.supplyAsync(procedure, worker).thenCompose(result -> result);
+    private ManagementProcedure.Handler onWorker(ManagementProcedure.Handler handler) {
+        return call ->
+                CompletableFuture.completedFuture(call).thenComposeAsync(handler::handle, worker);
     }
 
     private CompletionStage<Payload> addLink(ManagementCall call) {
         LinkSpec spec = readLink(call.dictArg(LINK));
-        return apply(
-                links.add(control.store(), spec.name(), spec.toJson()),
-                Payload.of(describeLink(spec)));
+        var stored = links.add(control.store(), spec.name(), spec.toJson());
+        return apply(stored, Payload.of(describeLink(spec)));
     }
 
     private CompletionStage<Payload> updateLink(ManagementCall call) {
-        LinkSpec previous = requireLinkSpec(call);
+        LinkSpec previous = requireLink(call);
         var json = SecretReferences.restoreRedacted(call.dictArg(LINK), previous.toJson());
         json.put(NAME, previous.name());
         LinkSpec spec = readLink(json);
-        return apply(
-                links.put(control.store(), spec.name(), spec.toJson()),
-                Payload.of(describeLink(spec)));
+        var stored = links.put(control.store(), spec.name(), spec.toJson());
+        return apply(stored, Payload.of(describeLink(spec)));
     }
 
     private LinkSpec readLink(Map<String, Object> json) {
@@ -134,7 +127,7 @@ final class BridgeProcedures {
         return links.parse(json, LINK, control.validator()::validateLink);
     }
 
-    private LinkSpec requireLinkSpec(ManagementCall call) {
+    private LinkSpec requireLink(ManagementCall call) {
         return links.require(call.stringArg(NAME));
     }
 
@@ -144,8 +137,7 @@ final class BridgeProcedures {
 
     private Map<String, Object> describeLink(LinkSpec spec) {
         Map<String, Object> view = SecretReferences.redact(spec.toJson());
-        String error = control.bridges().linkError(spec.name());
-        view.put(ERROR, error == null ? "" : error);
+        view.put(ERROR, Objects.toString(control.bridges().linkError(spec.name()), ""));
         return view;
     }
 
@@ -179,16 +171,14 @@ final class BridgeProcedures {
     }
 
     private CompletionStage<Payload> pause(ManagementCall call, boolean isPaused) {
-        return apply(
-                control.specs().pause(control.store(), call.stringArg(NAME), isPaused),
-                Payload.EMPTY);
+        String name = call.stringArg(NAME);
+        return apply(control.specs().pause(control.store(), name, isPaused), Payload.EMPTY);
     }
 
     private CompletionStage<Payload> remove(
             ManagementCall call, SpecRepository<?> repository, String... relatedMaps) {
-        return apply(
-                repository.remove(control.store(), call.stringArg(NAME), relatedMaps),
-                Payload.EMPTY);
+        String name = call.stringArg(NAME);
+        return apply(repository.remove(control.store(), name, relatedMaps), Payload.EMPTY);
     }
 
     private CompletionStage<Payload> apply(CompletionStage<Void> commit, Payload result) {
@@ -214,12 +204,10 @@ final class BridgeProcedures {
         Map<String, Object> sample = call.has("sample") ? call.dictArg("sample") : Map.of();
         try {
             return result(control.preview(spec, sample));
-        } catch (ConfigException | InvalidExpressionException e) {
+        } catch (ConfigException | InvalidExpressionException | ConversionException e) {
+            String argument = e instanceof ConversionException ? "sample" : MAPPING;
             throw ManagementError.exception(
-                    ManagementError.INVALID_VALUE, String.valueOf(e.getMessage()), MAPPING);
-        } catch (ConversionException e) {
-            throw ManagementError.exception(
-                    ManagementError.INVALID_VALUE, String.valueOf(e.getMessage()), "sample");
+                    ManagementError.INVALID_VALUE, String.valueOf(e.getMessage()), argument);
         }
     }
 
@@ -227,19 +215,18 @@ final class BridgeProcedures {
         RunningMapping mapping = runningMapping(call);
         int limit = (int) call.longKwarg("limit", MAX_PAGE_SIZE, 100);
         long after = call.longKwarg("after", Long.MAX_VALUE, 0) - 1;
+        Function<DeadLetter, Object> describe = deadLetter -> describe(mapping, deadLetter);
         return runAsync(
-                () -> {
-                    var view = new ArrayList<Map<String, Object>>();
-                    for (DeadLetter deadLetter : mapping.deadLetters.list(after, limit)) {
-                        var entry = new LinkedHashMap<String, Object>();
-                        entry.put("id", deadLetter.id() + 1);
-                        entry.put("time", deadLetter.time());
-                        entry.put("cause", deadLetter.cause());
-                        entry.put("content", mapping.describe(deadLetter));
-                        view.add(entry);
-                    }
-                    return view;
-                });
+                () -> mapping.deadLetters.list(after, limit).stream().map(describe).toList());
+    }
+
+    private static Map<String, Object> describe(RunningMapping mapping, DeadLetter deadLetter) {
+        var entry = new LinkedHashMap<String, Object>();
+        entry.put("id", deadLetter.id() + 1);
+        entry.put("time", deadLetter.time());
+        entry.put("cause", deadLetter.cause());
+        entry.put("content", mapping.describe(deadLetter));
+        return entry;
     }
 
     private CompletionStage<Payload> replay(ManagementCall call) {

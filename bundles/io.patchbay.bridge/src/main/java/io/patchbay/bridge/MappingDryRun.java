@@ -3,21 +3,21 @@ package io.patchbay.bridge;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.bridge.convert.ConversionContext;
 import io.patchbay.bridge.convert.ConversionException;
 import io.patchbay.bridge.convert.InboundConverter;
 import io.patchbay.bridge.convert.LoopDetector;
 import io.patchbay.bridge.convert.OutboundConverter;
-import io.patchbay.bridge.convert.PayloadEncoding;
 import io.patchbay.bridge.convert.TemplateContext;
 import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.bridge.support.JsonValues;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,26 +25,21 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** Previews how a mapping converts an event or record, without sending anything. */
-final class MappingDryRun {
+record MappingDryRun(MappingSpec spec, ConversionContext context) {
     private static final Logger LOG = LoggerFactory.getLogger(MappingDryRun.class);
 
-    private final MappingSpec spec;
-    private final TemplateContext templateContext;
-    private final LoopDetector loopDetector;
-    private final FormatLookup formats;
-    private final MappingStats stats = new MappingStats();
-
     MappingDryRun(
-            MappingSpec spec,
-            TemplateContext templateContext,
-            String origin,
-            FormatLookup formats) {
-        this.spec = spec;
-        this.templateContext = templateContext;
-        this.loopDetector = new LoopDetector(() -> origin, spec.link());
-        this.formats = formats;
+            MappingSpec spec, TemplateContext templates, String origin, FormatLookup formats) {
+        this(
+                spec,
+                new ConversionContext(
+                        templates,
+                        new LoopDetector(() -> origin, spec.link()),
+                        formats,
+                        new MappingStats()));
     }
 
     /**
@@ -54,9 +49,9 @@ final class MappingDryRun {
     void validate() throws InvalidExpressionException {
         try {
             if (spec.match() == null) {
-                inboundConverter(encoding());
+                new InboundConverter(spec, context);
             } else {
-                outboundConverter();
+                new OutboundConverter(spec, context);
             }
         } catch (IllegalStateException e) {
             LOG.debug(
@@ -64,19 +59,6 @@ final class MappingDryRun {
                     spec.name(),
                     e);
         }
-    }
-
-    private OutboundConverter outboundConverter() throws InvalidExpressionException {
-        return new OutboundConverter(spec, templateContext, loopDetector, formats, stats);
-    }
-
-    private String encoding() {
-        return spec.reader("/from", toStringMap(spec.from()))
-                .getChoice("encoding", PayloadEncoding.NAMES);
-    }
-
-    private InboundConverter inboundConverter(String encoding) throws InvalidExpressionException {
-        return new InboundConverter(spec, encoding, templateContext, loopDetector, formats, stats);
     }
 
     /**
@@ -93,14 +75,13 @@ final class MappingDryRun {
 
     private Map<String, Object> previewOutbound(MappingSpec.Match match, Map<String, Object> sample)
             throws InvalidExpressionException, ConversionException {
-        OutboundConverter converter = outboundConverter();
-        var event =
-                new QueuedEvent(
-                        String.valueOf(sample.getOrDefault("topic", match.topic())),
-                        1,
-                        System.currentTimeMillis(),
-                        Dict.of(toStringMap(sample.get("details"))),
-                        Payload.of(toList(sample.get("args")), toStringMap(sample.get("kwargs"))));
+        var converter = new OutboundConverter(spec, context);
+        String topic = String.valueOf(sample.getOrDefault("topic", match.topic()));
+        List<Object> args =
+                sample.get("args") instanceof List<?> list ? List.copyOf(list) : List.of();
+        var payload = Payload.of(args, JsonValues.toMap(sample.get("kwargs")));
+        Dict details = Dict.of(JsonValues.toMap(sample.get("details")));
+        var event = new QueuedEvent(topic, 1, System.currentTimeMillis(), details, payload);
         BridgeRecord record = converter.convert("dry-run", event);
         if (record == null) {
             return Map.of("would_send", false);
@@ -130,49 +111,26 @@ final class MappingDryRun {
 
     private Map<String, Object> previewInbound(Map<String, Object> sample)
             throws InvalidExpressionException, ConversionException {
-        String encoding = encoding();
-        InboundConverter converter = inboundConverter(encoding);
-        byte[] payload = PayloadEncoding.forName(encoding, formats).write(sample.get("value"));
-        var headers = new LinkedHashMap<String, String>();
-        toStringMap(sample.get("headers"))
-                .forEach((name, value) -> headers.put(name, value.toString()));
-        Object key = sample.get("key");
-        InboundConverter.Request request =
-                converter.convert(
-                        new BridgeRecord(
-                                "dry-run",
-                                String.valueOf(sample.getOrDefault("topic", "topic")),
-                                key == null ? null : key.toString(),
-                                headers,
-                                payload,
-                                null,
-                                System.currentTimeMillis(),
-                                Dict.of(toStringMap(sample.get("details")))));
+        var converter = new InboundConverter(spec, context);
+        var record =
+                new BridgeRecord(
+                        "dry-run",
+                        String.valueOf(sample.getOrDefault("topic", "topic")),
+                        Objects.toString(sample.get("key"), null),
+                        JsonValues.toMap(sample.get("headers"), String::valueOf),
+                        converter.encoding().write(sample.get("value")),
+                        null,
+                        System.currentTimeMillis(),
+                        Dict.of(JsonValues.toMap(sample.get("details"))));
+        InboundConverter.Request request = converter.convert(record);
         if (request == null) {
             return Map.of("would_send", false);
         }
-        return Map.of(
-                "would_send",
-                true,
-                request.isCall() ? "procedure" : "topic",
-                request.target().toString(),
-                "args",
-                request.payload().args(),
-                "kwargs",
-                request.payload().kwargs(),
-                "options",
-                request.options().asMap());
-    }
-
-    private static List<Object> toList(@Nullable Object value) {
-        return value instanceof List<?> list ? List.copyOf(list) : List.of();
-    }
-
-    private static Map<String, Object> toStringMap(@Nullable Object value) {
-        var object = new LinkedHashMap<String, Object>();
-        if (value instanceof Map<?, ?> map) {
-            map.forEach((name, item) -> object.put(String.valueOf(name), item));
-        }
-        return object;
+        return Map.ofEntries(
+                Map.entry("would_send", true),
+                Map.entry(request.isCall() ? "procedure" : "topic", request.target().toString()),
+                Map.entry("args", request.payload().args()),
+                Map.entry("kwargs", request.payload().kwargs()),
+                Map.entry("options", request.options().asMap()));
     }
 }

@@ -40,11 +40,8 @@ final class MappingStatePublisher {
             if (previous == null) {
                 publish(events, ADDED, name, Map.of("state", state));
             } else if (!previous.equals(state)) {
-                publish(
-                        events,
-                        CHANGED,
-                        name,
-                        Map.of("state", state, "error", mapping.currentError()));
+                String error = mapping.currentError();
+                publish(events, CHANGED, name, Map.of("state", state, "error", error));
             }
         }
         for (String name : Set.copyOf(publishedStates.keySet())) {

@@ -10,7 +10,6 @@ import io.patchbay.expression.InvalidExpressionException;
 import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -49,29 +48,17 @@ record SpecValidator(
     }
 
     void validateOptions(MappingSpec mapping, @Nullable LinkSpec link) {
-        if (link == null) {
-            return;
-        }
-        Map<String, Object> from = mapping.from();
-        var options =
-                new LinkedHashMap<String, @Nullable Object>(
-                        from == null
-                                ? mapping.reader("/action", mapping.action()).get("options").asMap()
-                                : from);
-        options.remove("encoding");
-        if (from == null) {
+        if (link != null && mapping.from() != null) {
+            check(link, mapping.sourceOptions(), BridgeConnector::validateSourceOptions);
+        } else if (link != null) {
+            ConfigReader action = mapping.reader("/action", mapping.action());
+            var options =
+                    new LinkedHashMap<String, @Nullable Object>(action.get("options").asMap());
+            options.remove("encoding");
             // Only the name of an option can be checked if its value is a template.
-            for (String key : List.copyOf(options.keySet())) {
-                if (String.valueOf(options.get(key)).contains("{{")) {
-                    options.put(key, null);
-                }
-            }
-            check(
-                    link,
-                    mapping.reader("/action/options", options),
-                    BridgeConnector::validateSinkOptions);
-        } else {
-            check(link, mapping.reader("/from", options), BridgeConnector::validateSourceOptions);
+            options.replaceAll((key, value) -> String.valueOf(value).contains("{{") ? null : value);
+            ConfigReader reader = mapping.reader("/action/options", options);
+            check(link, reader, BridgeConnector::validateSinkOptions);
         }
     }
 

@@ -16,6 +16,7 @@ import io.patchbay.relay.link.RealmLink;
 import io.patchbay.relay.link.RelayCounters;
 import io.patchbay.relay.spec.RelaySpec;
 import io.patchbay.relay.spec.RelaySpecReader;
+import io.patchbay.support.metrics.ScopedSink;
 import io.patchbay.support.plugin.Providers;
 import io.patchbay.support.spec.SpecRepository;
 
@@ -181,42 +182,33 @@ public final class RelayComponent implements ManagementProcedures, MetricSource,
         relays.links().forEach(link -> collect(sink, link));
     }
 
-    private static void collect(Sink sink, RealmLink link) {
+    private static void collect(Sink target, RealmLink link) {
         String relay = link.relay().name();
-        RelayCounters counters = link.counters();
         String realm = link.realm().uri().toString();
-        String[] labels = {"relay", relay, "realm", realm};
-        sink.gauge(
-                "patchbay_relay_up",
-                "Whether the relay is connected and forwarding",
-                link.state() == RealmLink.State.CONNECTED ? 1 : 0,
-                labels);
+        var sink = new ScopedSink(target, "patchbay_relay_", "relay", relay, "realm", realm);
+        RelayCounters counters = link.counters();
+        boolean isUp = link.state() == RealmLink.State.CONNECTED;
+        sink.gauge("up", "Whether the relay is connected and forwarding", isUp ? 1 : 0);
         sink.counter(
-                "patchbay_relay_connects_total",
+                "connects_total",
                 "Sessions established with the remote router",
-                counters.connects.sum(),
-                labels);
+                counters.connects.sum());
         for (RelayCounters.Traffic traffic : List.of(counters.out, counters.in)) {
-            String[] tags = {"relay", relay, "realm", realm, "direction", traffic.direction};
-            sink.counter(
-                    "patchbay_relay_calls_total", "Calls forwarded", traffic.calls.sum(), tags);
-            sink.counter(
-                    "patchbay_relay_events_total", "Events forwarded", traffic.events.sum(), tags);
+            String[] direction = {"direction", traffic.direction};
+            sink.counter("calls_total", "Calls forwarded", traffic.calls.sum(), direction);
+            sink.counter("events_total", "Events forwarded", traffic.events.sum(), direction);
         }
         sink.counter(
-                "patchbay_relay_dropped_total",
+                "dropped_total",
                 "Events dropped and buffered calls discarded",
-                counters.dropped.sum(),
-                labels);
+                counters.dropped.sum());
         sink.counter(
-                "patchbay_relay_rejected_total",
+                "rejected_total",
                 "Sampled events that the destination router rejected",
-                counters.rejected.sum(),
-                labels);
+                counters.rejected.sum());
         sink.counter(
-                "patchbay_relay_looped_total",
+                "looped_total",
                 "Calls and events discarded by loop detection",
-                counters.looped.sum(),
-                labels);
+                counters.looped.sum());
     }
 }

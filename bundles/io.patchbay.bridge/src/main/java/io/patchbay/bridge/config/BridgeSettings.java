@@ -76,10 +76,8 @@ public record BridgeSettings(
 
     private static List<LinkSpec> parseLinks(Map<String, Object> properties) {
         // Topic names and Kafka property names may contain dots.
-        var links =
-                ConfigReader.of(
-                        PID + ".cfg",
-                        DottedKeys.toTree(properties, PREFIX, "topics", "properties"));
+        Map<String, Object> tree = DottedKeys.toTree(properties, PREFIX, "topics", "properties");
+        var links = ConfigReader.of(PID + ".cfg", tree);
         var specs = new ArrayList<LinkSpec>();
         for (String name : links.asMap().keySet()) {
             if (name.equals("config_file")) {

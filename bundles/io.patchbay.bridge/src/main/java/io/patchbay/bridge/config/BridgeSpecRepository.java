@@ -53,6 +53,8 @@ public final class BridgeSpecRepository {
             new SpecRepository<>("mapping", MAPPINGS, MappingSpec::read);
     private final SpecRepository<Boolean> paused =
             new SpecRepository<>("paused flag", PAUSED, (flag, ignored) -> flag.asBoolean(false));
+    private final Map<String, SpecRepository<?>> repositories =
+            Map.of(LINKS, links, MAPPINGS, mappings, PAUSED, paused);
     private volatile String origin = Long.toHexString(ThreadLocalRandom.current().nextLong());
 
     /**
@@ -67,9 +69,7 @@ public final class BridgeSpecRepository {
             if (Files.exists(cacheFile)) {
                 ConfigReader cache = ConfigReader.of("", Json.read(Files.readAllBytes(cacheFile)));
                 origin = cache.getString(ORIGIN);
-                links.load(cache.get(LINKS).asMap());
-                mappings.load(cache.get(MAPPINGS).asMap());
-                paused.load(cache.get(PAUSED).asMap());
+                repositories.forEach((map, specs) -> specs.load(cache.get(map).asMap()));
             }
         } catch (IOException | InvalidJsonException | RuntimeException e) {
             LOG.warn(
@@ -98,24 +98,16 @@ public final class BridgeSpecRepository {
             if (storedOrigin.isPresent()) {
                 origin = new String(storedOrigin.get(), UTF_8);
             }
-            links.refresh(store);
-            mappings.refresh(store);
-            paused.refresh(store);
-            writeCache(
-                    Map.of(
-                            LINKS,
-                            links.documents(),
-                            MAPPINGS,
-                            mappings.documents(),
-                            PAUSED,
-                            paused.documents(),
-                            ORIGIN,
-                            origin));
+            var cache = new HashMap<String, Object>(Map.of(ORIGIN, origin));
+            for (var entry : repositories.entrySet()) {
+                entry.getValue().refresh(store);
+                cache.put(entry.getKey(), entry.getValue().documents());
+            }
+            writeCache(cache);
         }
         if (storedOrigin.isEmpty()) {
-            byte[] generatedOrigin = origin().getBytes(UTF_8);
-            store.commit(
-                    List.of(Change.put(ORIGIN, ORIGIN, generatedOrigin)), WriteOrigin.GENERATED);
+            Change generated = Change.put(ORIGIN, ORIGIN, origin.getBytes(UTF_8));
+            store.commit(List.of(generated), WriteOrigin.GENERATED);
         }
     }
 
@@ -123,7 +115,7 @@ public final class BridgeSpecRepository {
         try {
             PrivateFiles.writeAtomically(cacheFile, Json.write(json));
         } catch (IOException e) {
-            LOG.warn("Failed to write specification cache {}", cacheFile, e);
+            LOG.warn("Failed to write the bridge specification cache {}", cacheFile, e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.patchbay.bridge.config;
 
+import io.patchbay.bridge.support.JsonValues;
 import io.patchbay.support.secret.SecretReferences;
 
 import java.util.LinkedHashMap;
@@ -24,23 +25,14 @@ public record LinkSecretResolver(SecretReferences secrets)
 
     private Object resolve(String key, Object value) {
         return switch (value) {
-            case String text ->
-                    secrets.resolve(text)
-                            .orElseThrow(
-                                    () ->
-                                            new IllegalStateException(
-                                                    "the secret referenced by '"
-                                                            + key
-                                                            + "' was not found"));
+            case String text -> secrets.resolve(text).orElseThrow(() -> notFound(key));
             case List<?> list -> list.stream().map(item -> resolve(key, item)).toList();
-            case Map<?, ?> map -> apply(toStringMap(map));
+            case Map<?, ?> map -> apply(JsonValues.toMap(map));
             case null, default -> value;
         };
     }
 
-    private static Map<String, Object> toStringMap(Map<?, ?> map) {
-        var result = new LinkedHashMap<String, Object>();
-        map.forEach((name, item) -> result.put(String.valueOf(name), item));
-        return result;
+    private static IllegalStateException notFound(String key) {
+        return new IllegalStateException("the secret referenced by '" + key + "' was not found");
     }
 }

@@ -1,6 +1,7 @@
 package io.patchbay.bridge.convert;
 
 import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.bridge.support.JsonValues;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.wamp.Dict;
@@ -15,13 +16,6 @@ public final class BridgeRecordCodec {
     private BridgeRecordCodec() {}
 
     public static byte[] write(BridgeRecord record) {
-        Map<String, Object> json = toMap(record);
-        json.put("payload", Base64.getEncoder().encodeToString(record.payload()));
-        return Json.write(json);
-    }
-
-    /** Returns all fields except the payload. */
-    private static Map<String, Object> toMap(BridgeRecord record) {
         var json = new LinkedHashMap<String, Object>();
         json.put("id", record.id());
         json.put("topic", record.topic());
@@ -34,15 +28,14 @@ public final class BridgeRecordCodec {
         }
         json.put("timestamp", record.timestamp());
         json.put("options", record.options().asMap());
-        return json;
+        json.put("payload", Base64.getEncoder().encodeToString(record.payload()));
+        return Json.write(json);
     }
 
     public static Map<String, Object> toMap(byte[] content) throws IOException {
         try {
             if (Json.read(content) instanceof Map<?, ?> map) {
-                var fields = new LinkedHashMap<String, Object>();
-                map.forEach((name, value) -> fields.put(String.valueOf(name), value));
-                return fields;
+                return JsonValues.toMap(map);
             }
         } catch (InvalidJsonException e) {
             throw new IOException("the dead letter is not valid JSON", e);
@@ -52,22 +45,14 @@ public final class BridgeRecordCodec {
 
     public static BridgeRecord read(byte[] content) throws IOException {
         Map<String, Object> json = toMap(content);
-        var headers = new LinkedHashMap<String, String>();
-        if (json.get("headers") instanceof Map<?, ?> map) {
-            map.forEach((name, value) -> headers.put(String.valueOf(name), String.valueOf(value)));
-        }
-        var options = new LinkedHashMap<String, Object>();
-        if (json.get("options") instanceof Map<?, ?> map) {
-            map.forEach((name, value) -> options.put(String.valueOf(name), value));
-        }
         return new BridgeRecord(
                 String.valueOf(json.get("id")),
                 String.valueOf(json.get("topic")),
                 (String) json.get("key"),
-                headers,
+                JsonValues.toMap(json.get("headers"), String::valueOf),
                 Base64.getDecoder().decode(String.valueOf(json.get("payload"))),
                 (String) json.get("content_type"),
                 json.get("timestamp") instanceof Number time ? time.longValue() : 0,
-                Dict.of(options));
+                Dict.of(JsonValues.toMap(json.get("options"))));
     }
 }

@@ -3,10 +3,9 @@ package io.patchbay.bridge.convert;
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.session.LocalSession;
-import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ErrorMessages;
-import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.bridge.support.JsonValues;
 import io.patchbay.expression.EvaluationException;
 import io.patchbay.expression.ExpressionCompiler;
 import io.patchbay.expression.InvalidExpressionException;
@@ -30,13 +29,11 @@ public final class InboundConverter {
     private static final String RECORD = "record";
     private static final String CALL = "wamp_call";
 
-    private final LoopDetector loopDetector;
-    private final MappingStats stats;
+    private final ConversionContext context;
     private final PayloadEncoding encoding;
     private final boolean isCall;
     private final String realm;
     private final @Nullable Template filter;
-    private final TemplateContext templateContext;
     private final @Nullable Template target;
 
     /**
@@ -59,22 +56,16 @@ public final class InboundConverter {
         }
     }
 
-    public InboundConverter(
-            MappingSpec spec,
-            String encoding,
-            TemplateContext templateContext,
-            LoopDetector loopDetector,
-            FormatLookup formats,
-            MappingStats stats)
+    public InboundConverter(MappingSpec spec, ConversionContext context)
             throws InvalidExpressionException {
-        this.templateContext = templateContext;
-        this.loopDetector = loopDetector;
-        this.stats = stats;
+        this.context = context;
+        ConfigReader from = spec.reader("/from", JsonValues.toMap(spec.from()));
+        String encodingName = from.getChoice("encoding", PayloadEncoding.NAMES);
         ConfigReader action = spec.reader("/action", spec.action());
         isCall = action.getChoice("type", "wamp_publish", CALL).equals(CALL);
         String targetKey = isCall ? "procedure" : "topic";
         action.rejectUnknownKeys(List.of("type", "realm", targetKey, "args", "kwargs", "options"));
-        var expressions = new ExpressionCompiler(templateContext.variables(), Set.of(RECORD));
+        var expressions = new ExpressionCompiler(context.templates().variables(), Set.of(RECORD));
         realm = action.getString("realm");
         target =
                 isCall || action.has(targetKey)
@@ -84,18 +75,19 @@ public final class InboundConverter {
         if (!isCall && action.has(targetKey) && Uri.of(action.getString(targetKey)).isReserved()) {
             throw action.invalid(targetKey, "a URI that is not reserved");
         }
-        Object positional = action.value("args");
-        args =
-                expressions.compile(
-                        positional == null ? List.of("{{record.value}}") : positional,
-                        "/action/args");
+        Object positional = action.has("args") ? action.value("args") : List.of("{{record.value}}");
+        args = expressions.compile(positional, "/action/args");
         kwargs = expressions.compile(action.getSection("kwargs").asMap(), "/action/kwargs");
         options = expressions.compile(action.getSection("options").asMap(), "/action/options");
         filter = spec.filter() == null ? null : expressions.compile(spec.filter(), "/filter");
         if (args.isConstant() && !(args.evaluate(Map.of()) instanceof List)) {
             throw action.invalid("args", "an array");
         }
-        this.encoding = PayloadEncoding.forName(encoding, formats);
+        this.encoding = PayloadEncoding.forName(encodingName, context.formats());
+    }
+
+    public PayloadEncoding encoding() {
+        return encoding;
     }
 
     public String realm() {
@@ -104,44 +96,44 @@ public final class InboundConverter {
 
     /** Converts a record, or returns {@code null} if the filter or loop detection discards it. */
     public @Nullable Request convert(BridgeRecord record) throws ConversionException {
-        if (loopDetector.isLoop(record.headers(), record.topic())) {
-            stats.looped.increment();
+        if (context.loopDetector().isLoop(record.headers(), record.topic())) {
+            context.stats().looped.increment();
             return null;
         }
         try {
-            Map<String, Object> context = Map.of(RECORD, templateFields(record));
-            if (filter != null && !PayloadEncoding.isTruthy(filter.evaluate(context))) {
-                stats.filtered.increment();
+            Map<String, Object> scope = Map.of(RECORD, templateFields(record));
+            if (filter != null && !PayloadEncoding.isTruthy(filter.evaluate(scope))) {
+                context.stats().filtered.increment();
                 return null;
             }
-            Uri uri =
-                    target == null
-                            ? templateContext.topicToUri().apply(record.topic())
-                            : Uri.of(PayloadEncoding.Text.stringify(target.evaluate(context)));
-            if (uri.isReserved() && !isConstantProcedure) {
-                throw new ConversionException("'" + uri + "' is reserved");
-            }
-            Dict configuredOptions = Dict.of(toStringMap(options.evaluate(context)));
-            Dict requestOptions =
-                    isCall
-                            ? configuredOptions
-                            : configuredOptions.with(
-                                    LoopDetector.DETAIL,
-                                    loopDetector.inboundPath(record.headers(), record.topic()));
-            if (!(args.evaluate(context) instanceof List<?> positional)) {
-                throw new ConversionException("/action/args: the value is not an array");
-            }
-            return new Request(
-                    isCall,
-                    uri,
-                    requestOptions,
-                    Payload.of(toList(positional), toStringMap(kwargs.evaluate(context))));
+            return toRequest(record, scope);
         } catch (EvaluationException e) {
             throw new ConversionException(e.pointer() + ": " + e.getMessage());
         } catch (RuntimeException e) {
             throw new ConversionException(
                     "failed to decode the record: " + ErrorMessages.describe(e));
         }
+    }
+
+    private Request toRequest(BridgeRecord record, Map<String, Object> scope)
+            throws ConversionException {
+        Uri uri =
+                target == null
+                        ? context.templates().topicToUri().apply(record.topic())
+                        : Uri.of(PayloadEncoding.Text.stringify(target.evaluate(scope)));
+        if (uri.isReserved() && !isConstantProcedure) {
+            throw new ConversionException("the target URI '" + uri + "' is reserved");
+        }
+        Map<String, Object> requestOptions = JsonValues.toMap(options.evaluate(scope));
+        if (!isCall) {
+            String path = context.loopDetector().inboundPath(record.headers(), record.topic());
+            requestOptions.put(LoopDetector.DETAIL, path);
+        }
+        if (!(args.evaluate(scope) instanceof List<?> positional)) {
+            throw new ConversionException("/action/args: the value is not an array");
+        }
+        var payload = Payload.of(toList(positional), JsonValues.toMap(kwargs.evaluate(scope)));
+        return new Request(isCall, uri, Dict.of(requestOptions), payload);
     }
 
     /** Returns the value of the {@code record} template variable. */
@@ -165,13 +157,5 @@ public final class InboundConverter {
     @SuppressWarnings("unchecked") // every element is an Object
     private static List<Object> toList(List<?> values) {
         return (List<Object>) values;
-    }
-
-    private static Map<String, Object> toStringMap(@Nullable Object value) {
-        var object = new LinkedHashMap<String, Object>();
-        if (value instanceof Map<?, ?> map) {
-            map.forEach((name, item) -> object.put(String.valueOf(name), item));
-        }
-        return object;
     }
 }

@@ -2,13 +2,11 @@ package io.patchbay.bridge.convert;
 
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.bridge.queue.FormatLookup;
-import io.patchbay.bridge.queue.Outbox;
 import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.ErrorMessages;
-import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.bridge.support.JsonValues;
 import io.patchbay.expression.EvaluationException;
 import io.patchbay.expression.ExpressionCompiler;
 import io.patchbay.expression.InvalidExpressionException;
@@ -33,11 +31,9 @@ public final class OutboundConverter {
     private static final String ENCODING = "encoding";
 
     private final String realm;
-    private final LoopDetector loopDetector;
-    private final MappingStats stats;
+    private final ConversionContext context;
     private final PayloadEncoding encoding;
     private final @Nullable Template filter;
-    private final TemplateContext templateContext;
     private final @Nullable Template topic;
     private final Template key;
     private final Template value;
@@ -54,34 +50,25 @@ public final class OutboundConverter {
      * @throws ConfigException if the action is invalid
      * @throws IllegalStateException if its serializer is currently unavailable
      */
-    public OutboundConverter(
-            MappingSpec spec,
-            TemplateContext templateContext,
-            LoopDetector loopDetector,
-            FormatLookup formats,
-            MappingStats stats)
+    public OutboundConverter(MappingSpec spec, ConversionContext context)
             throws InvalidExpressionException {
         this.realm = spec.match() == null ? "" : spec.match().realm();
-        this.templateContext = templateContext;
-        this.loopDetector = loopDetector;
-        this.stats = stats;
+        this.context = context;
         ConfigReader action = spec.reader("/action", spec.action());
         action.rejectUnknownKeys(List.of("type", "topic", "key", "value", "headers", OPTIONS));
-        var expressions = new ExpressionCompiler(templateContext.variables(), Set.of(EVENT));
+        var expressions = new ExpressionCompiler(context.templates().variables(), Set.of(EVENT));
         filter = spec.filter() == null ? null : expressions.compile(spec.filter(), "/filter");
         topic =
                 action.has("topic")
                         ? expressions.compile(action.getString("topic"), "/action/topic")
                         : null;
         key = expressions.compile(action.value("key"), "/action/key");
-        value =
-                expressions.compile(
-                        action.has("value") ? action.value("value") : "{{event}}", "/action/value");
+        Object valueTemplate = action.has("value") ? action.value("value") : "{{event}}";
+        value = expressions.compile(valueTemplate, "/action/value");
         headers = expressions.compile(action.getSection("headers").asMap(), "/action/headers");
         ConfigReader options = action.getSection(OPTIONS);
-        encoding =
-                PayloadEncoding.forName(
-                        options.getChoice(ENCODING, PayloadEncoding.NAMES), formats);
+        String encodingName = options.getChoice(ENCODING, PayloadEncoding.NAMES);
+        encoding = PayloadEncoding.forName(encodingName, context.formats());
         dynamicOptions = splitOptions(options.asMap(), expressions);
     }
 
@@ -111,36 +98,33 @@ public final class OutboundConverter {
     }
 
     /** Converts an event, or returns {@code null} if the filter or loop detection discards it. */
-    public @Nullable BridgeRecord convert(Outbox.Entry entry) throws ConversionException {
-        return convert(entry.id(), entry.event());
-    }
-
     public @Nullable BridgeRecord convert(String id, QueuedEvent event) throws ConversionException {
-        Map<String, Object> context = Map.of(EVENT, templateFields(event));
+        Map<String, Object> scope = Map.of(EVENT, templateFields(event));
         try {
-            if (filter != null && !PayloadEncoding.isTruthy(filter.evaluate(context))) {
-                stats.filtered.increment();
+            if (filter != null && !PayloadEncoding.isTruthy(filter.evaluate(scope))) {
+                context.stats().filtered.increment();
                 return null;
             }
             String targetTopic =
                     topic == null
-                            ? templateContext.uriToTopic().apply(Uri.of(event.topic()))
-                            : PayloadEncoding.Text.stringify(topic.evaluate(context));
-            if (loopDetector.isLoop(event.details(), targetTopic)) {
-                stats.looped.increment();
+                            ? context.templates().uriToTopic().apply(Uri.of(event.topic()))
+                            : PayloadEncoding.Text.stringify(topic.evaluate(scope));
+            if (context.loopDetector().isLoop(event.details(), targetTopic)) {
+                context.stats().looped.increment();
                 return null;
             }
-            Object keyValue = key.evaluate(context);
+            Object keyValue = key.evaluate(scope);
+            Map<String, String> headerValues = toHeaders(headers.evaluate(scope));
             return new BridgeRecord(
                     id,
                     targetTopic,
                     keyValue == null ? null : PayloadEncoding.Text.stringify(keyValue),
-                    loopDetector.outboundHeaders(
-                            event.details(), toHeaders(headers.evaluate(context)), targetTopic),
-                    encoding.write(value.evaluate(context)),
+                    context.loopDetector()
+                            .outboundHeaders(event.details(), headerValues, targetTopic),
+                    encoding.write(value.evaluate(scope)),
                     encoding.contentType(),
                     event.timestamp(),
-                    toDict(dynamicOptions.evaluate(context)));
+                    toDict(dynamicOptions.evaluate(scope)));
         } catch (EvaluationException e) {
             throw new ConversionException(e.pointer() + ": " + e.getMessage());
         } catch (ConnectorException e) {
@@ -152,23 +136,13 @@ public final class OutboundConverter {
     }
 
     private static Map<String, String> toHeaders(@Nullable Object headers) {
-        if (!(headers instanceof Map<?, ?> map) || map.isEmpty()) {
-            return Map.of();
-        }
-        var result = new LinkedHashMap<String, String>();
-        map.forEach(
-                (name, text) ->
-                        result.put(String.valueOf(name), PayloadEncoding.Text.stringify(text)));
-        return result;
+        return headers instanceof Map<?, ?> map && !map.isEmpty()
+                ? JsonValues.toMap(map, PayloadEncoding.Text::stringify)
+                : Map.of();
     }
 
-    private static Dict toDict(@Nullable Object dynamicOptions) {
-        if (!(dynamicOptions instanceof Map<?, ?> map) || map.isEmpty()) {
-            return Dict.EMPTY;
-        }
-        var options = new LinkedHashMap<String, Object>();
-        map.forEach((name, item) -> options.put(String.valueOf(name), item));
-        return Dict.of(options);
+    private static Dict toDict(@Nullable Object options) {
+        return options instanceof Map<?, ?> map && !map.isEmpty() ? Dict.copyOf(map) : Dict.EMPTY;
     }
 
     /** Returns the value of the {@code event} template variable. */

@@ -41,15 +41,7 @@ public interface PayloadEncoding {
         return switch (name) {
             case "string" -> new Text();
             case "raw" -> new Raw();
-            default ->
-                    new Document(
-                            formats.find(name)
-                                    .orElseThrow(
-                                            () ->
-                                                    new IllegalStateException(
-                                                            "serializer "
-                                                                    + name
-                                                                    + " is unavailable")));
+            default -> new Document(formats.require(name, IllegalStateException::new));
         };
     }
 

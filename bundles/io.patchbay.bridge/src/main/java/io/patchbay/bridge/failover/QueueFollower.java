@@ -11,45 +11,27 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
  * The follower side of queue replication. Stores replicas of other nodes' queues and transfers
  * their events to the local queues when those nodes fail. Confined to the {@link QueueReplicator}
  * loop.
+ *
+ * @param failoverTargets looks up a local mapping by name
+ * @param failoverTimeout how long a node must be unreachable before its queue is taken over
  */
-final class QueueFollower {
+record QueueFollower(
+        QueueReplicaStore replicas,
+        QueuePeers peers,
+        Function<String, Optional<FailoverTarget>> failoverTargets,
+        QueuedEventCodec codec,
+        Duration failoverTimeout,
+        EventLoopExecutor loop) {
     private static final Logger LOG = LoggerFactory.getLogger(QueueFollower.class);
 
     private static final int TRANSFER_BATCH_BYTES = 1 << 20;
-
-    private final QueueReplicaStore replicas;
-    private final QueuePeers peers;
-    private final Function<String, Optional<FailoverTarget>> failoverTargets;
-    private final QueuedEventCodec codec;
-    private final Duration failoverTimeout;
-    private final EventLoopExecutor loop;
-
-    /**
-     * Creates a follower.
-     *
-     * @param failoverTargets looks up a local mapping by name
-     * @param failoverTimeout how long a node must be unreachable before its queue is taken over
-     */
-    QueueFollower(
-            QueueReplicaStore replicas,
-            QueuePeers peers,
-            Function<String, Optional<FailoverTarget>> failoverTargets,
-            QueuedEventCodec codec,
-            Duration failoverTimeout,
-            EventLoopExecutor loop) {
-        this.replicas = replicas;
-        this.peers = peers;
-        this.failoverTargets = failoverTargets;
-        this.codec = codec;
-        this.failoverTimeout = failoverTimeout;
-        this.loop = loop;
-    }
 
     /** Reports to a newly connected node how much of its queues was taken over. */
     void onPeerConnected(QueuePeer peer) {
@@ -145,10 +127,9 @@ final class QueueFollower {
     }
 
     private boolean isFailoverDue(QueueReplica replica) {
-        return replica.isOrphan
-                || (!peers.isReachable(replica.queue.node())
-                        && loop.nanoTime() - replica.leaderLastSeenNanos
-                                > failoverTimeout.toNanos());
+        long unseenNanos = loop.nanoTime() - replica.leaderLastSeenNanos;
+        boolean isTimedOut = unseenNanos > failoverTimeout.toNanos();
+        return replica.isOrphan || (isTimedOut && !peers.isReachable(replica.queue.node()));
     }
 
     /** Transfers the next batch of unacknowledged events to the local queue if failover is due. */
@@ -163,12 +144,8 @@ final class QueueFollower {
                 acknowledge(replica, batch);
             } else {
                 replica.isTransferring = true;
-                failoverTarget
-                        .takeOver(batch.events())
-                        .whenComplete(
-                                (ignored, failure) ->
-                                        loop.execute(
-                                                () -> onBatchTransferred(replica, batch, failure)));
+                CompletionStage<Void> stored = failoverTarget.takeOver(batch.events());
+                stored.whenCompleteAsync((done, e) -> onBatchTransferred(replica, batch, e), loop);
             }
         } catch (IOException e) {
             deferTransfer(replica, e);
@@ -197,10 +174,7 @@ final class QueueFollower {
     /** Logs the first failure of a transfer. The next periodic check retries it. */
     private static void deferTransfer(QueueReplica replica, Throwable cause) {
         if (!replica.hasTransferFailed) {
-            LOG.warn(
-                    "Failed to take over the events of queue {}: {}; retrying",
-                    replica.queue,
-                    cause.toString());
+            LOG.warn("Failed to take over {}: {}; retrying", replica.queue, cause.toString());
         }
         replica.hasTransferFailed = true;
     }

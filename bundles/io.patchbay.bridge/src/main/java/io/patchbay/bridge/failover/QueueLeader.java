@@ -3,6 +3,7 @@ package io.patchbay.bridge.failover;
 import io.patchbay.api.cluster.Node;
 import io.patchbay.api.cluster.RendezvousHash;
 import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.bridge.failover.QueueReplicationMessage.Records;
 import io.patchbay.bridge.queue.DurableOutbox;
 import io.patchbay.bridge.queue.JournalReader;
 import io.patchbay.bridge.queue.JournalRecord;
@@ -36,8 +37,8 @@ final class QueueLeader {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueueLeader.class);
 
-    private final String mapping;
-    private final DurableOutbox outbox;
+    final String mapping;
+    final DurableOutbox outbox;
     private final QueuePeers peers;
 
     /** Persists the name of the last follower across restarts. */
@@ -78,7 +79,7 @@ final class QueueLeader {
     private final Queue<Waiter> waiters = new ConcurrentLinkedQueue<>();
 
     /** A future that completes when the queue is replicated up to a position. */
-    private record Waiter(long onQueueClosed, CompletableFuture<Void> done) {}
+    private record Waiter(long position, CompletableFuture<Void> done) {}
 
     QueueLeader(
             String mapping,
@@ -121,11 +122,12 @@ final class QueueLeader {
 
     /** Returns the number of unacknowledged bytes that exist only on this node. Thread-safe. */
     long unreplicatedBytes() {
-        long acknowledgedPosition = outbox.acknowledgedPosition();
-        return outbox.end()
-                - (follower == null
-                        ? acknowledgedPosition
-                        : Math.max(replicatedPosition, acknowledgedPosition));
+        return outbox.end() - (follower == null ? outbox.acknowledgedPosition() : safePosition());
+    }
+
+    /** Returns the position before which all events are replicated or acknowledged. */
+    private long safePosition() {
+        return Math.max(replicatedPosition, outbox.acknowledgedPosition());
     }
 
     private QueueId queueId() {
@@ -143,15 +145,9 @@ final class QueueLeader {
     }
 
     private void completeWaiters() {
-        long safePosition =
-                follower == null
-                        ? Long.MAX_VALUE
-                        : Math.max(replicatedPosition, outbox.acknowledgedPosition());
-        for (Waiter next = waiters.peek();
-                next != null && next.onQueueClosed() <= safePosition;
-                next = waiters.peek()) {
-            waiters.remove();
-            next.done().complete(null);
+        long safePosition = follower == null ? Long.MAX_VALUE : safePosition();
+        while (!waiters.isEmpty() && waiters.element().position() <= safePosition) {
+            waiters.remove().done().complete(null);
         }
     }
 
@@ -172,14 +168,12 @@ final class QueueLeader {
         }
         long acknowledgedPosition = outbox.acknowledgedPosition();
         long from = Math.max(replicatedPosition, acknowledgedPosition);
-        boolean isInitialProbe =
-                sentAckPosition < 0; // first query the follower's existing position
+        // The first message only queries the follower's existing position.
+        boolean isInitialProbe = sentAckPosition < 0;
         List<JournalRecord> records =
                 isInitialProbe ? List.of() : readBatch(from, current.maxMessageBytes());
         if (!records.isEmpty() || acknowledgedPosition != sentAckPosition) {
-            current.send(
-                    new QueueReplicationMessage.Records(
-                            queueId(), acknowledgedPosition, from, records));
+            current.send(new Records(queueId(), acknowledgedPosition, from, records));
             isInFlight = true;
             sentAckPosition = acknowledgedPosition;
             expectedPosition = records.isEmpty() ? from : records.getLast().end();
@@ -196,10 +190,7 @@ final class QueueLeader {
                 peers.all().stream()
                         .filter(peer -> peer.follows(mapping))
                         .map(QueuePeer::node)
-                        .filter(
-                                node ->
-                                        !isAwaitingFollower()
-                                                || node.name().equals(awaitedFollower))
+                        .filter(this::isEligible)
                         .toList();
         QueuePeer chosen =
                 RendezvousHash.of(candidates, mapping + " of " + peers.localNodeName())
@@ -213,6 +204,10 @@ final class QueueLeader {
             readFrom(0);
         }
         return chosen;
+    }
+
+    private boolean isEligible(Node node) {
+        return !isAwaitingFollower() || node.name().equals(awaitedFollower);
     }
 
     private void readFrom(long position) throws IOException {
@@ -285,7 +280,7 @@ final class QueueLeader {
         } else {
             readFrom(progress.end());
         }
-        if (Math.max(replicatedPosition, outbox.acknowledgedPosition()) >= catchUpPosition) {
+        if (safePosition() >= catchUpPosition) {
             releaseStaleReplicas(peer);
         }
     }
@@ -317,8 +312,7 @@ final class QueueLeader {
             last.release(queueId(), true);
         } else if (last != null) {
             last.send(
-                    new QueueReplicationMessage.Records(
-                            queueId(), acknowledgedPosition, acknowledgedPosition, List.of()));
+                    new Records(queueId(), acknowledgedPosition, acknowledgedPosition, List.of()));
         }
         follower = null;
         completeWaiters();
@@ -326,9 +320,8 @@ final class QueueLeader {
     }
 
     private void closeReader() throws IOException {
-        JournalReader source = reader;
-        if (source != null) {
-            source.close();
+        if (reader != null) {
+            reader.close();
         }
     }
 }

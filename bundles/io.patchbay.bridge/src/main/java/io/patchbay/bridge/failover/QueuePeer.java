@@ -24,19 +24,9 @@ final class QueuePeer implements ConnectionHandler {
     /** The amount of unsent data at which replication to this peer pauses. */
     private static final long MAX_UNSENT_BYTES = 8L << 20;
 
-    /** Channel callbacks, invoked on the channel's event loop. */
-    interface Listener {
-        void onMessage(QueuePeer peer, QueueReplicationMessage message);
-
-        /** Signals that the channel is writable again. */
-        void onDrained();
-
-        void onClosed(QueuePeer peer);
-    }
-
     private final Connection connection;
     private final Node node;
-    private final Listener listener;
+    private final QueueReplicator replicator;
     private final Set<QueueId> replicaIds = new HashSet<>();
     private Set<String> mappings = Set.of();
 
@@ -45,10 +35,10 @@ final class QueuePeer implements ConnectionHandler {
 
     private volatile long channelPendingBytes;
 
-    QueuePeer(Connection connection, Node node, Listener listener) {
+    QueuePeer(Connection connection, Node node, QueueReplicator replicator) {
         this.connection = connection;
         this.node = node;
-        this.listener = listener;
+        this.replicator = replicator;
     }
 
     Node node() {
@@ -105,7 +95,7 @@ final class QueuePeer implements ConnectionHandler {
     public void receive(byte[] data, int offset, int length) {
         try {
             QueueReplicationMessage.decode(data, offset, length)
-                    .ifPresent(message -> listener.onMessage(this, message));
+                    .ifPresent(message -> replicator.onPeerMessage(this, message));
         } catch (IllegalArgumentException e) {
             LOG.warn(
                     "Malformed queue replication message from node {}: {}; closing the channel",
@@ -121,7 +111,7 @@ final class QueuePeer implements ConnectionHandler {
     @Override
     public void drained() {
         channelPendingBytes = 0;
-        listener.onDrained();
+        replicator.schedulePush();
     }
 
     @Override
@@ -131,6 +121,6 @@ final class QueuePeer implements ConnectionHandler {
 
     @Override
     public void closed() {
-        listener.onClosed(this);
+        replicator.onPeerClosed(this);
     }
 }

@@ -1,12 +1,14 @@
 package io.patchbay.bridge.failover;
 
 import io.patchbay.api.cluster.Cluster;
+import io.patchbay.api.cluster.Node;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The peers available for queue replication. Thread-safe. */
@@ -37,10 +39,9 @@ final class QueuePeers {
     /** Returns whether the node has an open channel or is a reachable cluster member. */
     boolean isReachable(String node) {
         Cluster current = cluster;
+        Set<Node> members = current == null ? Set.of() : current.reachableNodes();
         return connected.containsKey(node)
-                || (current != null
-                        && current.reachableNodes().stream()
-                                .anyMatch(it -> it.name().equals(node)));
+                || members.stream().map(Node::name).anyMatch(node::equals);
     }
 
     /**

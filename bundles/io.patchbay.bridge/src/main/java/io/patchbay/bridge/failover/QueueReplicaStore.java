@@ -54,7 +54,8 @@ final class QueueReplicaStore implements AutoCloseable {
         try (Stream<Path> files = Files.list(directory)) {
             return files.toList();
         } catch (IOException e) {
-            LOG.error("Failed to list replica directory {}", directory, e);
+            LOG.error(
+                    "Failed to list the bridge queue replicas in {}; ignoring them", directory, e);
             return List.of();
         }
     }
@@ -78,9 +79,8 @@ final class QueueReplicaStore implements AutoCloseable {
     QueueReplica open(QueueId queue, long now) throws IOException {
         QueueReplica replica = replicas.get(queue);
         if (replica == null) {
-            replica =
-                    new QueueReplica(
-                            queue, new OutboxReplica(directoryOf(queue), queue.journalId()), now);
+            var outbox = new OutboxReplica(directoryOf(queue), queue.journalId());
+            replica = new QueueReplica(queue, outbox, now);
             replicas.put(queue, replica);
         }
         return replica;

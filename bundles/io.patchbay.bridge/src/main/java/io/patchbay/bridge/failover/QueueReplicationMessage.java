@@ -8,6 +8,8 @@ import static io.patchbay.support.binary.LengthPrefixed.writeString;
 import io.patchbay.bridge.queue.JournalRecord;
 import io.patchbay.wamp.format.ByteSink;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -97,19 +99,20 @@ sealed interface QueueReplicationMessage {
     static Optional<QueueReplicationMessage> decode(byte[] data, int offset, int length) {
         var buffer = ByteBuffer.wrap(data, offset, length);
         try {
-            return Optional.ofNullable(
-                    switch (buffer.get()) {
-                        case 1 -> readMappings(buffer);
-                        case 2 -> readRecords(buffer);
-                        case 3 ->
-                                new Progress(
-                                        readQueueId(buffer), buffer.getLong(), buffer.getLong());
-                        case 4 -> new Release(readQueueId(buffer), buffer.get() != 0);
-                        default -> null;
-                    });
+            return Optional.ofNullable(read(buffer));
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("truncated message", e);
         }
+    }
+
+    private static @Nullable QueueReplicationMessage read(ByteBuffer buffer) {
+        return switch (buffer.get()) {
+            case 1 -> readMappings(buffer);
+            case 2 -> readRecords(buffer);
+            case 3 -> new Progress(readQueueId(buffer), buffer.getLong(), buffer.getLong());
+            case 4 -> new Release(readQueueId(buffer), buffer.get() != 0);
+            default -> null;
+        };
     }
 
     private static Mappings readMappings(ByteBuffer buffer) {

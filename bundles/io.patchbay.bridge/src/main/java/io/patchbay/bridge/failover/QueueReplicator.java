@@ -42,7 +42,7 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
 
     private final EventLoopExecutor loop;
     private final QueuePeers peers = new QueuePeers();
-    private final Map<String, LocalQueue> localQueues = new ConcurrentHashMap<>();
+    private final Map<String, ReplicationHandle> localQueues = new ConcurrentHashMap<>();
     private final QueueReplicaStore replicas;
     private final QueueFollower follower;
     private final boolean isEnabled;
@@ -52,19 +52,43 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
     private final Set<String> failedMappings = new HashSet<>();
 
     /** The replication of an open local queue. Thread-safe. */
-    public interface ReplicationHandle extends AutoCloseable {
+    public final class ReplicationHandle implements AutoCloseable {
+        private final QueueLeader leader;
+        private final FailoverTarget failoverTarget;
+
+        private ReplicationHandle(QueueLeader leader, FailoverTarget failoverTarget) {
+            this.leader = leader;
+            this.failoverTarget = failoverTarget;
+        }
+
         /** Returns whether the previous follower has yet to report which events it took over. */
-        boolean isAwaitingFollower();
+        public boolean isAwaitingFollower() {
+            return isEnabled && leader.isAwaitingFollower();
+        }
 
         /**
          * Returns a stage that completes when the queued events are replicated or no follower is
          * available.
          */
-        CompletionStage<Void> whenReplicated();
+        public CompletionStage<Void> whenReplicated() {
+            if (!isEnabled || peers.isEmpty()) {
+                return CompletableFuture.completedFuture(null);
+            }
+            CompletionStage<Void> replicated = leader.whenReplicated();
+            execute(leader::push);
+            return replicated;
+        }
 
         /** Stops replication. Must be called before the queue is closed. */
         @Override
-        void close();
+        public void close() {
+            if (localQueues.remove(leader.mapping, this)) {
+                long acknowledgedPosition = leader.outbox.acknowledgedPosition();
+                boolean isEmpty = leader.outbox.size() == 0;
+                execute(() -> leader.onQueueClosed(acknowledgedPosition, isEmpty));
+                advertiseMappings();
+            }
+        }
     }
 
     /**
@@ -76,8 +100,6 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
      */
     public record ReplicationStatus(
             String follower, long unreplicatedBytes, Map<String, Long> replicaBytes) {}
-
-    private record LocalQueue(QueueLeader leader, FailoverTarget failoverTarget) {}
 
     /**
      * Opens the existing replicas.
@@ -95,18 +117,14 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
         this.loop = loop;
         this.isEnabled = !failoverTimeout.isZero();
         this.replicas = new QueueReplicaStore(directory, loop.nanoTime());
+        var codec = new QueuedEventCodec(formats);
         this.follower =
                 new QueueFollower(
-                        replicas,
-                        peers,
-                        this::findFailoverTarget,
-                        new QueuedEventCodec(formats),
-                        failoverTimeout,
-                        loop);
+                        replicas, peers, this::findFailoverTarget, codec, failoverTimeout, loop);
     }
 
     private Optional<FailoverTarget> findFailoverTarget(String mapping) {
-        return Optional.ofNullable(localQueues.get(mapping)).map(LocalQueue::failoverTarget);
+        return Optional.ofNullable(localQueues.get(mapping)).map(queue -> queue.failoverTarget);
     }
 
     /** Sets the cluster that this router has joined. */
@@ -127,39 +145,14 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
             String mapping, DurableOutbox outbox, Path directory, FailoverTarget failoverTarget)
             throws IOException {
         var leader = new QueueLeader(mapping, outbox, directory.resolve("follower"), peers, loop);
-        var localQueue = new LocalQueue(leader, failoverTarget);
+        var localQueue = new ReplicationHandle(leader, failoverTarget);
         if (isEnabled) {
             localQueues.put(mapping, localQueue);
             outbox.setListener(this::schedulePush);
             advertiseMappings();
             schedulePush();
         }
-        return new ReplicationHandle() {
-            @Override
-            public boolean isAwaitingFollower() {
-                return isEnabled && leader.isAwaitingFollower();
-            }
-
-            @Override
-            public CompletionStage<Void> whenReplicated() {
-                if (!isEnabled || peers.isEmpty()) {
-                    return CompletableFuture.completedFuture(null);
-                }
-                CompletionStage<Void> replicated = leader.whenReplicated();
-                loop.execute(() -> push(localQueue));
-                return replicated;
-            }
-
-            @Override
-            public void close() {
-                if (localQueues.remove(mapping, localQueue)) {
-                    long acknowledgedPosition = outbox.acknowledgedPosition();
-                    boolean isEmpty = outbox.size() == 0;
-                    execute(() -> leader.onQueueClosed(acknowledgedPosition, isEmpty));
-                    advertiseMappings();
-                }
-            }
-        };
+        return localQueue;
     }
 
     /** A task that performs blocking file I/O. */
@@ -175,7 +168,7 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
         try {
             task.run();
         } catch (IOException | RuntimeException e) {
-            LOG.error("Queue replication failed", e);
+            LOG.error("A bridge queue replication task failed; replication continues", e);
         }
     }
 
@@ -192,7 +185,7 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
         return new QueueReplicationMessage.Mappings(names);
     }
 
-    private void schedulePush() {
+    void schedulePush() {
         if (!peers.isEmpty() && isPushScheduled.compareAndSet(false, true)) {
             loop.schedule(this::push, PUSH_DELAY);
         }
@@ -203,7 +196,7 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
         localQueues.values().forEach(QueueReplicator::push);
     }
 
-    private static void push(LocalQueue queue) {
+    private static void push(ReplicationHandle queue) {
         runLoggingErrors(queue.leader::push);
     }
 
@@ -222,7 +215,7 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
 
     @Override
     public ConnectionHandler open(Connection channel, Node node, int index) {
-        var peer = new QueuePeer(channel, node, new PeerListener());
+        var peer = new QueuePeer(channel, node, this);
         loop.execute(
                 () -> {
                     peers.add(peer);
@@ -232,27 +225,19 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
         return peer;
     }
 
-    /** Dispatches channel callbacks to the replicator loop. */
-    private final class PeerListener implements QueuePeer.Listener {
-        @Override
-        public void onMessage(QueuePeer peer, QueueReplicationMessage message) {
-            execute(() -> handle(peer, message));
-        }
+    /** Called on the channel's event loop. */
+    void onPeerMessage(QueuePeer peer, QueueReplicationMessage message) {
+        execute(() -> handle(peer, message));
+    }
 
-        @Override
-        public void onDrained() {
-            schedulePush();
-        }
-
-        @Override
-        public void onClosed(QueuePeer peer) {
-            loop.execute(
-                    () -> {
-                        peers.remove(peer);
-                        peer.follows(Set.of());
-                        push();
-                    });
-        }
+    /** Called on the channel's event loop. */
+    void onPeerClosed(QueuePeer peer) {
+        loop.execute(
+                () -> {
+                    peers.remove(peer);
+                    peer.follows(Set.of());
+                    push();
+                });
     }
 
     private void handle(QueuePeer peer, QueueReplicationMessage message) throws IOException {
@@ -276,7 +261,7 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
 
     private void handle(QueuePeer peer, QueueReplicationMessage.Progress progress)
             throws IOException {
-        LocalQueue queue = localQueues.get(progress.queue().mapping());
+        ReplicationHandle queue = localQueues.get(progress.queue().mapping());
         if (queue != null) {
             queue.leader.onProgress(peer, progress);
             push(queue);
@@ -307,7 +292,7 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
     }
 
     public ReplicationStatus status(String mapping) {
-        LocalQueue queue = localQueues.get(mapping);
+        ReplicationHandle queue = localQueues.get(mapping);
         var replicaBytes = new TreeMap<String, Long>();
         for (QueueReplica replica : replicas.all()) {
             if (replica.queue.mapping().equals(mapping)) {

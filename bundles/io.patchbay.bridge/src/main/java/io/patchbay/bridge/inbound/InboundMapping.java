@@ -5,9 +5,6 @@ import io.patchbay.api.bridge.Source;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.convert.BridgeRecordCodec;
 import io.patchbay.bridge.convert.InboundConverter;
-import io.patchbay.bridge.convert.LoopDetector;
-import io.patchbay.bridge.convert.PayloadEncoding;
-import io.patchbay.bridge.convert.TemplateContext;
 import io.patchbay.bridge.mapping.BridgeContext;
 import io.patchbay.bridge.mapping.ConnectionSupervisor;
 import io.patchbay.bridge.mapping.RealmSessionTracker;
@@ -25,17 +22,17 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** A mapping that publishes broker records to a realm, for the shards assigned to this node. */
 public final class InboundMapping extends RunningMapping {
     private static final Logger LOG = LoggerFactory.getLogger(InboundMapping.class);
-    private static final String ENCODING = "encoding";
     private static final long CLOSE_POLL_NANOS = 100_000_000;
 
     private final Runnable assignmentListener = this::onAssignmentChanged;
@@ -97,61 +94,49 @@ public final class InboundMapping extends RunningMapping {
 
     /** Returns the shards assigned to this node. */
     private List<Integer> assignedShards() {
-        var assigned = new ArrayList<Integer>();
-        for (int shard = 0; shard < spec().shards(); shard++) {
-            if (context.shardAssignment().isLocalOwner(spec().name(), shard)) {
-                assigned.add(shard);
-            }
-        }
-        return assigned;
+        IntPredicate isLocal =
+                shard -> context.shardAssignment().isLocalOwner(spec().name(), shard);
+        return IntStream.range(0, spec().shards()).filter(isLocal).boxed().toList();
     }
 
     @Override
     protected void processConnection(SupervisedConnection connection) throws Exception {
-        var sourceOptions = new LinkedHashMap<>(Objects.requireNonNull(spec().from()));
-        String encoding = ConfigReader.of(sourceOptions).getChoice(ENCODING, PayloadEncoding.NAMES);
-        sourceOptions.remove(ENCODING);
-        var templateContext = TemplateContext.of(connection, context.broker());
-        var loopDetector = new LoopDetector(context.origin(), spec().link());
-        var converter =
-                new InboundConverter(
-                        spec(), encoding, templateContext, loopDetector, context.formats(), stats);
+        var converter = new InboundConverter(spec(), conversionContext(connection));
         try (var sessionTracker = new RealmSessionTracker(context.sessions(), converter.realm())) {
             while (canUseLink()) {
-                List<Integer> shards = assignedShards();
-                consume(connection, sourceOptions, converter, sessionTracker, shards);
+                consume(connection, () -> newPublisher(converter, sessionTracker));
             }
         }
     }
 
-    /** Consumes the given shards until the assignment changes or the link closes. */
+    private InboundPublisher newPublisher(InboundConverter converter, RealmSessionTracker tracker) {
+        return new InboundPublisher(
+                converter,
+                tracker,
+                spec().delivery(),
+                stats,
+                deadLetters,
+                context.isRoutingReady());
+    }
+
+    /** Consumes the assigned shards until the assignment changes or the link closes. */
     private void consume(
-            SupervisedConnection connection,
-            Map<String, Object> sourceOptions,
-            InboundConverter converter,
-            RealmSessionTracker sessionTracker,
-            List<Integer> shards)
+            SupervisedConnection connection, Supplier<InboundPublisher> publisherFactory)
             throws Exception {
+        List<Integer> shards = assignedShards();
         hasRevokedShards = false;
         activeShards = shards;
         var publishers = new ArrayList<InboundPublisher>();
         var sources = new ArrayList<Source>();
         try {
             for (Integer shard : shards) {
-                var publisher =
-                        new InboundPublisher(
-                                converter,
-                                sessionTracker,
-                                deliveryPolicy(),
-                                stats,
-                                deadLetters,
-                                context.isRoutingReady());
+                InboundPublisher publisher = publisherFactory.get();
                 publishers.add(publisher);
                 activePublishers = List.copyOf(publishers);
                 if (!canUseLink()) {
                     return; // a concurrent closePublishers() may have missed this publisher
                 }
-                ConfigReader options = spec().reader("/from", sourceOptions);
+                ConfigReader options = spec().sourceOptions();
                 Source source = connection.openSource(this, shard, options, publisher);
                 sources.add(source);
                 publisher.setSource(source);
@@ -164,11 +149,7 @@ public final class InboundMapping extends RunningMapping {
                 link.awaitSignal(1_000_000_000);
             }
         } finally {
-            boolean wasInterrupted = Thread.interrupted(); // clear the flag for cleanup
-            LOG.debug(
-                    "Mapping {}: stopping sources (interrupted: {})",
-                    spec().name(),
-                    wasInterrupted);
+            clearInterrupt();
             activeSources = List.of();
             publishers.forEach(InboundPublisher::close);
             publishers.forEach(InboundPublisher::awaitSettled);

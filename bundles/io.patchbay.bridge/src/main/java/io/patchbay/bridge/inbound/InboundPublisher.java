@@ -157,12 +157,11 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
      * synchronously.
      */
     private void drain(KeyedSendQueue.Key key, KeyedQueue queue) {
-        for (PendingRecord next = claimNext(key, queue);
-                next != null;
-                next = claimNext(key, queue)) {
+        PendingRecord next;
+        while ((next = claimNext(key, queue)) != null) {
             Throwable failure = queue.failure;
             if (failure == null) {
-                publish(next.record(), 1, next.done());
+                publish(next, 1);
             } else {
                 next.done().completeExceptionally(failure);
             }
@@ -190,7 +189,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     public CompletionStage<Void> deadLetter(BridgeRecord record, String cause) {
         stats.received.increment();
         var done = new CompletableFuture<Void>();
-        deadLetter(record, cause, done);
+        deadLetter(new PendingRecord(record, done), cause);
         return done;
     }
 
@@ -206,11 +205,8 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
             if (request == null) {
                 return CompletableFuture.completedStage(null);
             }
-            LocalSession session =
-                    sessionTracker
-                            .session()
-                            .orElseThrow(() -> new IOException(missingRealmMessage()));
-            return request.send(session)
+            Optional<LocalSession> session = sessionTracker.session();
+            return request.send(session.orElseThrow(() -> new IOException(missingRealmMessage())))
                     .toCompletableFuture()
                     .orTimeout(REPLAY_TIMEOUT_S, TimeUnit.SECONDS);
         } catch (ConversionException | IOException e) {
@@ -231,78 +227,72 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
 
     /** Pauses or resumes the source. The caller must hold this object's lock. */
     private void updateBackPressure() {
-        if (source != null && !isPaused && (isClosed || pendingCount >= MAX_PENDING_RECORDS)) {
-            isPaused = true;
-            source.pause();
-        } else if (source != null
-                && isPaused
-                && !isClosed
-                && pendingCount <= MAX_PENDING_RECORDS / 2) {
-            isPaused = false;
-            source.resume();
+        int limit = isPaused ? MAX_PENDING_RECORDS / 2 + 1 : MAX_PENDING_RECORDS;
+        boolean shouldPause = isClosed || pendingCount >= limit;
+        if (source != null && shouldPause != isPaused) {
+            isPaused = shouldPause;
+            if (shouldPause) {
+                source.pause();
+            } else {
+                source.resume();
+            }
         }
     }
 
-    private void publish(BridgeRecord record, int attempt, CompletableFuture<Void> done) {
+    private void publish(PendingRecord pending, int attempt) {
         if (isDrainExpired()) {
-            done.completeExceptionally(stopped());
+            pending.done.completeExceptionally(stopped());
             return;
         }
         if (!isRoutingReady.getAsBoolean()) {
-            schedule(READY_POLL_NANOS, done, () -> publish(record, attempt, done));
+            schedule(READY_POLL_NANOS, pending.done, () -> publish(pending, attempt));
             return;
         }
         InboundConverter.Request request;
         try {
-            request = convert(record);
+            request = convert(pending.record);
         } catch (ConversionException e) {
-            deadLetter(record, String.valueOf(e.getMessage()), done);
+            deadLetter(pending, String.valueOf(e.getMessage()));
             return;
         }
         Optional<LocalSession> session = sessionTracker.session();
         if (request == null) {
-            done.complete(null);
+            pending.done.complete(null);
         } else if (session.isEmpty()) {
-            handleRetriableFailure(record, attempt, missingRealmMessage(), done);
+            handleRetriableFailure(pending, attempt, missingRealmMessage());
         } else {
             request.send(session.get())
-                    .whenComplete(
-                            (result, failure) -> handleResult(record, attempt, failure, done));
+                    .whenComplete((result, e) -> handleResult(pending, attempt, e));
         }
     }
 
-    private void handleResult(
-            BridgeRecord record,
-            int attempt,
-            @Nullable Throwable failure,
-            CompletableFuture<Void> done) {
+    private void handleResult(PendingRecord pending, int attempt, @Nullable Throwable failure) {
         if (failure == null) {
             stats.delivered.increment();
             stats.clearOngoingError();
-            done.complete(null);
+            pending.done.complete(null);
             return;
         }
         Throwable cause = ErrorMessages.unwrap(failure);
         String message = ErrorMessages.describe(cause);
         if (cause instanceof WampException wampException
                 && PERMANENT_ERRORS.contains(wampException.error())) {
-            deadLetter(record, message, done);
+            deadLetter(pending, message);
         } else {
-            handleRetriableFailure(record, attempt, message, done);
+            handleRetriableFailure(pending, attempt, message);
         }
     }
 
-    private void handleRetriableFailure(
-            BridgeRecord record, int attempt, String cause, CompletableFuture<Void> done) {
+    private void handleRetriableFailure(PendingRecord pending, int attempt, String cause) {
         if (!policy.isAtLeastOnce()) {
             stats.recordError(cause);
             stats.droppedAtMostOnce.increment();
-            done.complete(null);
+            pending.done.complete(null);
         } else if (policy.retryLimit() > 0 && attempt > policy.retryLimit()) {
-            deadLetter(record, "failed after " + attempt + " attempts: " + cause, done);
+            deadLetter(pending, "failed after " + attempt + " attempts: " + cause);
         } else {
             stats.recordRetry(cause);
-            scheduleRetry(attempt, done, () -> publish(record, attempt + 1, done));
+            scheduleRetry(attempt, pending.done, () -> publish(pending, attempt + 1));
         }
     }
 
@@ -349,11 +339,11 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         return isClosed;
     }
 
-    private void deadLetter(BridgeRecord record, String cause, CompletableFuture<Void> done) {
+    private void deadLetter(PendingRecord pending, String cause) {
         stats.failed.increment();
         stats.recordError(cause);
-        byte[] content = BridgeRecordCodec.write(record);
-        storeDeadLetter(new DeadLetter(0, System.currentTimeMillis(), cause, content), 1, done);
+        byte[] content = BridgeRecordCodec.write(pending.record);
+        storeDeadLetter(DeadLetter.of(cause, content), 1, pending.done);
     }
 
     private void storeDeadLetter(DeadLetter deadLetter, int attempt, CompletableFuture<Void> done) {

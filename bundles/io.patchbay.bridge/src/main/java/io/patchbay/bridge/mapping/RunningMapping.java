@@ -1,11 +1,13 @@
 package io.patchbay.bridge.mapping;
 
 import io.patchbay.api.config.ConfigException;
+import io.patchbay.bridge.convert.ConversionContext;
+import io.patchbay.bridge.convert.LoopDetector;
+import io.patchbay.bridge.convert.TemplateContext;
 import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.queue.DeadLetterQueue;
 import io.patchbay.bridge.spec.MappingSpec;
-import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.expression.InvalidExpressionException;
@@ -57,10 +59,9 @@ public abstract class RunningMapping implements AutoCloseable {
         this.context = context;
         this.stats = stats;
         this.deadLetters =
-                new DeadLetterQueue(
-                        directory().resolve("dead-letters"), spec.delivery().maxDeadLetterBytes());
-        this.thread = new Thread(this::run, "bridge-" + spec.name());
-        thread.setDaemon(true);
+                new DeadLetterQueue(directory().resolve("dead-letters"), spec.maxDeadLetterBytes());
+        this.thread =
+                Thread.ofPlatform().name("bridge-" + spec.name()).daemon().unstarted(this::run);
     }
 
     public final void start() {
@@ -161,6 +162,13 @@ public abstract class RunningMapping implements AutoCloseable {
         return link.isOpen() && !shouldStop() && !spec.isPaused();
     }
 
+    /** Clears the thread's interrupt flag, which would make the cleanup fail. */
+    protected final void clearInterrupt() {
+        if (Thread.interrupted()) {
+            LOG.debug("Mapping {}: thread interrupted while stopping", spec.name());
+        }
+    }
+
     protected final void clearError() {
         currentError = "";
     }
@@ -185,13 +193,10 @@ public abstract class RunningMapping implements AutoCloseable {
         stats.recordError(cause);
     }
 
-    protected final DeliveryPolicy deliveryPolicy() {
-        MappingSpec.DeliverySettings delivery = spec.delivery();
-        return new DeliveryPolicy(
-                delivery.isAtLeastOnce(),
-                new Backoff(delivery.minBackoff(), delivery.maxBackoff()),
-                delivery.retryLimit(),
-                delivery.maxAge());
+    protected final ConversionContext conversionContext(SupervisedConnection connection) {
+        var templates = TemplateContext.of(connection, context.broker());
+        var loopDetector = new LoopDetector(context.origin(), spec.link());
+        return new ConversionContext(templates, loopDetector, context.formats(), stats);
     }
 
     /** Wakes the mapping thread after a state change. */
@@ -271,17 +276,7 @@ public abstract class RunningMapping implements AutoCloseable {
         status.put("failed", stats.failed.sum());
         status.put("filtered", stats.filtered.sum());
         status.put("looped", stats.looped.sum());
-        status.put(
-                "dropped",
-                Map.of(
-                        "full",
-                        stats.droppedFull.sum(),
-                        "expired",
-                        stats.droppedExpired.sum(),
-                        "at_most_once",
-                        stats.droppedAtMostOnce.sum(),
-                        "dead_letter_overflow",
-                        deadLetters.dropped()));
+        status.put("dropped", dropCounts());
         status.put("dead_letters", (long) deadLetters.size());
         status.put("queued", depth.size());
         status.put("queued_bytes", depth.bytes());
@@ -296,6 +291,15 @@ public abstract class RunningMapping implements AutoCloseable {
         status.put("last_error", last == null ? "" : last.cause());
         status.put("last_error_time", last == null ? 0L : last.time());
         return status;
+    }
+
+    /** Returns the number of dropped events and records by reason. */
+    public final Map<String, Long> dropCounts() {
+        return Map.of(
+                "full", stats.droppedFull.sum(),
+                "expired", stats.droppedExpired.sum(),
+                "at_most_once", stats.droppedAtMostOnce.sum(),
+                "dead_letter_overflow", deadLetters.dropped());
     }
 
     public static long ageMillis(long timestamp) {
@@ -324,7 +328,7 @@ public abstract class RunningMapping implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
-            LOG.warn("Failed to close mapping {}", spec.name(), e);
+            LOG.warn("Failed to close the dead-letter queue of mapping {}", spec.name(), e);
         }
     }
 }

@@ -27,9 +27,8 @@ final class DeadLetterBatch {
 
     void add(Outbox.Entry entry, String cause) {
         ByteSink event = codec.write(entry.event());
-        byte[] content = Arrays.copyOf(event.array(), event.length());
         entries.add(entry);
-        pending.add(new DeadLetter(0, System.currentTimeMillis(), cause, content));
+        pending.add(DeadLetter.of(cause, Arrays.copyOf(event.array(), event.length())));
     }
 
     /** Persists the dead letters and only then acknowledges their outbox entries. */

@@ -1,6 +1,7 @@
 package io.patchbay.bridge.outbound;
 
 import io.patchbay.api.session.EventTaps;
+import io.patchbay.api.session.Identity;
 import io.patchbay.bridge.mapping.RealmSessionTracker;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.MappingStats;
@@ -24,13 +25,9 @@ public final class MappingSubscription implements AutoCloseable {
             String name, MappingSpec.Match match, EventTaps taps, MappingStats stats) {
         this.match = match;
         this.writer = new OutboxWriter(name, match.topic(), stats);
-        this.tap =
-                taps.openTap(
-                        RealmSessionTracker.BRIDGE_IDENTITY,
-                        Uri.of(match.realm()),
-                        match.policy(),
-                        Uri.of(match.topic()),
-                        writer);
+        Identity owner = RealmSessionTracker.BRIDGE_IDENTITY;
+        Uri realm = Uri.of(match.realm());
+        this.tap = taps.openTap(owner, realm, match.policy(), Uri.of(match.topic()), writer);
     }
 
     boolean hasMatch(MappingSpec.Match other) {

@@ -1,11 +1,8 @@
 package io.patchbay.bridge.outbound;
 
-import io.patchbay.api.bridge.BrokerConnection;
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.bridge.convert.LoopDetector;
 import io.patchbay.bridge.convert.OutboundConverter;
-import io.patchbay.bridge.convert.TemplateContext;
-import io.patchbay.bridge.failover.QueueReplicator;
+import io.patchbay.bridge.failover.QueueReplicator.ReplicationHandle;
 import io.patchbay.bridge.mapping.BridgeContext;
 import io.patchbay.bridge.mapping.ConnectionSupervisor;
 import io.patchbay.bridge.mapping.RunningMapping;
@@ -18,6 +15,7 @@ import io.patchbay.bridge.queue.Outbox;
 import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.queue.QueuedEventCodec;
 import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
 
 import org.jspecify.annotations.Nullable;
@@ -34,10 +32,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** A mapping that sends events published on this node to a broker. */
 public final class OutboundMapping extends RunningMapping {
@@ -57,7 +55,7 @@ public final class OutboundMapping extends RunningMapping {
     private volatile @Nullable Outbox outbox;
     private volatile OutboxWriter.@Nullable Worker activeWorker;
     private volatile @Nullable OutboxDispatcher activeDispatcher;
-    private volatile QueueReplicator.@Nullable ReplicationHandle activeReplication;
+    private volatile @Nullable ReplicationHandle activeReplication;
 
     /**
      * Creates a mapping without starting it.
@@ -78,16 +76,9 @@ public final class OutboundMapping extends RunningMapping {
 
     @Override
     protected void process() throws IOException, InterruptedException {
-        try (Outbox currentOutbox = openOutbox(spec().delivery());
-                QueueReplicator.ReplicationHandle replication = startReplication(currentOutbox);
-                OutboxWriter.Worker worker =
-                        subscription
-                                .writer()
-                                .start(
-                                        currentOutbox,
-                                        queueLimits(),
-                                        () -> whenReplicated(replication),
-                                        this::wakeDispatcher)) {
+        try (Outbox currentOutbox = openOutbox();
+                ReplicationHandle replication = startReplication(currentOutbox);
+                OutboxWriter.Worker worker = startWriter(currentOutbox, replication)) {
             outbox = currentOutbox;
             hasFailed = false;
             activeWorker = worker;
@@ -107,30 +98,28 @@ public final class OutboundMapping extends RunningMapping {
         }
     }
 
-    private OutboxWriter.QueueLimits queueLimits() {
-        MappingSpec.DeliverySettings delivery = spec().delivery();
-        return new OutboxWriter.QueueLimits(
-                delivery.maxQueueBytes(), delivery.overflowPolicy(), deliveryPolicy());
+    private OutboxWriter.Worker startWriter(
+            Outbox target, @Nullable ReplicationHandle replication) {
+        MappingSpec.Queue queue = spec().queue();
+        var limits =
+                new OutboxWriter.QueueLimits(queue.maxBytes(), queue.whenFull(), spec().delivery());
+        // Acknowledgements wait for replication only if the mapping requires two copies.
+        Supplier<CompletionStage<Void>> whenReplicated =
+                replication == null || queue.copies() == 1
+                        ? () -> CompletableFuture.completedFuture(null)
+                        : replication::whenReplicated;
+        return subscription.writer().start(target, limits, whenReplicated, this::wakeDispatcher);
     }
 
     /**
      * Starts replicating a durable outbox. Returns {@code null} for an at-most-once outbox, which
      * is not replicated.
      */
-    private QueueReplicator.@Nullable ReplicationHandle startReplication(Outbox currentOutbox)
-            throws IOException {
+    private @Nullable ReplicationHandle startReplication(Outbox currentOutbox) throws IOException {
         return currentOutbox instanceof DurableOutbox durable
                 ? context.replicator()
                         .replicate(spec().name(), durable, queueDirectory(), this::takeOver)
                 : null;
-    }
-
-    /** Returns the stage that delays acknowledgements if the mapping requires two copies. */
-    private CompletionStage<Void> whenReplicated(
-            QueueReplicator.@Nullable ReplicationHandle replication) {
-        return replication == null || spec().delivery().copies() == 1
-                ? CompletableFuture.completedFuture(null)
-                : replication.whenReplicated();
     }
 
     /**
@@ -139,8 +128,7 @@ public final class OutboundMapping extends RunningMapping {
      */
     private CompletionStage<Void> takeOver(List<QueuedEvent> events) {
         Outbox currentOutbox = outbox;
-        if (currentOutbox == null
-                || currentOutbox.bytes() > spec().delivery().maxQueueBytes() / 2) {
+        if (currentOutbox == null || currentOutbox.bytes() > spec().queue().maxBytes() / 2) {
             return CompletableFuture.failedFuture(
                     new IOException("the queue is not open or is more than half full"));
         }
@@ -184,8 +172,8 @@ public final class OutboundMapping extends RunningMapping {
         }
     }
 
-    private Outbox openOutbox(MappingSpec.DeliverySettings delivery) throws IOException {
-        return delivery.isAtLeastOnce()
+    private Outbox openOutbox() throws IOException {
+        return spec().delivery().isAtLeastOnce()
                 ? new DurableOutbox(queueDirectory(), context.formats())
                 : new MemoryOutbox();
     }
@@ -211,22 +199,16 @@ public final class OutboundMapping extends RunningMapping {
     protected void processConnection(SupervisedConnection connection) throws Exception {
         awaitFollowerProgress();
         Outbox currentOutbox = Objects.requireNonNull(outbox);
-        var converter = createConverter(connection);
+        var converter = new OutboundConverter(spec(), conversionContext(connection));
         ConfigReader options =
                 spec().reader("/action/options", converter.constantOptions().asMap());
         try (SupervisedSink sink = connection.openSink(this, sinkName(), options)) {
             spec().unknownKeys().check(options);
-            var deadLetterBatch =
-                    new DeadLetterBatch(
-                            currentOutbox, deadLetters, new QueuedEventCodec(context.formats()));
+            var codec = new QueuedEventCodec(context.formats());
+            var failed = new DeadLetterBatch(currentOutbox, deadLetters, codec);
+            DeliveryPolicy policy = spec().delivery();
             var dispatcher =
-                    new OutboxDispatcher(
-                            currentOutbox,
-                            converter,
-                            sink,
-                            deliveryPolicy(),
-                            stats,
-                            deadLetterBatch);
+                    new OutboxDispatcher(currentOutbox, converter, sink, policy, stats, failed);
             clearError();
             dispatch(dispatcher, sink, currentOutbox);
         } catch (IOException e) {
@@ -248,11 +230,7 @@ public final class OutboundMapping extends RunningMapping {
         } finally {
             activeDispatcher = null;
             overdueResult = "";
-            boolean wasInterrupted = Thread.interrupted(); // clear the flag for cleanup
-            LOG.debug(
-                    "Mapping {}: stopping the sink (interrupted: {})",
-                    spec().name(),
-                    wasInterrupted);
+            clearInterrupt();
             try {
                 dispatcher.drain();
             } finally {
@@ -275,17 +253,10 @@ public final class OutboundMapping extends RunningMapping {
      * this node was down.
      */
     private void awaitFollowerProgress() throws InterruptedException {
-        QueueReplicator.ReplicationHandle replication = activeReplication;
+        ReplicationHandle replication = activeReplication;
         while (replication != null && replication.isAwaitingFollower() && canUseLink()) {
             link.awaitSignal(FOLLOWER_POLL_NANOS);
         }
-    }
-
-    private OutboundConverter createConverter(BrokerConnection connection) throws Exception {
-        var templateContext = TemplateContext.of(connection, context.broker());
-        var loopDetector = new LoopDetector(context.origin(), spec().link());
-        return new OutboundConverter(
-                spec(), templateContext, loopDetector, context.formats(), stats);
     }
 
     private void wakeDispatcher() {
@@ -303,13 +274,10 @@ public final class OutboundMapping extends RunningMapping {
 
     @Override
     public QueueDepth queueDepth() {
-        Outbox currentOutbox = outbox;
-        return currentOutbox == null
+        Outbox queue = outbox;
+        return queue == null
                 ? new QueueDepth(0, 0, 0)
-                : new QueueDepth(
-                        currentOutbox.size(),
-                        currentOutbox.bytes(),
-                        currentOutbox.oldestTimestamp());
+                : new QueueDepth(queue.size(), queue.bytes(), queue.oldestTimestamp());
     }
 
     @Override
@@ -325,21 +293,19 @@ public final class OutboundMapping extends RunningMapping {
         var selectedIds = new HashSet<>(selectDeadLetterIds(ids));
         List<DeadLetter> batch = deadLetters.list(-1, REPLAY_BATCH_SIZE);
         while (!batch.isEmpty()) {
-            replayed += replay(batch, selectedIds);
+            replayed +=
+                    requeue(batch.stream().filter(it -> selectedIds.contains(it.id())).toList());
             batch = deadLetters.list(batch.getLast().id(), REPLAY_BATCH_SIZE);
         }
         return replayed;
     }
 
-    private int replay(List<DeadLetter> batch, Set<Long> selectedIds) throws IOException {
+    private int requeue(List<DeadLetter> batch) throws IOException {
         var codec = new QueuedEventCodec(context.formats());
         var replayed = new ArrayList<Long>();
         var events = new ArrayList<QueuedEvent>();
         for (DeadLetter deadLetter : batch) {
-            Optional<QueuedEvent> event =
-                    selectedIds.contains(deadLetter.id())
-                            ? codec.read(deadLetter.content())
-                            : Optional.empty();
+            Optional<QueuedEvent> event = codec.read(deadLetter.content());
             if (event.isPresent()) {
                 replayed.add(deadLetter.id());
                 events.add(event.get().withCurrentTimestamp());
@@ -357,10 +323,8 @@ public final class OutboundMapping extends RunningMapping {
     public Map<String, Object> describe(DeadLetter deadLetter) {
         var view = new LinkedHashMap<String, Object>();
         try {
-            QueuedEvent event =
-                    new QueuedEventCodec(context.formats())
-                            .read(deadLetter.content())
-                            .orElseThrow();
+            var codec = new QueuedEventCodec(context.formats());
+            QueuedEvent event = codec.read(deadLetter.content()).orElseThrow();
             view.put("topic", event.topic());
             view.put("publication_id", event.publication());
             view.put("timestamp", event.timestamp());

@@ -19,7 +19,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -159,7 +158,7 @@ final class OutboxDispatcher {
     private void enqueue(Outbox.Entry entry) {
         BridgeRecord record;
         try {
-            record = converter.convert(entry);
+            record = converter.convert(entry.id(), entry.event());
         } catch (ConversionException e) {
             deadLetter(entry, String.valueOf(e.getMessage()));
             return;
@@ -168,9 +167,8 @@ final class OutboxDispatcher {
             outbox.acknowledge(entry);
             return;
         }
-        KeyedSendQueue queue =
-                queues.computeIfAbsent(
-                        new KeyedSendQueue.Key(record.topic(), record.key()), KeyedSendQueue::new);
+        var key = new KeyedSendQueue.Key(record.topic(), record.key());
+        KeyedSendQueue queue = queues.computeIfAbsent(key, KeyedSendQueue::new);
         queue.pending.addLast(new KeyedSendQueue.Item(entry, record, queue));
         bufferedRecords++;
         bufferedBytes += record.payload().length;
@@ -182,9 +180,8 @@ final class OutboxDispatcher {
         if (isDraining) {
             return;
         }
-        for (KeyedSendQueue.Item item = queue.next(maxInFlightPerKey);
-                item != null;
-                item = queue.next(maxInFlightPerKey)) {
+        KeyedSendQueue.Item item;
+        while ((item = queue.next(maxInFlightPerKey)) != null) {
             if (item.entry.isAcknowledged()) {
                 finish(item); // dropped from the outbox while waiting
             } else if (policy.isExpired(item.record.timestamp())) {
@@ -202,25 +199,24 @@ final class OutboxDispatcher {
     private void send(KeyedSendQueue.Item item) {
         needsFlush = true;
         inFlight++;
-        CompletableFuture<SendResult> stage;
         try {
-            stage = sink.send(item.record).toCompletableFuture();
+            sink.send(item.record).whenComplete((result, e) -> onSent(item, result, e));
         } catch (RuntimeException e) {
-            completions.add(new SendCompletion(item, null, e));
-            return;
+            onSent(item, null, e);
         }
-        stage.whenComplete(
-                (result, failure) -> {
-                    completions.add(new SendCompletion(item, result, failure));
-                    wake();
-                });
+    }
+
+    /** Hands a send result to the dispatcher thread. Thread-safe. */
+    private void onSent(
+            KeyedSendQueue.Item item, @Nullable SendResult result, @Nullable Throwable e) {
+        completions.add(new SendCompletion(item, result, e));
+        wake();
     }
 
     private boolean processCompletions() {
         boolean madeProgress = false;
-        for (SendCompletion completion = completions.poll();
-                completion != null;
-                completion = completions.poll()) {
+        SendCompletion completion;
+        while ((completion = completions.poll()) != null) {
             madeProgress = true;
             inFlight--;
             processCompletion(completion);
@@ -254,9 +250,8 @@ final class OutboxDispatcher {
     private void retryOrDeadLetter(KeyedSendQueue queue) {
         if (policy.retryLimit() > 0 && queue.attempts > policy.retryLimit()) {
             KeyedSendQueue.Item exhausted = queue.pending.removeFirst();
-            deadLetter(
-                    exhausted.entry,
-                    "failed after " + queue.attempts + " attempts: " + queue.lastError);
+            String cause = "failed after " + queue.attempts + " attempts: " + queue.lastError;
+            deadLetter(exhausted.entry, cause);
             release(exhausted);
             queue.attempts = 0;
         } else {
@@ -309,10 +304,8 @@ final class OutboxDispatcher {
     private boolean runDueRetries() {
         boolean madeProgress = false;
         long now = System.nanoTime();
-        for (KeyedSendQueue queue = retrySchedule.peek();
-                queue != null && queue.retryAtNanos - now <= 0;
-                queue = retrySchedule.peek()) {
-            retrySchedule.remove();
+        while (!retrySchedule.isEmpty() && retrySchedule.element().retryAtNanos - now <= 0) {
+            KeyedSendQueue queue = retrySchedule.remove();
             queue.isBackingOff = false;
             madeProgress = true;
             sendReady(queue);

@@ -59,7 +59,6 @@ public final class OutboxWriter implements EventTaps.TapHandler {
     /**
      * The capacity limits of an outbox.
      *
-     * @param overflowPolicy the overflow policy
      * @param policy determines which events have expired and can be dropped
      */
     record QueueLimits(long maxBytes, OverflowPolicy overflowPolicy, DeliveryPolicy policy) {}
@@ -79,13 +78,8 @@ public final class OutboxWriter implements EventTaps.TapHandler {
     public CompletionStage<Void> onPublish(long publication, Dict details, Payload payload) {
         String eventTopic = details.isEmpty() ? topic : details.string("topic", topic);
         Dict otherDetails = details.has("topic") ? details.without("topic") : details;
-        return add(
-                new QueuedEvent(
-                        eventTopic,
-                        publication,
-                        System.currentTimeMillis(),
-                        otherDetails,
-                        payload));
+        long now = System.currentTimeMillis();
+        return add(new QueuedEvent(eventTopic, publication, now, otherDetails, payload));
     }
 
     /** Buffers an event. The stage completes when the event is stored. */
@@ -140,7 +134,8 @@ public final class OutboxWriter implements EventTaps.TapHandler {
         private final QueueLimits limits;
         private final Supplier<CompletionStage<Void>> whenReplicated;
         private final Runnable onWrite;
-        private final Thread thread;
+        private final Thread thread =
+                Thread.ofPlatform().name("bridge-in-" + name).daemon().unstarted(this::run);
         private boolean isStopping;
         private volatile boolean hasFailed;
         private long nextWriteNanos = System.nanoTime();
@@ -154,8 +149,6 @@ public final class OutboxWriter implements EventTaps.TapHandler {
             this.limits = limits;
             this.whenReplicated = whenReplicated;
             this.onWrite = onWrite;
-            this.thread = new Thread(this::run, "bridge-in-" + name);
-            thread.setDaemon(true);
         }
 
         /** Returns whether a write has failed, which stops this worker. */
@@ -225,10 +218,8 @@ public final class OutboxWriter implements EventTaps.TapHandler {
 
         private boolean ensureCapacity(Batch batch) throws IOException, InterruptedException {
             while (outbox.bytes() + batch.bytes > limits.maxBytes() && outbox.size() > 0) {
-                int expired =
-                        limits.policy().isExpired(outbox.oldestTimestamp())
-                                ? outbox.dropOldest(1)
-                                : 0;
+                boolean isExpired = limits.policy().isExpired(outbox.oldestTimestamp());
+                int expired = isExpired ? outbox.dropOldest(1) : 0;
                 if (expired > 0) {
                     stats.droppedExpired.add(expired);
                     continue;

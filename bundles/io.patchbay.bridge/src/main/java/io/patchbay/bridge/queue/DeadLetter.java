@@ -8,4 +8,9 @@ package io.patchbay.bridge.queue;
  * @param cause a human-readable reason
  * @param content the event or record, as encoded by its mapping
  */
-public record DeadLetter(long id, long time, String cause, byte[] content) {}
+public record DeadLetter(long id, long time, String cause, byte[] content) {
+    /** Creates a dead letter for a failure that has just occurred. The queue assigns the ID. */
+    public static DeadLetter of(String cause, byte[] content) {
+        return new DeadLetter(0, System.currentTimeMillis(), cause, content);
+    }
+}

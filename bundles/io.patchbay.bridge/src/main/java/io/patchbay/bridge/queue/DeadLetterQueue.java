@@ -42,8 +42,7 @@ public final class DeadLetterQueue implements AutoCloseable {
         this.journal = open();
         try (var reader = new JournalReader(journal, journal.start())) {
             for (byte[] record = reader.next(); record != null; record = reader.next()) {
-                long start = reader.position() - record.length - Journal.HEADER_BYTES;
-                apply(ByteBuffer.wrap(record), start, reader.position());
+                apply(JournalRecord.endingAt(reader.position(), record));
             }
         }
     }
@@ -52,9 +51,10 @@ public final class DeadLetterQueue implements AutoCloseable {
         return Journal.open(directory, Math.max(1, limitBytes / 8));
     }
 
-    private void apply(ByteBuffer record, long start, long end) {
+    private void apply(JournalRecord entry) {
+        var record = ByteBuffer.wrap(entry.bytes());
         if (record.get() == TYPE_DEAD_LETTER) {
-            addToIndex(start, end);
+            addToIndex(entry.position(), entry.end());
         } else {
             while (record.hasRemaining()) {
                 removeFromIndex(record.getLong());

@@ -74,9 +74,8 @@ public final class DurableOutbox implements Outbox {
 
     @Override
     public synchronized @Nullable Entry next() throws IOException {
-        for (Entry redelivery = redeliveries.poll();
-                redelivery != null;
-                redelivery = redeliveries.poll()) {
+        while (!redeliveries.isEmpty()) {
+            Entry redelivery = redeliveries.remove();
             if (!redelivery.isAcknowledged) {
                 return redelivery;
             }

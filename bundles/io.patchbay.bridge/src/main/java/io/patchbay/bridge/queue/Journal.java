@@ -1,5 +1,9 @@
 package io.patchbay.bridge.queue;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.patchbay.support.io.PrivateFiles;
 import io.patchbay.wamp.format.ByteArrayAccess;
 import io.patchbay.wamp.format.ByteSink;
@@ -9,7 +13,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
@@ -64,8 +67,7 @@ public final class Journal implements AutoCloseable {
             activeSegment = createSegment(0);
         } else {
             activeSegmentStart = segments.lastKey();
-            activeSegment =
-                    FileChannel.open(segments.get(activeSegmentStart), StandardOpenOption.WRITE);
+            activeSegment = FileChannel.open(segments.get(activeSegmentStart), WRITE);
             truncateTornTail();
         }
     }
@@ -89,12 +91,7 @@ public final class Journal implements AutoCloseable {
 
     private FileChannel createSegment(long start) throws IOException {
         Path file = folder.resolve(String.format("%016x", start) + SUFFIX);
-        FileChannel created =
-                FileChannel.open(
-                        file,
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.TRUNCATE_EXISTING,
-                        StandardOpenOption.WRITE);
+        FileChannel created = FileChannel.open(file, CREATE, TRUNCATE_EXISTING, WRITE);
         PrivateFiles.syncDirectory(folder);
         segments.put(start, file);
         activeSegmentStart = start;
@@ -171,11 +168,10 @@ public final class Journal implements AutoCloseable {
 
     /** Deletes the inactive segments that end at or before the position. */
     public void deleteSegmentsBefore(long position) throws IOException {
-        for (Long next = segments.higherKey(segments.firstKey());
-                next != null && next <= position;
-                next = segments.higherKey(segments.firstKey())) {
-            Map.Entry<Long, Path> unused = segments.pollFirstEntry();
-            Files.deleteIfExists(unused.getValue());
+        // The segment that contains the position is the last one that starts at or before it.
+        Long current = segments.floorKey(position);
+        while (current != null && segments.firstKey() < current) {
+            Files.deleteIfExists(segments.pollFirstEntry().getValue());
         }
     }
 

@@ -1,10 +1,13 @@
 package io.patchbay.bridge.queue;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.zip.CRC32C;
 
@@ -44,12 +47,7 @@ final class JournalCheckpoint implements AutoCloseable {
     }
 
     private JournalCheckpoint(Path path) throws IOException {
-        file =
-                FileChannel.open(
-                        path,
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.READ,
-                        StandardOpenOption.WRITE);
+        file = FileChannel.open(path, CREATE, READ, WRITE);
     }
 
     /** Reads the checkpoint and returns whether it is present and valid. */

@@ -48,7 +48,7 @@ public final class JournalReader implements AutoCloseable {
 
     /** Skips forward to the given position. Never moves backwards. */
     public void seek(long target) {
-        position = skipTo(Math.max(position, target));
+        skipTo(Math.max(position, target));
     }
 
     /** Returns the number of corrupt bytes skipped. */
@@ -59,7 +59,7 @@ public final class JournalReader implements AutoCloseable {
     /** Returns the next record, or {@code null} at the current end of the journal. */
     public byte @Nullable [] next() throws IOException {
         while (true) {
-            position = skipTo(Math.max(position, journal.start()));
+            seek(journal.start());
             long start = openSegment();
             if (position < start) {
                 continue; // earlier segments were deleted concurrently
@@ -69,18 +69,18 @@ public final class JournalReader implements AutoCloseable {
                 if (position >= journal.end()) {
                     return null;
                 }
-                position = skipTo(end);
+                skipTo(end);
                 continue;
             }
             int length = validRecordLength(end);
             if (length > 0) {
                 int from = offset + Journal.HEADER_BYTES;
                 byte[] record = Arrays.copyOfRange(buffer, from, from + length);
-                position = skipTo(position + Journal.HEADER_BYTES + length);
+                skipTo(position + Journal.HEADER_BYTES + length);
                 return record;
             }
             corruptBytes++;
-            position = skipTo(position + 1);
+            skipTo(position + 1);
         }
     }
 
@@ -121,7 +121,7 @@ public final class JournalReader implements AutoCloseable {
         return segmentStart;
     }
 
-    private long skipTo(long next) {
+    private void skipTo(long next) {
         long distance = next - position;
         if (distance > limit - offset) {
             offset = 0;
@@ -129,7 +129,7 @@ public final class JournalReader implements AutoCloseable {
         } else {
             offset += (int) distance;
         }
-        return next;
+        position = next;
     }
 
     /** Fills the buffer and returns whether it holds at least {@code count} unread bytes. */

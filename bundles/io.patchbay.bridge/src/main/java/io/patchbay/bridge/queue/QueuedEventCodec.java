@@ -5,6 +5,7 @@ import static io.patchbay.support.binary.LengthPrefixed.readString;
 import static io.patchbay.support.binary.LengthPrefixed.writeBytes;
 import static io.patchbay.support.binary.LengthPrefixed.writeString;
 
+import io.patchbay.bridge.support.JsonValues;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.wamp.Dict;
@@ -20,7 +21,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -82,10 +82,9 @@ public final class QueuedEventCodec {
             String topic = readString(buffer);
             Dict details = readDetails(readBytes(buffer));
             String id = details.isEmpty() ? null : details.string(ID_DETAIL);
-            Dict otherDetails = id == null ? details : details.without(ID_DETAIL);
-            return Optional.of(
-                    new QueuedEvent(
-                            id, topic, publication, timestamp, otherDetails, readPayload(buffer)));
+            Dict others = id == null ? details : details.without(ID_DETAIL);
+            Payload payload = readPayload(buffer);
+            return Optional.of(new QueuedEvent(id, topic, publication, timestamp, others, payload));
         } catch (InvalidJsonException | RuntimeException e) {
             LOG.error(
                     "Skipping a queue record of {} bytes that cannot be decoded as an event",
@@ -107,10 +106,7 @@ public final class QueuedEventCodec {
             List<?> parts = (List<?>) Objects.requireNonNull(Json.read(values));
             return Payload.of(toList((List<?>) parts.getFirst()), toStringMap(parts.getLast()));
         }
-        Format format =
-                formats.find(name)
-                        .orElseThrow(
-                                () -> new IOException("serializer " + name + " is unavailable"));
+        Format format = formats.require(name, IOException::new);
         return Payload.encoded(
                 format, buffer.array(), buffer.position(), buffer.remaining(), count);
     }
@@ -122,10 +118,8 @@ public final class QueuedEventCodec {
     /** Converts a JSON object to WAMP values, which use {@code Long} instead of {@code Integer}. */
     @SuppressWarnings("NullAway") // payloads may contain nulls
     private static Map<String, Object> toStringMap(@Nullable Object json) {
-        var object = new LinkedHashMap<String, Object>();
-        ((Map<?, ?>) Objects.requireNonNull(json))
-                .forEach((key, value) -> object.put(String.valueOf(key), toWampValue(value)));
-        return object;
+        return JsonValues.toMap(
+                (Map<?, ?>) Objects.requireNonNull(json), QueuedEventCodec::toWampValue);
     }
 
     @SuppressWarnings("NullAway") // payloads may contain nulls

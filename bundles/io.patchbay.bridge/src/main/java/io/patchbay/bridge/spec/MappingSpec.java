@@ -4,6 +4,9 @@ import static io.patchbay.support.spec.RecordBinder.require;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.bridge.support.DeliveryPolicy;
+import io.patchbay.bridge.support.JsonValues;
+import io.patchbay.support.retry.Backoff;
 import io.patchbay.support.spec.IgnoredKeys;
 import io.patchbay.support.spec.RecordBinder;
 import io.patchbay.support.spec.UnknownKeyPolicy;
@@ -37,7 +40,9 @@ public record MappingSpec(
         @Nullable Map<String, Object> from,
         @Nullable Object filter,
         Map<String, Object> action,
-        DeliverySettings delivery,
+        DeliveryPolicy delivery,
+        Queue queue,
+        long maxDeadLetterBytes,
         int shards,
         boolean isPaused,
         boolean isRequiredForReadiness,
@@ -58,29 +63,6 @@ public record MappingSpec(
         /** Applies back-pressure to publishers until the queue has capacity. */
         SLOW_PUBLISHER
     }
-
-    /**
-     * The queue and retry settings of a mapping.
-     *
-     * @param isAtLeastOnce {@code true} for at-least-once delivery, {@code false} for at-most-once
-     * @param maxQueueBytes the queue capacity
-     * @param copies the number of nodes that must store an event before PUBLISHED is sent
-     * @param maxAge the age at which an event is dropped; zero for no limit
-     * @param minBackoff the delay before the first retry
-     * @param maxBackoff the maximum delay between retries
-     * @param retryLimit the number of retries before an event is dead-lettered; 0 for no limit
-     * @param maxDeadLetterBytes the capacity of the dead-letter queue
-     */
-    public record DeliverySettings(
-            boolean isAtLeastOnce,
-            long maxQueueBytes,
-            int copies,
-            Duration maxAge,
-            OverflowPolicy overflowPolicy,
-            Duration minBackoff,
-            Duration maxBackoff,
-            int retryLimit,
-            long maxDeadLetterBytes) {}
 
     enum Guarantee {
         AT_LEAST_ONCE,
@@ -111,12 +93,22 @@ public record MappingSpec(
         }
     }
 
-    record MatchSection(String realm, @WhenAbsent("") String topic, MatchOptions options) {}
+    record MatchSection(String realm, @WhenAbsent("") String topic, MatchOptions options) {
+        Match toMatch() {
+            return new Match(realm, topic, options.match);
+        }
+    }
 
     @IgnoredKeys({"get_retained", "nkey"})
     record MatchOptions(@WhenAbsent("exact") MatchPolicy match) {}
 
-    record Queue(
+    /**
+     * The queue settings of an outbound mapping.
+     *
+     * @param copies the number of nodes that must store an event before PUBLISHED is sent
+     * @param maxAge the age at which an event is dropped; zero for no limit
+     */
+    public record Queue(
             @WhenAbsent(value = "1GiB", min = 1 << 16, max = 1L << 50) long maxBytes,
             @WhenAbsent(value = "1", min = 1, max = 2) int copies,
             @WhenAbsent("0") Duration maxAge,
@@ -138,27 +130,19 @@ public record MappingSpec(
     /** Parses a mapping, or throws a {@link ConfigException}. */
     public static MappingSpec read(ConfigReader source, UnknownKeyPolicy unknownKeys) {
         Document mapping = BINDER.bind(source, unknownKeys);
-        Queue queue = mapping.queue;
         Retry retry = mapping.retry;
+        var backoff = new Backoff(nonZero(retry.min), nonZero(retry.max));
+        boolean isAtLeastOnce = mapping.delivery == Guarantee.AT_LEAST_ONCE;
         return new MappingSpec(
                 SpecNames.readName(source, "name"),
                 SpecNames.normalize(mapping.bridge),
-                mapping.match
-                        .map(it -> new Match(it.realm, it.topic, it.options.match))
-                        .orElse(null),
+                mapping.match.map(MatchSection::toMatch).orElse(null),
                 mapping.from.orElse(null),
                 mapping.filter.orElse(null),
                 mapping.action,
-                new DeliverySettings(
-                        mapping.delivery == Guarantee.AT_LEAST_ONCE,
-                        queue.maxBytes,
-                        queue.copies,
-                        queue.maxAge,
-                        queue.whenFull,
-                        nonZero(retry.min),
-                        nonZero(retry.max),
-                        retry.limit,
-                        mapping.deadLetters.maxBytes),
+                new DeliveryPolicy(isAtLeastOnce, backoff, retry.limit, mapping.queue.maxAge),
+                mapping.queue,
+                mapping.deadLetters.maxBytes,
                 mapping.shards,
                 mapping.paused,
                 mapping.ready,
@@ -169,6 +153,13 @@ public record MappingSpec(
     /** Returns a reader for a part of this mapping, which is at the given JSON pointer. */
     public ConfigReader reader(String pointer, Map<String, ?> values) {
         return ConfigReader.at("mapping " + name, pointer, values);
+    }
+
+    /** Returns a reader for the connector's options in {@code from}. */
+    public ConfigReader sourceOptions() {
+        Map<String, Object> options = JsonValues.toMap(from);
+        options.remove("encoding");
+        return reader("/from", options);
     }
 
     private static Duration nonZero(Duration duration) {
@@ -187,6 +178,8 @@ public record MappingSpec(
                 filter,
                 action,
                 delivery,
+                queue,
+                maxDeadLetterBytes,
                 shards,
                 paused,
                 isRequiredForReadiness,

@@ -38,11 +38,11 @@ class InboundConverterTest {
                                 action));
         return new InboundConverter(
                 spec,
-                "json",
-                TemplateContext.EMPTY,
-                new LoopDetector(() -> "o", "mqtt"),
-                name -> Optional.of(new JsonSerializer()),
-                new MappingStats());
+                new ConversionContext(
+                        TemplateContext.EMPTY,
+                        new LoopDetector(() -> "o", "mqtt"),
+                        name -> Optional.of(new JsonSerializer()),
+                        new MappingStats()));
     }
 
     private static BridgeRecord record(String topic, String value) {
@@ -65,7 +65,7 @@ class InboundConverterTest {
         for (InboundConverter converter : new InboundConverter[] {publishing, calling}) {
             assertThatThrownBy(() -> converter.convert(record(topic, "{}")))
                     .isInstanceOf(ConversionException.class)
-                    .hasMessage("'" + topic + "' is reserved");
+                    .hasMessage("the target URI '" + topic + "' is reserved");
         }
     }
 

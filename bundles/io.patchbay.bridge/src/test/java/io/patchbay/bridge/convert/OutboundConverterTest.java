@@ -50,10 +50,8 @@ class OutboundConverterTest {
         var templateContext = new TemplateContext(variables, Uri::toString, Uri::of);
         return new OutboundConverter(
                 MappingSpec.read(json),
-                templateContext,
-                new LoopDetector(() -> "o", "kafka"),
-                FORMATS,
-                stats);
+                new ConversionContext(
+                        templateContext, new LoopDetector(() -> "o", "kafka"), FORMATS, stats));
     }
 
     @Test

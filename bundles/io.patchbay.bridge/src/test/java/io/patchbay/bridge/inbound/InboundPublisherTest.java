@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.bridge.FakeRealm;
+import io.patchbay.bridge.convert.ConversionContext;
 import io.patchbay.bridge.convert.InboundConverter;
 import io.patchbay.bridge.convert.LoopDetector;
 import io.patchbay.bridge.convert.TemplateContext;
@@ -64,7 +65,8 @@ class InboundPublisherTest {
         var loopDetector = new LoopDetector(() -> "o", "test");
         var converter =
                 new InboundConverter(
-                        spec, "json", TemplateContext.EMPTY, loopDetector, FORMATS, stats);
+                        spec,
+                        new ConversionContext(TemplateContext.EMPTY, loopDetector, FORMATS, stats));
         deadLetters = new DeadLetterQueue(directory, 1 << 20);
         publisher =
                 new InboundPublisher(

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.bridge.Sink;
+import io.patchbay.bridge.convert.ConversionContext;
 import io.patchbay.bridge.convert.LoopDetector;
 import io.patchbay.bridge.convert.OutboundConverter;
 import io.patchbay.bridge.convert.TemplateContext;
@@ -111,10 +112,11 @@ class OutboxDispatcherTest {
         var converter =
                 new OutboundConverter(
                         spec,
-                        TemplateContext.EMPTY,
-                        new LoopDetector(() -> "o", "test"),
-                        NO_FORMATS,
-                        stats);
+                        new ConversionContext(
+                                TemplateContext.EMPTY,
+                                new LoopDetector(() -> "o", "test"),
+                                NO_FORMATS,
+                                stats));
         var deadLetterBatch =
                 new DeadLetterBatch(outbox, deadLetters, new QueuedEventCodec(NO_FORMATS));
         var dispatcher =

@@ -7,6 +7,7 @@ import io.patchbay.api.transport.CloseReason;
 import io.patchbay.cluster.handshake.HandshakeRequest;
 import io.patchbay.cluster.wire.LinkConnection;
 import io.patchbay.net.TrafficCounters;
+import io.patchbay.support.metrics.ScopedSink;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -193,38 +194,26 @@ public final class NodeLink {
         return ++failures;
     }
 
-    public void collect(Sink sink) {
-        String[] labels = {"node", name};
+    public void collect(Sink target) {
+        var sink = new ScopedSink(target, "patchbay_cluster_", "node", name);
+        sink.gauge("link_up", "Whether the remote node is reachable", node == null ? 0 : 1);
         sink.gauge(
-                "patchbay_cluster_link_up",
-                "Whether the remote node is reachable",
-                node == null ? 0 : 1,
-                labels);
-        sink.gauge(
-                "patchbay_cluster_clock_skew_seconds",
+                "clock_skew_seconds",
                 "Offset of the remote node's clock from the local clock",
-                skewMillis / 1_000.0,
-                labels);
+                skewMillis / 1_000.0);
         sink.counter(
-                "patchbay_cluster_link_received_bytes_total",
+                "link_received_bytes_total",
                 "Bytes received from the remote node",
-                traffic.bytesReceived(),
-                labels);
+                traffic.bytesReceived());
+        sink.counter("link_sent_bytes_total", "Bytes sent to the remote node", traffic.bytesSent());
         sink.counter(
-                "patchbay_cluster_link_sent_bytes_total",
-                "Bytes sent to the remote node",
-                traffic.bytesSent(),
-                labels);
-        sink.counter(
-                "patchbay_cluster_link_received_messages_total",
+                "link_received_messages_total",
                 "Messages received from the remote node",
-                traffic.framesReceived(),
-                labels);
+                traffic.framesReceived());
         sink.counter(
-                "patchbay_cluster_link_sent_messages_total",
+                "link_sent_messages_total",
                 "Messages sent to the remote node",
-                traffic.framesSent(),
-                labels);
+                traffic.framesSent());
     }
 
     /** Runs an action on the loop of the control connection if the link is up. */

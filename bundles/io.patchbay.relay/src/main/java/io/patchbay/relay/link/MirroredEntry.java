@@ -14,7 +14,7 @@ import java.util.Map;
 record MirroredEntry(Uri uri, MatchPolicy match, String invoke) {
     /** Creates an entry from the details returned by the meta API. */
     static MirroredEntry of(Map<?, ?> map) {
-        Dict details = Dict.of("entry", map).dict("entry");
+        Dict details = Dict.copyOf(map);
         return new MirroredEntry(
                 Uri.of(details.string("uri", "")),
                 MatchPolicy.of(details),

@@ -4,37 +4,37 @@ import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.store.replication.replica.ReplicaCounters;
 import io.patchbay.store.replication.replica.ReplicaState;
 import io.patchbay.store.replication.replica.ReplicationAnomaly;
+import io.patchbay.support.metrics.ScopedSink;
 
 import java.util.Locale;
 
 /** Reports replication metrics. */
 final class ReplicationMetrics {
-    private static final String EXCHANGED = "patchbay_replication_exchanged_total";
+    private static final String EXCHANGED = "exchanged_total";
     private static final String EXCHANGED_HELP = "Records exchanged with other nodes";
-    private static final String ALARMS = "patchbay_replication_alarms_total";
+    private static final String ALARMS = "alarms_total";
     private static final String ALARMS_HELP = "Replication anomalies detected";
 
     private ReplicationMetrics() {}
 
-    static void collect(ReplicationLifecycle replication, Sink sink) {
+    static void collect(ReplicationLifecycle replication, Sink target) {
+        var sink = new ScopedSink(target, "patchbay_replication_");
         ReplicaState state = replication.state();
-        sink.gauge("patchbay_replication_records", "Replicated records", state.records());
+        sink.gauge("records", "Replicated records", state.records());
         sink.gauge(
-                "patchbay_replication_tombstones",
+                "tombstones",
                 "Tombstones retained until all nodes have seen the deletion",
                 state.tombstones());
         sink.gauge(
-                "patchbay_replication_conflicts",
+                "conflicts",
                 "Records with concurrent versions that have not been overwritten since",
                 state.conflicts());
         sink.gauge(
-                "patchbay_replication_peers_ahead",
-                "Peers with changes that are missing locally",
-                state.peersAhead());
+                "peers_ahead", "Peers with changes that are missing locally", state.peersAhead());
         ReplicationChannels channels = replication.channels();
-        sink.gauge("patchbay_replication_channels", "Open replication channels", channels.size());
+        sink.gauge("channels", "Open replication channels", channels.size());
         sink.counter(
-                "patchbay_replication_dropped_total",
+                "dropped_total",
                 "Messages dropped because of a slow peer, which later pulls what it missed",
                 channels.dropped());
         sink.counter(ALARMS, ALARMS_HELP, channels.malformed(), "kind", "malformed");
@@ -47,14 +47,8 @@ final class ReplicationMetrics {
         sink.counter(EXCHANGED, EXCHANGED_HELP, counters.pushed.sum(), "operation", "sent");
         sink.counter(EXCHANGED, EXCHANGED_HELP, counters.served.sum(), "operation", "served");
         sink.counter(EXCHANGED, EXCHANGED_HELP, counters.repaired.sum(), "operation", "repaired");
-        sink.counter(
-                "patchbay_replication_pulls_total",
-                "Pulls started to fetch missing changes",
-                counters.pulls.sum());
-        sink.counter(
-                "patchbay_replication_pulls_aborted_total",
-                "Pulls that were aborted",
-                counters.pullsAborted.sum());
+        sink.counter("pulls_total", "Pulls started to fetch missing changes", counters.pulls.sum());
+        sink.counter("pulls_aborted_total", "Pulls that were aborted", counters.pullsAborted.sum());
         for (ReplicationAnomaly anomaly : ReplicationAnomaly.values()) {
             String kind = anomaly.name().toLowerCase(Locale.ROOT);
             sink.counter(ALARMS, ALARMS_HELP, counters.count(anomaly), "kind", kind);
