@@ -5,7 +5,7 @@ import io.patchbay.bridge.queue.OutboxReplica;
 /** A replica of another node's queue and its failover state. */
 final class QueueReplica {
     final QueueId queue;
-    final OutboxReplica outbox;
+    volatile OutboxReplica outbox;
 
     long leaderLastSeenNanos;
 

@@ -86,6 +86,16 @@ final class QueueReplicaStore implements AutoCloseable {
         return replica;
     }
 
+    /** Reopens the files of an existing replica, which reject writes after an error. */
+    void reopen(QueueId queue) throws IOException {
+        QueueReplica replica = replicas.get(queue);
+        if (replica != null) {
+            OutboxReplica failed = replica.outbox;
+            replica.outbox = new OutboxReplica(directoryOf(queue), queue.journalId());
+            failed.close();
+        }
+    }
+
     Optional<QueueReplica> find(QueueId queue) {
         return Optional.ofNullable(replicas.get(queue));
     }

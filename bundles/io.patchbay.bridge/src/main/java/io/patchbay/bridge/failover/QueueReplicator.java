@@ -40,6 +40,9 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
      */
     private static final Duration PUSH_DELAY = Duration.ofMillis(10);
 
+    /** How long this node does not follow a mapping after failing to write its replica. */
+    private static final Duration WRITE_ERROR_PAUSE = Duration.ofSeconds(30);
+
     private final EventLoopExecutor loop;
     private final QueuePeers peers = new QueuePeers();
     private final Map<String, ReplicationHandle> localQueues = new ConcurrentHashMap<>();
@@ -269,21 +272,29 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
     }
 
     /**
-     * Writes records to a replica. On failure, withdraws the mapping so that the leader selects
-     * another follower.
+     * Writes records to a replica. On failure, withdraws the mapping for a while so that the leader
+     * selects another follower.
      */
     private void applyRecords(QueuePeer peer, QueueReplicationMessage.Records records) {
         try {
             follower.applyRecords(peer, records);
         } catch (IOException e) {
             LOG.error(
-                    "Failed to write the replica of {}; this node no longer acts as a"
-                            + " follower for the mapping",
+                    "Failed to write the replica of {}; not following the mapping for {} s",
                     records.queue(),
+                    WRITE_ERROR_PAUSE.toSeconds(),
                     e);
             failedMappings.add(records.queue().mapping());
             peers.broadcast(mappings());
+            loop.schedule(() -> resumeFollowing(records.queue()), WRITE_ERROR_PAUSE);
         }
+    }
+
+    /** Offers the mapping again. If the error persists, the next write withdraws it again. */
+    private void resumeFollowing(QueueId queue) {
+        runLoggingErrors(() -> replicas.reopen(queue));
+        failedMappings.remove(queue.mapping());
+        peers.broadcast(mappings());
     }
 
     @Override

@@ -96,7 +96,8 @@ public final class OutboxReplica implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        checkpoint.close();
-        journal.close();
+        try (journal) {
+            checkpoint.close();
+        }
     }
 }

@@ -9,6 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -324,5 +325,24 @@ class FailoverTest {
 
     static IntStream seeds() {
         return IntStream.range(0, Integer.getInteger("takeover.seeds", 20));
+    }
+
+    @Test
+    void resumesFollowingAfterReplicaWriteError() throws Exception {
+        Path obstacle = Files.createDirectories(directory.resolve("n2")).resolve("replicas");
+        Files.createFile(obstacle);
+        SimulatedCluster.Member first = cluster.start("n1");
+        cluster.start("n2");
+        first.publish(1, 2, 3);
+        cluster.advanceSeconds(1);
+        assertThat(first.replicationStatus().follower()).isEmpty();
+
+        Files.delete(obstacle);
+        cluster.advanceSeconds(31);
+        cluster.kill("n1");
+        cluster.advanceSeconds(8);
+        sendAll();
+
+        assertThat(cluster.received).containsExactly(1L, 2L, 3L);
     }
 }
