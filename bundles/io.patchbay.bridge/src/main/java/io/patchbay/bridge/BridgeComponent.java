@@ -24,7 +24,10 @@ import io.patchbay.bridge.config.BridgeSettings;
 import io.patchbay.bridge.config.BridgeSpecRepository;
 import io.patchbay.bridge.config.FileSecretProvider;
 import io.patchbay.bridge.config.LinkSecretResolver;
+import io.patchbay.bridge.convert.ConversionContext;
 import io.patchbay.bridge.convert.ConversionException;
+import io.patchbay.bridge.convert.LoopDetector;
+import io.patchbay.bridge.convert.TemplateContext;
 import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.bridge.mapping.BridgeContext;
 import io.patchbay.bridge.mapping.RunningMapping;
@@ -34,6 +37,7 @@ import io.patchbay.bridge.spec.BridgeSpecFile;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.spec.SpecNames;
+import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
@@ -312,13 +316,8 @@ public final class BridgeComponent
             validate(file, false);
             connectorError = Optional.empty();
         } catch (ConfigException e) {
-            String error =
-                    "Invalid bridge configuration in "
-                            + settings.file()
-                            + " or "
-                            + BridgeSettings.PID
-                            + ".cfg: "
-                            + e.getMessage();
+            String files = settings.file() + " or " + BridgeSettings.PID + ".cfg";
+            String error = "Invalid bridge configuration in " + files + ": " + e.getMessage();
             LOG.error("{}; the router is not ready until it is corrected", error);
             connectorError = Optional.of(error);
         }
@@ -501,11 +500,11 @@ public final class BridgeComponent
     }
 
     private MappingDryRun dryRun(MappingSpec spec) {
+        TemplateContext templates = bridges.templateContext(spec.link());
+        var loopDetector = new LoopDetector(specs::origin, spec.link());
+        FormatLookup formats = bridges.context().formats();
         return new MappingDryRun(
-                spec,
-                bridges.templateContext(spec.link()),
-                specs.origin(),
-                bridges.context().formats());
+                spec, new ConversionContext(templates, loopDetector, formats, new MappingStats()));
     }
 
     @Override
@@ -529,10 +528,8 @@ public final class BridgeComponent
             return Optional.of("the stored bridge mappings are being loaded");
         }
         return bridges.mappings().stream()
-                .filter(
-                        mapping ->
-                                mapping.spec().isRequiredForReadiness()
-                                        && !mapping.currentError().isEmpty())
+                .filter(mapping -> mapping.spec().isRequiredForReadiness())
+                .filter(mapping -> !mapping.currentError().isEmpty())
                 .map(mapping -> "mapping " + mapping.spec().name() + ": " + mapping.currentError())
                 .findFirst();
     }

@@ -6,14 +6,10 @@ import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.bridge.convert.ConversionContext;
 import io.patchbay.bridge.convert.ConversionException;
 import io.patchbay.bridge.convert.InboundConverter;
-import io.patchbay.bridge.convert.LoopDetector;
 import io.patchbay.bridge.convert.OutboundConverter;
-import io.patchbay.bridge.convert.TemplateContext;
-import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.JsonValues;
-import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
@@ -30,17 +26,6 @@ import java.util.Objects;
 /** Previews how a mapping converts an event or record, without sending anything. */
 record MappingDryRun(MappingSpec spec, ConversionContext context) {
     private static final Logger LOG = LoggerFactory.getLogger(MappingDryRun.class);
-
-    MappingDryRun(
-            MappingSpec spec, TemplateContext templates, String origin, FormatLookup formats) {
-        this(
-                spec,
-                new ConversionContext(
-                        templates,
-                        new LoopDetector(() -> origin, spec.link()),
-                        formats,
-                        new MappingStats()));
-    }
 
     /**
      * Compiles the mapping to detect permanent errors. Ignores dependencies that are currently

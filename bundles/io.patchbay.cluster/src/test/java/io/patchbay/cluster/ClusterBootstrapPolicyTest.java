@@ -52,7 +52,7 @@ class ClusterBootstrapPolicyTest {
     }
 
     @Test
-    void searchTimeoutDoesNotPermitBootstrap() {
+    void discoveryTimeoutDoesNotPermitBootstrap() {
         ClusterNodeFixture a = start("a", "seeds", DEAD_SEED, "discovery.timeout.ms", "0");
         await().atMost(ClusterNodeFixture.TIMEOUT).until(() -> !a.cluster().isDiscovering());
 

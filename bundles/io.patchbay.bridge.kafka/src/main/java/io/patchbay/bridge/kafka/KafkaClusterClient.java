@@ -47,13 +47,11 @@ final class KafkaClusterClient implements AutoCloseable {
     KafkaClusterClient(String name, ConfigReader settings) {
         this.clientConfig = KafkaClientSettings.of(name, settings);
         this.autoCreateTopics = settings.getBoolean("allow_topic_auto_creation", false);
-        IGNORED_BONDY_SETTINGS.stream()
-                .filter(settings::has)
-                .forEach(
-                        key ->
-                                LOG.warn(
-                                        "Ignoring unsupported Kafka setting {}",
-                                        settings.get(key)));
+        for (String key : IGNORED_BONDY_SETTINGS) {
+            if (settings.has(key)) {
+                LOG.warn("Ignoring unsupported Kafka setting {}", settings.get(key));
+            }
+        }
         this.admin = KafkaClientFactory.create(() -> Admin.create(clientConfig));
         this.healthCheck = new KafkaHealthCheck(admin);
     }

@@ -206,6 +206,8 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
         byte[] value = record.value();
         long partition = record.partition();
         long offset = record.offset();
+        Map<String, Object> details =
+                Map.of("partition", partition, "offset", offset, "deleted", value == null);
         return new BridgeRecord(
                 record.topic() + "-" + partition + "-" + offset,
                 record.topic(),
@@ -214,14 +216,7 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
                 value == null ? new byte[0] : value,
                 headers.get(ProducerSession.CONTENT_TYPE),
                 record.timestamp(),
-                Dict.of(
-                        Map.of(
-                                "partition",
-                                partition,
-                                "offset",
-                                offset,
-                                "deleted",
-                                value == null)));
+                Dict.of(details));
     }
 
     private static String decodeUtf8(byte @Nullable [] bytes) {

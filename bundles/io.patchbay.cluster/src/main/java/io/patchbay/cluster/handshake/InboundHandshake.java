@@ -66,11 +66,9 @@ public final class InboundHandshake extends LinkHandshake {
     @Override
     void onFailure(HandshakeRejectedException rejection) {
         rejections.report(connection.info().remote(), rejection);
-        connection.send(
-                ControlMessage.of("refused", rejection.reason().label())
-                        .with(
-                                "name",
-                                rejection.reason().isError() ? "" : acceptor.self().node().name())
-                        .with("because", String.valueOf(rejection.getMessage())));
+        Reason reason = rejection.reason();
+        String name = reason.isError() ? "" : acceptor.self().node().name();
+        var refusal = ControlMessage.of("refused", reason.label()).with("name", name);
+        connection.send(refusal.with("because", String.valueOf(rejection.getMessage())));
     }
 }

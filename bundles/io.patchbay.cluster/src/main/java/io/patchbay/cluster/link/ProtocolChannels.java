@@ -86,35 +86,27 @@ final class ProtocolChannels {
                 link.address(),
                 links.handshakeRequest(key.protocol(), key.index()),
                 (remote, connection) -> {
-                    onAccepted(link, protocol, key, remote, connection);
+                    synchronized (links) {
+                        requireStillNeeded(link, protocol, remote);
+                        links.checkIdentity(link.name(), remote.address(), remote.claim());
+                        register(link, key, connection);
+                    }
                     return protocol.open(connection, remote.node(), key.index());
                 },
                 rejection -> onDialFailed(link, key, rejection));
     }
 
-    private void onAccepted(
-            NodeLink link,
-            ClusterProtocol protocol,
-            ChannelKey key,
-            HandshakeRequest remote,
-            LinkConnection connection)
+    private void requireStillNeeded(NodeLink link, ClusterProtocol protocol, HandshakeRequest peer)
             throws HandshakeRejectedException {
-        synchronized (links) {
-            if (!remote.node().equals(link.node()) || protocols.get(protocol.name()) != protocol) {
-                throw Reason.NOT_NOW.exception("the channel is no longer needed");
-            }
-            links.checkIdentity(link.name(), remote.address(), remote.claim());
-            register(link, key, connection);
+        if (!peer.node().equals(link.node()) || protocols.get(protocol.name()) != protocol) {
+            throw Reason.NOT_NOW.exception("the channel is no longer needed");
         }
     }
 
     private void onDialFailed(NodeLink link, ChannelKey key, HandshakeRejectedException rejection) {
         synchronized (links) {
             LOG.debug(
-                    "Failed to open {} to node {}: {}; will retry",
-                    key,
-                    link.name(),
-                    rejection.getMessage());
+                    "Cluster: failed to open {} to node {}; retrying", key, link.name(), rejection);
             link.release(key);
             links.scheduleRetry(() -> openMissing(link), 2);
         }

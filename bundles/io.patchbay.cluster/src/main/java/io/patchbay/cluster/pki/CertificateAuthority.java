@@ -42,12 +42,8 @@ final class CertificateAuthority {
     /** Issues a certificate for the named node. */
     void issue(String name, KeyPairFiles target) throws IOException {
         var options = new ArrayList<>(List.of("-signer", ALIAS));
-        options.addAll(
-                List.of(
-                        "-ext",
-                        "ku:critical=digitalSignature",
-                        "-ext",
-                        "eku=serverAuth,clientAuth"));
+        options.addAll(List.of("-ext", "ku:critical=digitalSignature"));
+        options.addAll(List.of("-ext", "eku=serverAuth,clientAuth"));
         generate("node", name, NODE_VALIDITY_DAYS, options, target);
     }
 

@@ -150,11 +150,7 @@ final class RemoteSession implements ConnectionHandler, RelayClient.MessageSende
                 closeReason = "the remote router rejected the session: " + detail;
                 connection.close(CloseReason.NORMAL);
             }
-            default ->
-                    abort(
-                            "the remote router sent message type "
-                                    + message.type()
-                                    + " before WELCOME");
+            default -> abort("received message type " + message.type() + " before WELCOME");
         }
     }
 

@@ -192,11 +192,10 @@ public final class ReplicationComponent
 
     @Override
     public Optional<String> unmetCondition() {
-        return replication == null
+        ReplicationLifecycle running = replication;
+        return running == null
                 ? Optional.of("the store is waiting for the cluster service")
-                : currentReplication()
-                        .flatMap(ReplicationLifecycle::unmetCondition)
-                        .or(this::pendingRegistration);
+                : running.unmetCondition().or(this::pendingRegistration);
     }
 
     /** The store's consumers register their own checks while the store is being registered. */

@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 
 /**
  * The replicated records with their causal metadata, and the logic that merges remote versions.
@@ -155,12 +156,11 @@ final class VersionedRecordStore {
 
     /** A generated value is no newer than the value it replaces, so concurrent edits win. */
     private long timestamp(WriteOrigin origin, RecordVersions replaced) {
-        return origin == WriteOrigin.GENERATED
-                ? replaced.versions().stream()
-                        .mapToLong(RecordVersion::timestamp)
-                        .max()
-                        .orElseGet(hybridClock::importTimestamp)
-                : hybridClock.next();
+        if (origin != WriteOrigin.GENERATED) {
+            return hybridClock.next();
+        }
+        LongStream timestamps = replaced.versions().stream().mapToLong(RecordVersion::timestamp);
+        return timestamps.max().orElseGet(hybridClock::importTimestamp);
     }
 
     private void writeVersion(
