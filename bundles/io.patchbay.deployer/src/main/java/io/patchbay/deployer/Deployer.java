@@ -355,9 +355,11 @@ final class Deployer {
     private void finish() {
         reportUnusedJars();
         save();
-        for (String name : List.copyOf(pending.keySet())) {
+        for (var deployment : Map.copyOf(pending).entrySet()) {
+            String name = deployment.getKey();
             if (!changes.containsKey(name) && !blockedSingletons.containsKey(name)) {
-                pending.remove(name).unregister();
+                pending.remove(name);
+                deployment.getValue().unregister();
             }
         }
         unmetCondition =
