@@ -104,6 +104,7 @@ public final class BridgeComponent
                 BridgeProcedures.Control {
     private static final Logger LOG = LoggerFactory.getLogger(BridgeComponent.class);
     private static final long READY_POLL_MILLIS = 50;
+    private static final long WORKER_STOP_TIMEOUT_S = 1;
 
     private final ScheduledExecutorService worker =
             Executors.newSingleThreadScheduledExecutor(
@@ -119,6 +120,7 @@ public final class BridgeComponent
                             LOG.warn("Mapping {} reports an error: {}", mapping, cause));
     private final BundleContext bundle;
     private final Path base;
+    private final QueueDirectoryLock directoryLock;
     private final BridgeSpecRepository specs;
     private final QueueReplicator replicator;
     private final LinkAndMappingManager bridges;
@@ -132,6 +134,10 @@ public final class BridgeComponent
     private volatile Optional<String> connectorError = Optional.empty();
 
     private volatile boolean isRoutingReady;
+
+    /** Whether the core knows that all mappings, including the stored ones, have their taps. */
+    private volatile boolean isAttached;
+
     private volatile @Nullable Store store;
     private @Nullable ListenerRegistration storeRegistration;
 
@@ -151,6 +157,7 @@ public final class BridgeComponent
         this.base = Path.of(Optional.ofNullable(bundle.getProperty("patchbay.base")).orElse("."));
         this.settings = BridgeSettings.of(properties, base);
         this.reloader = new FileReloader(settings.file(), this::loadFile);
+        this.directoryLock = new QueueDirectoryLock(settings.directory());
         this.specs = new BridgeSpecRepository(settings.directory());
         String agent = "Patchbay-" + bundle.getBundle().getVersion();
         FormatLookup formats = name -> Optional.ofNullable(serializers.get(name));
@@ -179,9 +186,14 @@ public final class BridgeComponent
                         () -> settings.connectorTimeout());
         this.validator = new SpecValidator(bridges, new LinkSecretResolver(secrets), this::dryRun);
         this.procedures = new BridgeProcedures(this, task -> Thread.ofVirtual().start(task));
-        reloader.poll();
-        if (reloader.unmetCondition().isPresent()) {
-            applyConfiguration(); // the stored mappings still queue their events
+        try {
+            reloader.poll();
+            if (reloader.unmetCondition().isPresent()) {
+                applyConfiguration(); // the stored mappings still queue their events
+            }
+        } catch (RuntimeException | LinkageError e) {
+            deactivate();
+            throw e;
         }
         worker.scheduleWithFixedDelay(this::runMaintenance, 1, 1, TimeUnit.SECONDS);
         worker.execute(this::enableSourcesWhenReady);
@@ -197,6 +209,9 @@ public final class BridgeComponent
         }
         long delayMillis = READY_POLL_MILLIS;
         try {
+            if (!isAttached && store != null && reloader.unmetCondition().isEmpty()) {
+                applyStoredSpecs();
+            }
             if (routingChecksPass()) {
                 applyStoredSpecs();
                 isRoutingReady = true;
@@ -352,9 +367,16 @@ public final class BridgeComponent
     @Deactivate
     void deactivate() {
         worker.shutdown();
-        bridges.close();
-        replicator.close();
-        diskLoop.stopAndAwait();
+        try (directoryLock) {
+            bridges.close();
+            replicator.close();
+            diskLoop.stopAndAwait();
+            if (!worker.awaitTermination(WORKER_STOP_TIMEOUT_S, TimeUnit.SECONDS)) {
+                worker.shutdownNow();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
@@ -402,6 +424,11 @@ public final class BridgeComponent
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
     void addCluster(Cluster cluster) {
+        if (isRoutingReady) {
+            // A replaced cluster bundle must learn the subscriptions on other nodes first.
+            isRoutingReady = false;
+            worker.schedule(this::enableSourcesWhenReady, READY_POLL_MILLIS, TimeUnit.MILLISECONDS);
+        }
         shardAssignment.connect(cluster);
         replicator.connect(cluster);
     }
@@ -465,6 +492,10 @@ public final class BridgeComponent
         if (current != null) {
             specs.load(current);
             bridges.apply(specs.links(), specs.mappings());
+            if (!isAttached && reloader.unmetCondition().isEmpty()) {
+                bridges.markAttached();
+                isAttached = true;
+            }
         }
     }
 

@@ -126,7 +126,7 @@ final class LinkAndMappingManager implements AutoCloseable {
         stopChangedSources(obsolete, byName);
         // New taps open before old ones close, because a topic may move to another mapping.
         Map<String, PendingMapping> starting = prepare(mappingSpecs, obsolete);
-        context.taps().closeSuspendedTaps(RealmSessionTracker.BRIDGE_IDENTITY);
+
         closeObsolete(obsolete, byName);
 
         specs.keySet().forEach(this::getOrCreateLink);
@@ -145,6 +145,15 @@ final class LinkAndMappingManager implements AutoCloseable {
                             links.remove(unused.getKey());
                             unused.getValue().close();
                         });
+    }
+
+    /**
+     * Tells the core that the mappings are complete, so that it may acknowledge all other events.
+     */
+    synchronized void markAttached() {
+        if (!isStopping) {
+            context.taps().markAttached(RealmSessionTracker.BRIDGE_IDENTITY);
+        }
     }
 
     /** A mapping about to start. If it is outbound, its tap already buffers events. */

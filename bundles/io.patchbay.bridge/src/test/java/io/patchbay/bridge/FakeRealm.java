@@ -103,7 +103,7 @@ public final class FakeRealm implements LocalSessions, EventTaps {
     }
 
     @Override
-    public void closeSuspendedTaps(Identity owner) {}
+    public void markAttached(Identity owner) {}
 
     private CompletionStage<Long> publish(Payload payload) {
         var publication = new Publication(payload, new CompletableFuture<>());

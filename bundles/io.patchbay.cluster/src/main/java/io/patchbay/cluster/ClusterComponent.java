@@ -20,7 +20,6 @@ import io.patchbay.cluster.membership.MembershipListeners;
 import io.patchbay.cluster.membership.MembershipListeners.View;
 import io.patchbay.cluster.membership.MembershipRuntime;
 import io.patchbay.net.EventLoops;
-import io.patchbay.net.NettyLoop;
 import io.patchbay.support.plugin.Providers;
 
 import org.jspecify.annotations.Nullable;
@@ -138,6 +137,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     }
 
     private final NodeContext context;
+    private final CancellableEventLoop timerLoop;
     private final Path base;
     private final Node self;
     private final MembershipListeners listeners;
@@ -171,7 +171,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
         this.shutdownAction = shutdownAction;
         this.base = base;
         this.self = new Node(nodeName(properties), new SecureRandom().nextLong(Long.MAX_VALUE));
-        NettyLoop timerLoop = loops.next();
+        this.timerLoop = new CancellableEventLoop(loops.next());
         this.listeners = new MembershipListeners(timerLoop, new View(Set.of(self), true, true));
         Path nodesFile = base.resolve("data").resolve("cluster").resolve("nodes");
         this.context = new NodeContext(self, loops, timerLoop, nodesFile, this::identity);
@@ -396,6 +396,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
         if (membership != null) {
             membership.close();
         }
+        timerLoop.cancelTimers();
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)

@@ -77,9 +77,9 @@ final class ClientConnections implements ConnectionAcceptor {
         return handlers.size();
     }
 
-    /** Blocks until no call is in flight, for at most the shutdown grace period. */
-    void awaitCalls() {
-        await(() -> context.counters().openCalls() == 0, context.settings().shutdownGrace());
+    /** Blocks until no call is in flight, or the timeout expires. */
+    void awaitCalls(Duration timeout) {
+        await(() -> context.counters().openCalls() == 0, timeout);
     }
 
     /**
@@ -87,6 +87,17 @@ final class ClientConnections implements ConnectionAcceptor {
      * timeout plus one second.
      */
     void close(Predicate<WampConnectionHandler> filter) {
+        shutDown(filter, context.limits().goodbyeTimeout().plusSeconds(1));
+    }
+
+    /** Sends GOODBYE, and disconnects the clients that have not replied within the timeout. */
+    void closeAll(Duration timeout) {
+        shutDown(handler -> true, timeout);
+        handlers.forEach(handler -> handler.loop().execute(handler::closed));
+        await(handlers::isEmpty, timeout);
+    }
+
+    private void shutDown(Predicate<WampConnectionHandler> filter, Duration timeout) {
         List<WampConnectionHandler> closing;
         synchronized (this) { // includes a connection that is being accepted
             closing = handlers.stream().filter(filter).toList();
@@ -94,9 +105,7 @@ final class ClientConnections implements ConnectionAcceptor {
         for (WampConnectionHandler handler : closing) {
             handler.loop().execute(() -> handler.shutDown(WampError.SYSTEM_SHUTDOWN));
         }
-        await(
-                () -> closing.stream().noneMatch(handlers::contains),
-                context.limits().goodbyeTimeout().plusSeconds(1));
+        await(() -> closing.stream().noneMatch(handlers::contains), timeout);
     }
 
     private static void await(BooleanSupplier condition, Duration timeout) {

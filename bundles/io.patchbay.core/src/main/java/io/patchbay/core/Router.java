@@ -45,11 +45,14 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Assembles the router, applies its configuration and dynamically binds the services that it uses.
@@ -126,19 +129,27 @@ public final class Router {
 
     private static final Logger LOG = LoggerFactory.getLogger(Router.class);
 
+    /** Limits {@code shutdown.grace.ms} when only this bundle stops, as deployments time out. */
+    private static final Duration MAX_STOP_GRACE = Duration.ofSeconds(5);
+
+    /** Short, because no client can rejoin until this bundle has stopped. */
+    private static final Duration STOP_GOODBYE_TIMEOUT = Duration.ofMillis(500);
+
+    /** The time in which a new cluster bundle must reach its peers before sessions are closed. */
+    private static final Duration REJOIN_TIMEOUT = Duration.ofSeconds(10);
+
     private final List<Transport> transports = new CopyOnWriteArrayList<>();
     private final RouterContext context = new RouterContext();
     private final EventHistoryStore historyStore = new EventHistoryStore(context::serializers);
     private final PeerNodes peerNodes = new PeerNodes(this::realms);
     private final RealmRegistry realms =
             new RealmRegistry(historyStore, peerNodes, MetaEvents::new, MetaApi::new);
-    private final InitialSyncCheck initialSyncCheck = new InitialSyncCheck(peerNodes);
+    private volatile InitialSyncCheck initialSyncCheck = new InitialSyncCheck(peerNodes);
     private final HandshakeService handshakeService;
     private final ClientConnections connections;
     private final DedicatedEventLoop localLoop = new DedicatedEventLoop("patchbay-local");
     private final ListenerRegistration localLoopWatch;
-    private final Map<RealmDirectory, ListenerRegistration> directoryListeners =
-            new ConcurrentHashMap<>();
+    private final DirectoryBinding directory;
     private final Map<Cluster, ListenerRegistration> clusters = new ConcurrentHashMap<>();
 
     /** Creates the router. Fails if the configuration is invalid. */
@@ -149,6 +160,7 @@ public final class Router {
         this.connections = new ClientConnections(context, handshakeService);
         context.setSettings(CoreSettings.of(properties));
         this.localLoopWatch = LoopWatchdog.watch(localLoop);
+        this.directory = new DirectoryBinding(realms, handshakeService, context, localLoop);
     }
 
     /**
@@ -167,10 +179,11 @@ public final class Router {
 
     @Deactivate
     void deactivate() {
-        connections.close(handler -> true);
+        directory.close();
+        connections.closeAll(STOP_GOODBYE_TIMEOUT);
         realms.close();
         localLoopWatch.close();
-        localLoop.stop();
+        localLoop.stopAndAwait();
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
@@ -197,27 +210,16 @@ public final class Router {
         handshakeService.remove(method);
     }
 
-    /**
-     * Binds the realm directory. Realms stay open while no directory is bound and are reconciled
-     * with the next one.
-     */
     @Reference(
             cardinality = ReferenceCardinality.OPTIONAL,
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
-    void addDirectory(RealmDirectory directory) {
-        directoryListeners.put(directory, directory.watch(realms.directoryListener()));
-        handshakeService.setRealmCreator(directory::autoCreate);
+    void addDirectory(RealmDirectory added) {
+        directory.bind(added);
     }
 
-    void removeDirectory(RealmDirectory directory) {
-        ListenerRegistration registration = directoryListeners.remove(directory);
-        if (registration != null) {
-            registration.close();
-        }
-        if (directoryListeners.isEmpty()) {
-            handshakeService.setRealmCreator(null);
-        }
+    void removeDirectory(RealmDirectory removed) {
+        directory.unbind(removed);
     }
 
     /** Binds the store that holds the durable event history. */
@@ -234,8 +236,7 @@ public final class Router {
         historyStore.unsetStore(store);
         if (store.isDiscarded()) {
             // Sessions admitted by the discarded credentials must not continue in the new cluster.
-            List.copyOf(directoryListeners.keySet()).forEach(this::removeDirectory);
-            realms.directoryListener().onSnapshot(List.of());
+            directory.discard();
         }
     }
 
@@ -261,7 +262,34 @@ public final class Router {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     void addCluster(Cluster cluster) {
         peerNodes.setLocalNodeName(cluster.self().name());
-        clusters.put(cluster, cluster.watch(reachableNodes -> setIsolated(cluster.isIsolated())));
+        initialSyncCheck = new InitialSyncCheck(peerNodes);
+        // A new cluster bundle is isolated until it has reconnected, which must not end sessions.
+        var isRejoining = new AtomicBoolean(cluster.isIsolated());
+        Runnable update =
+                () -> {
+                    boolean isolated = cluster.isIsolated();
+                    handshakeService.setIsolated(isolated);
+                    if (!isolated) {
+                        isRejoining.set(false);
+                    } else if (!isRejoining.get()) {
+                        closeIsolatedSessions();
+                    }
+                };
+        var timer =
+                localLoop.schedule(
+                        () -> {
+                            if (isRejoining.getAndSet(false) && cluster.isIsolated()) {
+                                closeIsolatedSessions();
+                            }
+                        },
+                        REJOIN_TIMEOUT);
+        ListenerRegistration listener = cluster.watch(reachableNodes -> update.run());
+        clusters.put(
+                cluster,
+                () -> {
+                    timer.cancel();
+                    listener.close();
+                });
     }
 
     /** Unbinds the cluster service. The local node name is unchanged until another one is bound. */
@@ -272,20 +300,19 @@ public final class Router {
         }
     }
 
-    /**
-     * Closes and rejects sessions outside the master realm while this node is isolated, because
-     * their access may have been revoked on other nodes.
-     */
-    private void setIsolated(boolean isolated) {
-        handshakeService.setIsolated(isolated);
-        if (isolated) {
-            for (Realm realm : realms.all()) {
-                if (!realm.uri().equals(RealmDirectory.MASTER)) {
-                    realm.killSessions(
-                            session -> true,
-                            WampError.UNAVAILABLE,
-                            Dict.of("message", Handshake.ISOLATED));
-                }
+    /** Ends the isolation, which only the cluster bundle could otherwise end. */
+    void onClusterAbsent() {
+        handshakeService.setIsolated(false);
+    }
+
+    /** Closes the sessions outside the master realm, whose access other nodes may have revoked. */
+    private void closeIsolatedSessions() {
+        for (Realm realm : realms.all()) {
+            if (!realm.uri().equals(RealmDirectory.MASTER)) {
+                realm.killSessions(
+                        session -> true,
+                        WampError.UNAVAILABLE,
+                        Dict.of("message", Handshake.ISOLATED));
             }
         }
     }
@@ -304,12 +331,29 @@ public final class Router {
                         LOG, "Transport failed to stop accepting connections", transport, e);
             }
         }
+        awaitCalls(context.settings().shutdownGrace());
+        connections.close(handler -> true);
+    }
+
+    /**
+     * Drains like {@link #drain}, but faster and without closing listeners that outlive this
+     * bundle.
+     */
+    void drainForBundleStop() {
+        if (!context.isDraining()) {
+            context.startDraining();
+            awaitCalls(
+                    Collections.min(List.of(context.settings().shutdownGrace(), MAX_STOP_GRACE)));
+            connections.closeAll(STOP_GOODBYE_TIMEOUT);
+        }
+    }
+
+    private void awaitCalls(Duration timeout) {
         LOG.info(
                 "Shutting down the router with {} open sessions; waiting for {} calls in flight",
                 context.counters().openSessions(),
                 context.counters().openCalls());
-        connections.awaitCalls();
-        connections.close(handler -> true);
+        connections.awaitCalls(timeout);
     }
 
     /** Returns why the router is not ready, or empty if it is. */
@@ -318,7 +362,7 @@ public final class Router {
             return Optional.of("the router is shutting down");
         }
         if (!realms.areLoaded()) {
-            return Optional.of("the realms are not loaded yet");
+            return Optional.of(directory.pendingReason());
         }
         if (context.serializers().isEmpty()) {
             return Optional.of("no serializer is deployed");
@@ -341,6 +385,10 @@ public final class Router {
             Plugins.logFailure(LOG, "Transport failed to report its addresses", transport, e);
             return false;
         }
+    }
+
+    DirectoryBinding directory() {
+        return directory;
     }
 
     RouterContext context() {

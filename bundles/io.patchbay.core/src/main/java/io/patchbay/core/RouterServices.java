@@ -2,6 +2,7 @@ package io.patchbay.core;
 
 import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.health.ReadyCheck;
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.session.EventTaps;
@@ -9,6 +10,8 @@ import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.SessionTerminator;
 import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.core.meta.RoutingProcedures;
+import io.patchbay.support.deploy.BundlePresence;
+import io.patchbay.support.deploy.PendingStart;
 
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
@@ -20,6 +23,7 @@ import org.osgi.service.component.annotations.Reference;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Hashtable;
 import java.util.List;
 
 /**
@@ -30,17 +34,34 @@ import java.util.List;
         immediate = true,
         service = {})
 public final class RouterServices {
+    private static final String BRIDGE = "io.patchbay.bridge";
+    private static final String CLUSTER = "io.patchbay.cluster";
+
     private final BundleContext bundle;
+    private final Router router;
+    private final PendingStart pendingStart;
+    private final ListenerRegistration bridgePresence;
+    private final ListenerRegistration clusterPresence;
+    private final ServiceRegistration<EventTaps> taps;
     private final List<ServiceRegistration<?>> registrations = new ArrayList<>();
 
     @Activate
     public RouterServices(BundleContext bundle, @Reference Router router) {
         this.bundle = bundle;
+        this.router = router;
+        this.pendingStart = new PendingStart(bundle);
+        pendingStart.setPending(true);
+        router.directory()
+                .setChangeListener(() -> pendingStart.setPending(!router.realms().areLoaded()));
+        this.bridgePresence =
+                BundlePresence.whenAbsent(bundle, BRIDGE, router.realms().taps()::markBridgeAbsent);
+        this.clusterPresence = BundlePresence.whenAbsent(bundle, CLUSTER, router::onClusterAbsent);
         register(ReadyCheck.class, router::unmetCondition, ReadyCheck.ROUTING);
         register(Runnable.class, router::drain, "patchbay.shutdown=drain");
         register(MetricSource.class, router.newMetrics());
         register(SessionTerminator.class, router.realms());
-        register(EventTaps.class, router.realms().taps());
+        this.taps =
+                bundle.registerService(EventTaps.class, router.realms().taps(), new Hashtable<>());
         register(ManagementProcedures.class, new RoutingProcedures(router.realms()));
         register(LocalSessions.class, router.newLocalSessions());
         register(ClusterProtocol.class, router.newRoutingProtocol());
@@ -59,8 +80,17 @@ public final class RouterServices {
         registrations.add(bundle.registerService(type, service, FrameworkUtil.asDictionary(byKey)));
     }
 
+    /**
+     * Stops the bridge first, so that it consumes no records for subscribers that have left. Drains
+     * while the transports are still running.
+     */
     @Deactivate
     void deactivate() {
+        bridgePresence.close();
+        clusterPresence.close();
+        taps.unregister();
+        router.drainForBundleStop();
         registrations.reversed().forEach(ServiceRegistration::unregister);
+        pendingStart.close();
     }
 }

@@ -102,6 +102,7 @@ class RouterTest {
 
     private Router router() {
         var created = new Router(context(), Map.of());
+        created.realms().taps().markBridgeAbsent();
         created.addSerializer(RouterKit.JSON, Map.of());
         created.addAuthMethod(
                 ScriptedAuth.accepting("anonymous"), Map.of(AuthMethod.NAME, "anonymous"));

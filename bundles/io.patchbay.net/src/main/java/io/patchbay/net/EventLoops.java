@@ -109,6 +109,8 @@ public final class EventLoops implements MetricSource {
         group = new MultiThreadIoEventLoopGroup(count, threads, transport.ioHandlers());
         for (EventExecutor executor : group) {
             loops.put(executor, new NettyLoop((EventLoop) executor, loops.size()));
+            // A thread that started later could inherit a plug-in's context class loader.
+            executor.execute(() -> {});
         }
         unauthenticatedBudget =
                 new MemoryBudget(UNAUTHENTICATED_LIMIT, settings.unauthenticatedLimit);

@@ -37,6 +37,7 @@ public final class RouterServiceInjector implements RealmDirectory.Listener {
         this.registration = security.watch(this);
         procedureClient.connect(localSessions);
         closer.setTerminator(terminator);
+        closer.closeStaleSessions();
     }
 
     @Override

@@ -10,6 +10,8 @@ import org.osgi.annotation.versioning.ProviderType;
  * the bundle was removed. At startup, the services for all bundles are registered before the first
  * of those bundles starts. Components use this to distinguish a service that is temporarily
  * unavailable from one that is not installed. Instances are immutable.
+ *
+ * <p>A bundle that finishes starting after its activation registers another one for that time.
  */
 @ProviderType
 public interface Deployment {

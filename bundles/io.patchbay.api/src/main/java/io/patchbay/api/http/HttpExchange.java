@@ -93,6 +93,14 @@ public interface HttpExchange {
      */
     void onAbort(Runnable task);
 
+    /**
+     * Returns whether a bundle is being deployed, or was when the request arrived. A route then
+     * responds with 503 instead of 404 to a path that it does not know.
+     */
+    default boolean isDuringDeployment() {
+        return false;
+    }
+
     /** Returns how many bytes of the response body have been written to the socket so far. */
     default long writtenBytes() {
         return 0;

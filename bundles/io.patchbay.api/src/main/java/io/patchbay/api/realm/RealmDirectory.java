@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
  * The directory of all realms. This singleton OSGi service is registered once all realms are
  * loaded. Thread-safe.
  *
- * <p>If the service is unregistered, its listeners continue with the last state that they received.
+ * <p>If the service is unregistered, the core authorizes nothing until it has another directory.
  */
 @ProviderType
 public interface RealmDirectory {

@@ -25,8 +25,12 @@ public interface EventTaps {
      */
     Tap openTap(Identity owner, Uri realm, MatchPolicy match, Uri topic, TapHandler sink);
 
-    /** Closes the owner's suspended taps. Call this after opening their replacements. */
-    void closeSuspendedTaps(Identity owner);
+    /**
+     * Declares that the owner has opened all of its taps, and closes its suspended ones. If the
+     * bridge bundle is present when the core starts, no realm opens before the first call. Blocks
+     * while the realms open.
+     */
+    void markAttached(Identity owner);
 
     /**
      * An open tap. A concurrent publication may still reach the sink after it is closed or
@@ -38,8 +42,9 @@ public interface EventTaps {
         Optional<String> error();
 
         /**
-         * Releases the sink but keeps the tap. Matching events are counted as rejected, and
-         * publishers that request an acknowledgement get {@code wamp.error.unavailable}.
+         * Releases the sink but keeps the tap until {@link #markAttached} is called or the bridge
+         * bundle is removed. Matching events are counted as rejected, and publishers that request
+         * an acknowledgement get {@code wamp.error.unavailable}.
          */
         void suspend();
 

@@ -17,6 +17,8 @@ public final class ShardAssignment {
     /** Whether this node left a cluster with other members, which now own its shards. */
     private volatile boolean hasLeftCluster;
 
+    private volatile String localNodeName = "";
+
     /**
      * Sets the cluster.
      *
@@ -33,6 +35,7 @@ public final class ShardAssignment {
         if (newCluster == null) {
             notifyListeners();
         } else {
+            localNodeName = newCluster.self().name();
             registration = newCluster.watch(reachableNodes -> notifyListeners());
         }
     }
@@ -68,9 +71,8 @@ public final class ShardAssignment {
         return current != null && current.isDiscovering();
     }
 
-    /** Returns the name of this node, or an empty string if it is not in a cluster. */
+    /** Returns the name of this node, or an empty string if it has never been in a cluster. */
     public String localNodeName() {
-        Cluster current = cluster;
-        return current == null ? "" : current.self().name();
+        return localNodeName;
     }
 }

@@ -167,6 +167,13 @@ public final class OutboundMapping extends RunningMapping {
             // the mapping thread is stuck, and a replacement may now write to the queue
             worker.close();
         }
+        if (outbox instanceof DurableOutbox durable) {
+            try {
+                durable.close();
+            } catch (IOException e) {
+                LOG.warn("Failed to close the queue of mapping {}", spec().name(), e);
+            }
+        }
         if (!isSubscriptionTransferred) {
             subscription.writer().rejectPending();
         }

@@ -2,8 +2,8 @@ package io.patchbay.cluster.config;
 
 import io.patchbay.api.cluster.ClusterIdentity;
 import io.patchbay.api.cluster.Node;
+import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.net.EventLoops;
-import io.patchbay.net.NettyLoop;
 
 import java.nio.file.Path;
 import java.util.Optional;
@@ -18,6 +18,6 @@ import java.util.function.Supplier;
 public record NodeContext(
         Node self,
         EventLoops loops,
-        NettyLoop timerLoop,
+        EventLoopExecutor timerLoop,
         Path nodesFile,
         Supplier<Optional<ClusterIdentity>> identity) {}

@@ -7,6 +7,7 @@ import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.cluster.config.ClusterSettings;
 import io.patchbay.cluster.config.HostPortFormat;
 import io.patchbay.cluster.config.NodeContext;
@@ -20,7 +21,6 @@ import io.patchbay.cluster.swim.SwimProtocol;
 import io.patchbay.cluster.wire.LinkConnection;
 import io.patchbay.cluster.wire.LinkInitializer;
 import io.patchbay.net.ListenerSettings;
-import io.patchbay.net.NettyLoop;
 import io.patchbay.net.SocketListener;
 import io.patchbay.wamp.WampError;
 
@@ -44,7 +44,7 @@ public final class MembershipRuntime {
     private static final Duration NAME_CONFLICT_TIMEOUT = Duration.ofSeconds(10);
 
     private final NodeContext context;
-    private final NettyLoop timerLoop;
+    private final EventLoopExecutor timerLoop;
     private final ClusterSettings settings;
     private final PartitionMonitor partitionMonitor;
     private final RejectionReporter rejections = new RejectionReporter();

@@ -7,6 +7,7 @@ import io.patchbay.api.auth.Principal;
 import io.patchbay.api.realm.JoinDecision;
 import io.patchbay.api.realm.JoinDecision.Rejected;
 import io.patchbay.api.realm.LoginAttempt;
+import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.ConnectionInfo;
@@ -57,6 +58,7 @@ public final class Handshake {
     private final Hello hello;
     private final long id = Ids.random();
     private @Nullable Realm realm;
+    private @Nullable RealmSecurity security;
     private @Nullable LoginAttempt login;
     private @Nullable AuthExchange exchange;
     private String method = "";
@@ -96,14 +98,14 @@ public final class Handshake {
     }
 
     /**
-     * Looks up the realm. During startup, waits for the realms to load before treating it as
-     * missing.
+     * Looks up the realm. Waits for the realms to load during startup and while the security bundle
+     * is replaced.
      */
     private void findRealm() {
         realmsLoadedCallback = null;
         boolean loaded = service.realms.areLoaded();
         Optional<Realm> found = service.realms.find(hello.realm());
-        if (found.isPresent()) {
+        if (loaded && found.isPresent()) {
             join(found.get());
         } else if (loaded) {
             runAsyncStep(
@@ -150,8 +152,14 @@ public final class Handshake {
             client.abort(WampError.UNAVAILABLE, ISOLATED);
             return;
         }
+        RealmSecurity current = found.security();
+        if (found.isSuspended() || found.security() != current) {
+            findRealm();
+            return;
+        }
+        security = current;
         Dict details = hello.details();
-        LoginAttempt attempt = found.security().login(details.string("authid"), client.info());
+        LoginAttempt attempt = current.login(details.string("authid"), client.info());
         realm = found;
         login = attempt;
         if (abortIfRejected()) {
@@ -318,6 +326,10 @@ public final class Handshake {
             client.abort(
                     WampError.AUTHENTICATION_FAILED,
                     "the user account changed during authentication");
+        } else if (joinedRealm.security() != security) {
+            client.abort(
+                    WampError.UNAVAILABLE,
+                    "the security bundle was replaced during authentication");
         } else if (!service.acceptsSessions(joinedRealm)) {
             client.abort(WampError.UNAVAILABLE, ISOLATED);
         } else {

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 
 /** Attaches event taps to realms as either are created. Thread-safe; publishing takes no lock. */
 public final class EventTapBinder implements EventTaps {
@@ -30,6 +31,7 @@ public final class EventTapBinder implements EventTaps {
     private final Map<Uri, Realm> realms = new HashMap<>();
     private final List<RegisteredTap> taps = new ArrayList<>();
     private final LongAdder rejected = new LongAdder();
+    private final CompletableFuture<Void> attached = new CompletableFuture<>();
 
     EventTapBinder() {}
 
@@ -43,9 +45,25 @@ public final class EventTapBinder implements EventTaps {
     }
 
     @Override
-    public synchronized void closeSuspendedTaps(Identity owner) {
+    public void markAttached(Identity owner) {
+        closeSuspendedTaps(owner::equals);
+        attached.complete(null);
+    }
+
+    /** Closes all suspended taps and stops waiting for new ones, because no bridge is installed. */
+    public void markBridgeAbsent() {
+        closeSuspendedTaps(owner -> true);
+        attached.complete(null);
+    }
+
+    /** Returns a stage that completes once no published event can miss a tap. */
+    public CompletionStage<Void> whenAttached() {
+        return attached;
+    }
+
+    private synchronized void closeSuspendedTaps(Predicate<Identity> owners) {
         List.copyOf(taps).stream()
-                .filter(tap -> tap.sink == null && tap.owner.equals(owner))
+                .filter(tap -> tap.sink == null && owners.test(tap.owner))
                 .forEach(RegisteredTap::remove);
     }
 

@@ -23,6 +23,7 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -112,16 +113,37 @@ public final class Realm implements RealmPeers {
 
     /** Applies a new security policy and its rules, including to existing sessions. */
     void update(RealmSecurity newSecurity) {
-        boolean securityReplaced = security() != newSecurity;
+        RealmSecurity previous = security();
         policy.update(newSecurity);
         broker.setHistoryRules(policy.historyRules());
         if (!policy.isEnabled(Feature.EVENT_RETENTION)) {
             broker.clearRetained();
         }
-        if (securityReplaced) {
+        if (previous != newSecurity) {
             sessions.values().forEach(member -> member.session().refreshPermissions());
         }
         sessions.values().forEach(ReauthorizationTask::start);
+        if (previous instanceof SuspendedSecurity suspended) {
+            suspended.resumed().complete(null);
+        }
+    }
+
+    /** Queues the requests of untrusted sessions until the next {@link #update}. */
+    void suspend() {
+        if (isSuspended()) {
+            return;
+        }
+        policy.update(new SuspendedSecurity(uri(), security().rules(), new CompletableFuture<>()));
+        for (RealmSession member : sessions.values()) {
+            // On the event loop, so that the permissions do not change while a message is handled.
+            RouterSession session = member.session();
+            session.loopState().loop().execute(session::refreshPermissions);
+        }
+    }
+
+    /** Returns whether the realm is waiting for a realm directory. */
+    public boolean isSuspended() {
+        return security() instanceof SuspendedSecurity;
     }
 
     /**

@@ -144,7 +144,13 @@ public final class RealmRegistry implements SessionTerminator {
         };
     }
 
-    /** Returns whether a directory has delivered its initial snapshot. */
+    /** Makes handshakes and the requests of untrusted sessions wait for the next snapshot. */
+    public synchronized void suspend() {
+        loaded = false;
+        realms.values().forEach(Realm::suspend);
+    }
+
+    /** Returns whether the current directory has delivered its snapshot. */
     public boolean areLoaded() {
         return loaded;
     }

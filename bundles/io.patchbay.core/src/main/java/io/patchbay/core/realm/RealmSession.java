@@ -115,8 +115,22 @@ public final class RealmSession {
             authorizationQueue.add(bytes, () -> handle(detached));
             return;
         }
-        CompletionStage<?> decision =
-                session.permissions().requiresAsyncCheck() ? prepareAuthorization(message) : null;
+        SessionPermissions permissions = session.permissions();
+        if (permissions.requiresAsyncCheck()) {
+            authorizeAndProcess(message, permissions);
+        } else {
+            process(message);
+        }
+    }
+
+    private void authorizeAndProcess(Message message, SessionPermissions permissions) {
+        if (permissions instanceof SuspendedSecurity.Permissions suspended
+                && !isResponse(message)) {
+            Message detached = message.detach();
+            authorizationQueue.await(suspended.resumed(), () -> handle(detached));
+            return;
+        }
+        CompletionStage<?> decision = prepareAuthorization(message, permissions);
         if (decision == null) {
             process(message);
         } else {
@@ -143,8 +157,8 @@ public final class RealmSession {
     }
 
     /** Starts asynchronous authorization, or returns {@code null} if none is needed. */
-    private @Nullable CompletionStage<?> prepareAuthorization(Message message) {
-        SessionPermissions permissions = session.permissions();
+    private static @Nullable CompletionStage<?> prepareAuthorization(
+            Message message, SessionPermissions permissions) {
         try {
             return switch (message) {
                 case Message.Call m ->

@@ -49,7 +49,9 @@ final class ReauthorizationTask {
     }
 
     private boolean hasMore() {
-        return session.isOpen() && (subscriptions.hasNext() || registrations.hasNext());
+        return session.isOpen()
+                && !session.permissions().requiresAsyncCheck()
+                && (subscriptions.hasNext() || registrations.hasNext());
     }
 
     private boolean step() {

@@ -94,7 +94,7 @@ class EventTapBinderTest {
                 .isEqualTo(WampError.UNAVAILABLE);
 
         open(RouterKit.REALM, TOPIC);
-        taps.closeSuspendedTaps(OWNER);
+        taps.markAttached(OWNER);
 
         publish(ACKNOWLEDGE, "accepted").next(Message.Published.class);
         assertThat(received).containsExactly(Payload.of("accepted"));

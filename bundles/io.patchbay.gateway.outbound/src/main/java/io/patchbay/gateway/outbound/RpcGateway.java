@@ -11,6 +11,7 @@ import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.store.Store;
+import io.patchbay.support.concurrent.InFlightCounter;
 import io.patchbay.support.http.BoundedHttpClient;
 import io.patchbay.support.secret.SecretReferences;
 import io.patchbay.support.spec.DottedKeys;
@@ -56,6 +57,7 @@ public final class RpcGateway implements ManagementProcedures, ReadyCheck {
     private static final String PREFIX = "rpc_gateway.services.";
     private static final String NAME = "name";
     private static final String DATA = "data";
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
     private static final Executor RETRY_EXECUTOR =
             CompletableFuture.delayedExecutor(10, TimeUnit.SECONDS, Thread::startVirtualThread);
 
@@ -68,6 +70,7 @@ public final class RpcGateway implements ManagementProcedures, ReadyCheck {
     private final ListenerRegistration storeRegistration;
     private final SpecRepository<ServiceSpec> specs =
             new SpecRepository<>("HTTP service", "rpc_services", ServiceSpec::read);
+    private final InFlightCounter inFlight = new InFlightCounter();
     private boolean isRetryScheduled;
     private boolean isClosed;
 
@@ -110,6 +113,11 @@ public final class RpcGateway implements ManagementProcedures, ReadyCheck {
     @Deactivate
     synchronized void close() {
         storeRegistration.close();
+        running.values().forEach(entry -> entry.registrations.unregister());
+        int remaining = inFlight.await(DRAIN_TIMEOUT);
+        if (remaining > 0) {
+            LOG.warn("Stopping the RPC gateway; canceling {} calls still in flight", remaining);
+        }
         running.values().forEach(entry -> entry.registrations.close());
         running.clear();
         isClosed = true;
@@ -167,7 +175,8 @@ public final class RpcGateway implements ManagementProcedures, ReadyCheck {
         }
         try {
             var registrations =
-                    new ServiceProcedureRegistrar(sessions, name, service, createInvoker(service));
+                    new ServiceProcedureRegistrar(
+                            sessions, name, service, createInvoker(service), inFlight);
             running.put(name, new RunningService(service, registrations));
             errors.remove(name);
         } catch (ConfigException e) {

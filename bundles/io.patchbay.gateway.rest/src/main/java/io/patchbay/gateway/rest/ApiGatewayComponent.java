@@ -35,6 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Hashtable;
 import java.util.List;
@@ -54,6 +55,8 @@ import java.util.concurrent.TimeUnit;
 public final class ApiGatewayComponent implements ManagementProcedures, MetricSource, ReadyCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(ApiGatewayComponent.class);
+
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
 
     private final ScheduledExecutorService worker =
             Executors.newSingleThreadScheduledExecutor(
@@ -75,6 +78,7 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
     private volatile @Nullable Cluster cluster;
     private @Nullable ServiceRegistration<HttpRoute> registration;
     private boolean deactivated;
+    private volatile boolean isStarted;
 
     @Activate
     public ApiGatewayComponent(
@@ -114,12 +118,19 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
                         this::setRouteEnabled);
         procedures = new ApiManagementProcedures(registry, repository, realmTracker);
         storeListener = store.listen(this::onCommit);
-        registry.refresh(false);
         apiFile =
                 new FileReloader(
                         base.resolve(settings.apisFile()),
                         new ApiFileLoader(registry, repository, procedures));
-        worker.scheduleWithFixedDelay(apiFile::poll, 0, 1, TimeUnit.SECONDS);
+    }
+
+    /** Loads the APIs once the available plug-ins are bound, and before the deployment ends. */
+    @Activate
+    void start() {
+        isStarted = true;
+        registry.refresh(true);
+        apiFile.poll();
+        worker.scheduleWithFixedDelay(apiFile::poll, 1, 1, TimeUnit.SECONDS);
         worker.scheduleWithFixedDelay(
                 () -> runLoggingErrors(sessionPool::evictExpired), 1, 1, TimeUnit.SECONDS);
     }
@@ -151,23 +162,23 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void addType(GatewayActionHandler type, Map<String, Object> properties) {
         actionTypes.add(type, properties, GatewayActionHandler::name);
-        scheduleRecompile();
+        recompile();
     }
 
     void removeType(GatewayActionHandler type) {
         actionTypes.remove(type);
-        scheduleRecompile();
+        recompile();
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void addEndpoints(LoginEndpoints provider, Map<String, Object> properties) {
         loginProviders.add(provider, properties, LoginEndpoints::type);
-        scheduleRecompile();
+        recompile();
     }
 
     void removeEndpoints(LoginEndpoints removed) {
         loginProviders.remove(removed);
-        scheduleRecompile();
+        recompile();
     }
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
@@ -185,12 +196,12 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
     }
 
     /**
-     * Schedules recompilation of all APIs. Does nothing after deactivation, when references are
-     * still being unbound.
+     * Recompiles all APIs before the deployment of a plug-in ends. Does nothing after deactivation,
+     * when references are still being unbound.
      */
-    private void scheduleRecompile() {
-        if (!worker.isShutdown()) {
-            worker.execute(() -> runLoggingErrors(() -> registry.refresh(true)));
+    private void recompile() {
+        if (isStarted && !worker.isShutdown()) {
+            runLoggingErrors(() -> registry.refresh(true));
             worker.execute(apiFile::retryIfRejected);
         }
     }
@@ -240,5 +251,9 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
         setRouteEnabled(false);
         realmTracker.close();
         sessionPool.close();
+        int remaining = sessionPool.awaitReleased(DRAIN_TIMEOUT);
+        if (remaining > 0) {
+            LOG.warn("Stopping the API gateway with {} requests still in flight", remaining);
+        }
     }
 }

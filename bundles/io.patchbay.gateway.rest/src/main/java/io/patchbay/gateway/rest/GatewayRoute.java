@@ -7,6 +7,7 @@ import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.http.RequestHandling;
 import io.patchbay.gateway.rest.route.ApiRouteTable;
+import io.patchbay.wamp.WampError;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -34,8 +35,13 @@ record GatewayRoute(Supplier<ApiRouteTable> routeTable) implements HttpRoute {
             return reject(invalidData(400, "invalid percent-encoding in request path"));
         }
         return reject(
-                new GatewayException(
-                        404, "bondy.error.not_found", "no resource found at this path"));
+                head.exchange().isDuringDeployment()
+                        ? new GatewayException(
+                                503,
+                                WampError.UNAVAILABLE.toString(),
+                                "a bundle is being deployed; retry the request")
+                        : new GatewayException(
+                                404, "bondy.error.not_found", "no resource found at this path"));
     }
 
     private static RequestHandling reject(GatewayException error) {

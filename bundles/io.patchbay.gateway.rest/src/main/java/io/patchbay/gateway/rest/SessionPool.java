@@ -6,6 +6,7 @@ import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.http.spi.HttpCredentials;
+import io.patchbay.support.concurrent.InFlightCounter;
 import io.patchbay.support.crypto.Hashes;
 import io.patchbay.support.crypto.RandomSecrets;
 import io.patchbay.wamp.Uri;
@@ -50,6 +51,8 @@ final class SessionPool implements AutoCloseable {
     private final LongSupplier clock;
     private final byte[] key = RandomSecrets.bytes(32);
     private final Map<PoolKey, PooledSession> pool = new ConcurrentHashMap<>();
+    private final InFlightCounter inUse = new InFlightCounter();
+    private volatile boolean isClosed;
 
     /** Identifies a pooled session. Holds an HMAC of the credentials instead of the secret. */
     private record PoolKey(
@@ -78,6 +81,7 @@ final class SessionPool implements AutoCloseable {
                         loop);
         PooledSession existing = pool.get(poolKey);
         if (existing != null && existing.tryRetain()) {
+            inUse.increment();
             return existing;
         }
         var created =
@@ -86,12 +90,16 @@ final class SessionPool implements AutoCloseable {
                         sessions.join(
                                 realm, credentials.hello(), credentials.secret(), connection, loop),
                         clock.getAsLong() + ttlNanos(credentials));
+        inUse.increment();
         if (pool.size() < MAX_SESSIONS) {
             PooledSession replaced = pool.put(poolKey, created);
             if (replaced != null) {
                 replaced.retire();
             }
         } else {
+            created.retire();
+        }
+        if (isClosed) {
             created.retire();
         }
         return created;
@@ -140,8 +148,16 @@ final class SessionPool implements AutoCloseable {
 
     @Override
     public void close() {
+        isClosed = true;
         pool.values().forEach(PooledSession::retire);
         pool.clear();
+    }
+
+    /**
+     * Blocks until all sessions are released or the timeout expires, and returns how many are not.
+     */
+    int awaitReleased(Duration timeout) {
+        return inUse.await(timeout);
     }
 
     /** A reference-counted session. */
@@ -188,7 +204,13 @@ final class SessionPool implements AutoCloseable {
             return clock.getAsLong() - expiresAtNanos < 0
                     && (atLogin == null || atLogin.isCurrent())
                     && !joined.isCompletedExceptionally()
-                    && (!joined.isDone() || joined.join().isOpen());
+                    && (!joined.isDone() || isUnchanged(joined.join()));
+        }
+
+        /** The permissions are another instance after the security bundle was replaced. */
+        @SuppressWarnings("ReferenceEquality")
+        private boolean isUnchanged(LocalSession joined) {
+            return joined.isOpen() && joined.permissions() == permissions;
         }
 
         private synchronized boolean tryRetain() {
@@ -201,6 +223,7 @@ final class SessionPool implements AutoCloseable {
 
         synchronized void release() {
             refCount--;
+            inUse.decrement();
             closeIfUnused();
         }
 

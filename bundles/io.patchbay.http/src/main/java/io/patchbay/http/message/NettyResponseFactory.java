@@ -31,6 +31,8 @@ public record NettyResponseFactory(
     private static final Set<String> RESERVED_HEADERS =
             Set.of("connection", "content-length", "date", "keep-alive", "transfer-encoding");
 
+    private static final int RETRY_AFTER_S = 1;
+
     /**
      * Builds a response with a complete body.
      *
@@ -110,6 +112,9 @@ public record NettyResponseFactory(
             }
         }
         headers.set(HttpHeaderNames.DATE, DateHeader.now());
+        if (response.status() == 503 && !headers.contains(HttpHeaderNames.RETRY_AFTER)) {
+            headers.setInt(HttpHeaderNames.RETRY_AFTER, RETRY_AFTER_S);
+        }
         for (var header : defaultHeaders.entrySet()) {
             if (!headers.contains(header.getKey())) {
                 headers.set(header.getKey(), header.getValue());

@@ -2,6 +2,7 @@ package io.patchbay.http.server;
 
 import io.netty.channel.Channel;
 import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.deploy.Deployment;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.metrics.MetricSource;
@@ -39,7 +40,8 @@ import java.util.Optional;
 
 /**
  * An HTTP listener. Each configuration of the factory PID creates one, named after its file. The
- * socket is open while at least one route or upgrade is mounted. Thread-safe.
+ * socket is open while at least one route or upgrade is mounted, and stays open during a
+ * deployment. Thread-safe.
  */
 @Component(
         name = HttpListener.PID,
@@ -241,6 +243,18 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
         openOrClose();
     }
 
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    public void bindDeployment(Deployment deployment) {
+        routeTable.deploymentStarted();
+    }
+
+    public void unbindDeployment(Deployment deployment) {
+        routeTable.deploymentEnded();
+        if (routeTable.isEmpty()) {
+            openOrClose();
+        }
+    }
+
     @Override
     public String name() {
         return "http-" + name;
@@ -296,7 +310,9 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
     private synchronized void openOrClose() {
         HttpSettings currentSettings = settings;
         if (routeTable.isEmpty()) {
-            close();
+            if (!routeTable.isDeploying()) {
+                close();
+            }
         } else if (listener == null && currentSettings != null && !stopped) {
             open(currentSettings);
         }

@@ -81,7 +81,13 @@ final class InboundRequest {
         long contentLength = head.head().decoderResult().isSuccess() ? head.contentLength() : 0;
         this.body = new RequestBodyAggregator(listenerContext.budget(), memory, contentLength);
         this.exchange =
-                new ServerExchange(owner, head.isHead(), memory, channelMemory, this::readBody);
+                new ServerExchange(
+                        owner,
+                        head.isHead(),
+                        listenerContext.routeTable(),
+                        memory,
+                        channelMemory,
+                        this::readBody);
     }
 
     RequestMemoryAccount memory() {
@@ -167,7 +173,10 @@ final class InboundRequest {
             upgrade = routeTable.upgrade(head.path()).orElse(null);
         }
         if (upgrade == null && route.isEmpty()) {
-            return Optional.of(HttpResponseStatus.NOT_FOUND);
+            return Optional.of(
+                    exchange.isDuringDeployment()
+                            ? HttpResponseStatus.SERVICE_UNAVAILABLE
+                            : HttpResponseStatus.NOT_FOUND);
         }
         // Routes see HEAD as GET.
         String method = upgrade == null && head.isHead() ? "GET" : head.head().method().name();

@@ -7,6 +7,7 @@ import io.patchbay.support.plugin.Providers;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The routes and upgrades of one listener. {@link Providers} selects among those with the same
@@ -17,6 +18,21 @@ final class RouteTable {
 
     private final Providers<HttpRoute> routes = new Providers<>(HttpRoute.class);
     private final Providers<HttpUpgrade> upgrades = new Providers<>(HttpUpgrade.class);
+
+    private final AtomicInteger deployments = new AtomicInteger();
+
+    void deploymentStarted() {
+        deployments.incrementAndGet();
+    }
+
+    void deploymentEnded() {
+        deployments.decrementAndGet();
+    }
+
+    /** Returns whether routes may be missing because a bundle is being deployed. */
+    boolean isDeploying() {
+        return deployments.get() > 0;
+    }
 
     void add(HttpRoute route, Map<String, ?> properties) {
         routes.add(route, properties, HttpRoute::path);

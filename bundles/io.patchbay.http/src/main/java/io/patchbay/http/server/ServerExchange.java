@@ -35,6 +35,8 @@ final class ServerExchange implements HttpExchange {
 
     private final EventLoopExecutor loop;
     private final boolean isHead;
+    private final RouteTable routeTable;
+    private final boolean wasDeploying;
     private final RequestMemoryAccount memory;
     private final ChannelMemoryAccount channelMemory;
     private Consumer<CompletableFuture<byte[]>> bodyReader;
@@ -46,6 +48,7 @@ final class ServerExchange implements HttpExchange {
     ServerExchange(
             EventLoopExecutor loop,
             boolean isHead,
+            RouteTable routeTable,
             RequestMemoryAccount memory,
             ChannelMemoryAccount channelMemory,
             Consumer<CompletableFuture<byte[]>> bodyReader) {
@@ -54,6 +57,8 @@ final class ServerExchange implements HttpExchange {
         this.bodyReader = bodyReader;
         this.loop = loop;
         this.isHead = isHead;
+        this.routeTable = routeTable;
+        this.wasDeploying = routeTable.isDeploying();
     }
 
     /** Sets the stream that {@link #body} returns. */
@@ -111,6 +116,11 @@ final class ServerExchange implements HttpExchange {
     @Override
     public boolean isHead() {
         return isHead;
+    }
+
+    @Override
+    public boolean isDuringDeployment() {
+        return wasDeploying || routeTable.isDeploying();
     }
 
     @Override

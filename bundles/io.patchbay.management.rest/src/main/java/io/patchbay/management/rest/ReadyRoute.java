@@ -89,9 +89,10 @@ public final class ReadyRoute implements HttpRoute {
 
     @Override
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
-        return CompletableFuture.supplyAsync(
-                () -> HttpMethodCheck.rejection(request).orElseGet(this::readinessResponse),
-                Thread::startVirtualThread);
+        return request.method().equals("GET")
+                ? CompletableFuture.supplyAsync(this::readinessResponse, Thread::startVirtualThread)
+                : CompletableFuture.completedStage(
+                        HttpResponse.of(405).withHeader("allow", "GET, HEAD"));
     }
 
     private HttpResponse readinessResponse() {

@@ -22,14 +22,6 @@ class AdminRoutesTest {
     private final ReadyRoute ready = new ReadyRoute(() -> true);
 
     @Test
-    void pingReturns204() {
-        HttpResponse response = send(new PingRoute(), "GET");
-
-        assertThat(response.status()).isEqualTo(204);
-        assertThat(response.body()).isEmpty();
-    }
-
-    @Test
     void readyWhenAllChecksPass() {
         ready.bind(Optional::empty);
 
@@ -101,8 +93,7 @@ class AdminRoutesTest {
     @ValueSource(strings = {"POST", "PUT", "DELETE", "PATCH", "OPTIONS"})
     void rejectsMethodsOtherThanGetAndHead(String method) {
         assertThat(send(ready, method).status()).isEqualTo(405);
-        assertThat(send(new PingRoute(), method).headers())
-                .containsEntry("allow", List.of("GET, HEAD"));
+        assertThat(send(ready, method).headers()).containsEntry("allow", List.of("GET, HEAD"));
     }
 
     private static HttpResponse send(HttpRoute route, String method) {

@@ -48,6 +48,35 @@ public final class SessionCloser implements SecurityEvent.Listener {
     }
 
     /**
+     * Kills the sessions whose user was disabled or deleted, or whose credentials changed, while
+     * another instance of this bundle was responsible or none was running. Blocks on the store.
+     */
+    public void closeStaleSessions() {
+        SessionTerminator current = terminator;
+        if (current != null) {
+            for (StoredRealmSecurity security : directory.realms()) {
+                current.terminate(
+                        security.uri(),
+                        session -> isStale(security, session),
+                        WampError.KILLED,
+                        "the user account has changed");
+            }
+        }
+    }
+
+    private static boolean isStale(StoredRealmSecurity security, Session session) {
+        Identity identity = session.identity();
+        if (!identity.authprovider().equals(Identity.REALM_USER)) {
+            String authid = PrincipalNames.normalize(identity.authid());
+            return hasAuthidIn(Set.of(authid), session)
+                    && security.account(authid).filter(found -> !found.isEnabled()).isPresent();
+        }
+        return identity.authentication() == null
+                ? security.account(identity).isEmpty()
+                : security.bind(identity, session.id()).isEmpty();
+    }
+
+    /**
      * Records the pending events, whose changes are handled when the events arrive with the
      * caller's session ID.
      */

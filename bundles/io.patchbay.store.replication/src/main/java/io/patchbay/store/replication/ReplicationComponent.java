@@ -13,9 +13,10 @@ import io.patchbay.api.store.MergeRule;
 import io.patchbay.api.store.Store;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.support.deploy.BundlePresence;
+import io.patchbay.support.deploy.PendingStart;
 
 import org.jspecify.annotations.Nullable;
-import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
@@ -61,26 +62,27 @@ public final class ReplicationComponent
     private final AtomicReference<@Nullable Cluster> currentCluster = new AtomicReference<>();
     private volatile @Nullable ServiceRegistration<ClusterIdentity> identityRegistration;
     private volatile boolean isStandalone;
+    private volatile @Nullable ListenerRegistration clusterPresence;
+    private final PendingStart pendingStart;
 
     @Activate
     public ReplicationComponent(BundleContext bundle, @Reference LocalStore local) {
         this.bundle = bundle;
         this.local = local;
+        this.pendingStart = new PendingStart(bundle);
+        pendingStart.setPending(true);
     }
 
-    /** Starts standalone if no installed bundle provides the cluster service. */
     @Activate
-    synchronized void activate() {
-        Stream<Bundle> installed = Stream.of(bundle.getBundles());
-        if (replication == null && installed.noneMatch(ReplicationComponent::providesCluster)) {
-            isStandalone = true;
-            ensureStarted("").updateMembership(Set.of(), false);
-        }
+    void activate() {
+        clusterPresence =
+                BundlePresence.whenAbsent(bundle, "io.patchbay.cluster", this::runStandalone);
     }
 
-    private static boolean providesCluster(Bundle candidate) {
-        String provided = candidate.getHeaders().get("Provide-Capability");
-        return provided != null && provided.contains(Cluster.class.getName());
+    /** Serves the local records without waiting for other nodes. */
+    private void runStandalone() {
+        isStandalone = true;
+        ensureStarted("").updateMembership(Set.of(), false);
     }
 
     private synchronized ReplicationLifecycle ensureStarted(String node) {
@@ -121,6 +123,7 @@ public final class ReplicationComponent
         @Override
         public void publishStore(Store store) {
             registration.set(bundle.registerService(Store.class, store, new Hashtable<>()));
+            pendingStart.setPending(false);
         }
 
         @Override
@@ -140,7 +143,9 @@ public final class ReplicationComponent
             policyOption = ReferencePolicyOption.GREEDY)
     void addCluster(Cluster cluster) {
         currentCluster.set(cluster);
+        isStandalone = false;
         ReplicationLifecycle started = ensureStarted(cluster.self().name());
+        started.setNodeName(cluster.self().name());
         Cluster.Listener listener =
                 nodes ->
                         started.updateMembership(
@@ -213,6 +218,9 @@ public final class ReplicationComponent
     /** Unregisters the store first, so that its consumers stop before replication does. */
     @Deactivate
     void deactivate() {
+        Optional.ofNullable(clusterPresence).ifPresent(ListenerRegistration::close);
+        currentReplication().ifPresent(ReplicationLifecycle::stopPublishing);
+        pendingStart.close();
         unregisterStore();
         ServiceRegistration<ClusterIdentity> registered = identityRegistration;
         if (registered != null) {

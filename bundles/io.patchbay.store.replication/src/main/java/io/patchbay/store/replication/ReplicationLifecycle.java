@@ -50,7 +50,7 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
 
     private final LocalStore local;
     private final MergeRuleRegistry rules;
-    private final String node;
+    private volatile String node;
     private final BootstrapContext context;
     private final StoredClusterIdentity identity;
 
@@ -69,22 +69,23 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
     private final CatchUpCheck catchUp;
     private volatile boolean isOpen;
     private boolean isOpening;
+    private volatile boolean isClosed;
     private volatile @Nullable Replicator replicator;
     private volatile ReplicaState state = ReplicaState.STANDALONE;
     private volatile String pendingCondition = "cluster discovery";
 
     /**
-     * @param node the name of this node
+     * @param node the name of this node, or an empty string without a cluster bundle
      */
     ReplicationLifecycle(
             LocalStore local, MergeRuleRegistry rules, String node, BootstrapContext context) {
         this.local = local;
         this.rules = rules;
-        this.node = node;
         this.context = context;
         this.identity = new StoredClusterIdentity(local);
         this.store = new ReplicatedStore(local, identity);
         var storage = new LocalReplicaStorage(local);
+        this.node = node.isEmpty() ? Replica.storedNodeName(storage) : node;
         boolean wasReplicated = Replica.wasReplicated(storage);
         this.hasOwnRecords = wasReplicated && Replica.hasRecords(storage);
         this.catchUp = new CatchUpCheck(wasReplicated);
@@ -119,6 +120,18 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
                     replica.updateMembership(reachableNodes, isDiscovering);
                     catchUp.setDiscovering(isDiscovering);
                 });
+    }
+
+    /** Sets the name from a cluster bundle that was installed after this object was created. */
+    synchronized void setNodeName(String name) {
+        if (replicator == null) {
+            node = name;
+        } else if (!name.equals(node)) {
+            LOG.warn(
+                    "Store replication continues as node {}; the name {} takes effect after a restart",
+                    node,
+                    name);
+        }
     }
 
     private synchronized boolean needsReplica() {
@@ -209,7 +222,7 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
 
     private void publish() {
         synchronized (publication) {
-            if (claim().state() != State.JOINING) {
+            if (!isClosed && claim().state() != State.JOINING) {
                 pendingCondition = "";
                 context.publishStore(store);
             }
@@ -337,6 +350,11 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
         return peers.isEmpty()
                 ? " (a cluster exists but is unreachable; if it is lost, remove data/store and see docs/replication.md)"
                 : "";
+    }
+
+    /** Prevents the store from being published from now on. */
+    void stopPublishing() {
+        isClosed = true;
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.patchbay.support.http.PercentEncoding;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
 
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -43,6 +44,13 @@ public final class AdminApi implements HttpRoute {
     private static final String VERSION_PREFIX = "/v1.0";
     static final Dict DEFAULT_CALL_OPTIONS = Dict.of("timeout", 60_000L);
 
+    /** Errors that occur while the bundle with a procedure or login method is being deployed. */
+    private static final Set<Uri> DEPLOYMENT_ERRORS =
+            Set.of(
+                    WampError.NO_SUCH_PROCEDURE,
+                    WampError.NO_MATCHING_AUTH_METHOD,
+                    WampError.CANCELED);
+
     private final LocalSessions sessions;
 
     @Activate
@@ -67,7 +75,7 @@ public final class AdminApi implements HttpRoute {
     @Override
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
         try {
-            return dispatch(request).exceptionally(AdminApi::errorResponse);
+            return dispatch(request).exceptionally(failure -> errorResponse(request, failure));
         } catch (AdminApiException e) {
             return CompletableFuture.completedStage(e.toResponse());
         }
@@ -112,7 +120,9 @@ public final class AdminApi implements HttpRoute {
                                 : operationMethods.stream();
         var allowed = new TreeSet<>(methods.toList());
         if (allowed.isEmpty()) {
-            return error(404, "not_found", "no resource found at this path");
+            return request.exchange().isDuringDeployment()
+                    ? unavailable()
+                    : error(404, "not_found", "no resource found at this path");
         }
         allowed.add("OPTIONS");
         HttpResponse response =
@@ -199,9 +209,21 @@ public final class AdminApi implements HttpRoute {
                 : Optional.empty();
     }
 
-    private static HttpResponse errorResponse(Throwable failure) {
+    private static HttpResponse unavailable() {
+        return new AdminApiException(
+                        503,
+                        WampError.UNAVAILABLE.toString(),
+                        "a bundle is being deployed; retry the request")
+                .toResponse();
+    }
+
+    private static HttpResponse errorResponse(HttpRequest request, Throwable failure) {
         Throwable cause = WampException.unwrap(failure);
         return switch (cause) {
+            case WampException wampError
+                    when request.exchange().isDuringDeployment()
+                            && DEPLOYMENT_ERRORS.contains(wampError.error()) ->
+                    unavailable();
             case WampException wampError -> AdminApiException.of(wampError).toResponse();
             case AdminApiException apiError -> apiError.toResponse();
             case null, default -> {

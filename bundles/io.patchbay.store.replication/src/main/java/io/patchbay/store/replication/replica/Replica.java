@@ -127,6 +127,12 @@ public final class Replica {
                 || !new BootstrapSources(new WriteBatch(storage)).isEmpty();
     }
 
+    /** Returns the node name under which the records were last replicated, or an empty string. */
+    public static String storedNodeName(ReplicaStorage storage) {
+        ReplicaIdentity identity = ReplicaIdentity.read(storage);
+        return identity == null ? "" : identity.actor().node();
+    }
+
     /** Returns whether the storage contains any records that would be replicated. */
     public static boolean hasRecords(ReplicaStorage storage) {
         return storage.maps().stream()

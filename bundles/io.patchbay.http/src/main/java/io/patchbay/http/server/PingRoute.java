@@ -1,4 +1,4 @@
-package io.patchbay.management.rest;
+package io.patchbay.http.server;
 
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
@@ -11,9 +11,10 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Liveness probe. Responds to {@code GET /ping} with 204, which shows that the process and its
- * event loops are running.
+ * event loops are running. It is part of this bundle so that no deployment interrupts it, but is
+ * configured like the other admin routes.
  */
-@Component(property = HttpRoute.LISTENER + "=admin")
+@Component(name = "io.patchbay.management.rest.PingRoute", property = HttpRoute.LISTENER + "=admin")
 public final class PingRoute implements HttpRoute {
     @Override
     public String path() {
@@ -23,6 +24,8 @@ public final class PingRoute implements HttpRoute {
     @Override
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
         return CompletableFuture.completedStage(
-                HttpMethodCheck.rejection(request).orElseGet(() -> HttpResponse.of(204)));
+                request.method().equals("GET")
+                        ? HttpResponse.of(204)
+                        : HttpResponse.of(405).withHeader("allow", "GET, HEAD"));
     }
 }

@@ -1,0 +1,60 @@
+package io.patchbay.core.realm;
+
+import io.patchbay.api.permission.Action;
+import io.patchbay.api.permission.SessionPermissions;
+import io.patchbay.api.realm.LoginAttempt;
+import io.patchbay.api.realm.RealmRules;
+import io.patchbay.api.realm.RealmSecurity;
+import io.patchbay.api.session.Identity;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The policy of a realm while there is no realm directory. It allows nothing except to trusted
+ * sessions, and references no class of the previous security bundle.
+ *
+ * @param rules the last known routing rules
+ * @param resumed completes when the realm has a real policy again
+ */
+record SuspendedSecurity(Uri uri, RealmRules rules, CompletableFuture<Void> resumed)
+        implements RealmSecurity {
+    @Override
+    public LoginAttempt login(@Nullable String authid, ConnectionInfo connection) {
+        throw new IllegalStateException("a handshake must wait for the realm directory");
+    }
+
+    @Override
+    public SessionPermissions permissions(Identity identity) {
+        return new Permissions(Identity.TRUSTED.equals(identity.authrole()), resumed);
+    }
+
+    /** The requests of an untrusted session are queued until {@code resumed} completes. */
+    record Permissions(boolean isTrusted, CompletableFuture<Void> resumed)
+            implements SessionPermissions {
+        @Override
+        public boolean isAllowed(Action action, Uri uri, MatchPolicy match) {
+            return isTrusted;
+        }
+
+        @Override
+        public boolean requiresAsyncCheck() {
+            return !isTrusted;
+        }
+
+        @Override
+        public CompletionStage<?> prepare(Action action, Uri uri, MatchPolicy match) {
+            return resumed;
+        }
+
+        @Override
+        public boolean isCurrent() {
+            return !resumed.isDone();
+        }
+    }
+}
