@@ -53,6 +53,9 @@ final class LinkAndMappingManager implements AutoCloseable {
 
     private static final long UNBIND_TIMEOUT_NANOS = 5_000_000_000L;
 
+    /** Keeps the stop of the bundle well below the timeout of a deployment. */
+    private static final long CLOSE_TIMEOUT_MILLIS = 2500;
+
     private final BridgeContext context;
     private final UnaryOperator<Map<String, Object>> secretResolver;
     private final Supplier<Duration> connectorTimeout;
@@ -398,9 +401,18 @@ final class LinkAndMappingManager implements AutoCloseable {
                 sink.suspend();
             }
         }
-        mappings.values().parallelStream().forEach(RunningMapping::close);
+        closeConcurrently(mappings.values(), mapping -> mapping.close(CLOSE_TIMEOUT_MILLIS));
         mappings.clear();
-        links.values().parallelStream().forEach(ConnectionSupervisor::close);
+        closeConcurrently(links.values(), link -> link.close(CLOSE_TIMEOUT_MILLIS));
         links.clear();
+    }
+
+    /** Uses a thread per item, so that the timeouts of hanging connectors do not add up. */
+    private static <T> void closeConcurrently(Collection<T> items, Consumer<T> close) {
+        try (var threads =
+                Executors.newThreadPerTaskExecutor(
+                        Thread.ofPlatform().daemon().name("bridge-stop").factory())) {
+            items.forEach(item -> threads.execute(() -> close.accept(item)));
+        }
     }
 }

@@ -308,12 +308,17 @@ public final class ConnectionSupervisor implements AutoCloseable {
 
     @Override
     public void close() {
+        close(3 * CLOSE_TIMEOUT_MILLIS);
+    }
+
+    /** Closes the link and waits for the connector for at most the timeout. */
+    public void close(long timeoutMillis) {
         synchronized (this) {
             isClosed = true;
             notifyAll();
         }
         try {
-            thread.join(3 * CLOSE_TIMEOUT_MILLIS);
+            thread.join(timeoutMillis);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -314,14 +314,21 @@ public abstract class RunningMapping implements AutoCloseable {
     /** Stops the mapping. Persisted events remain for the next mapping with the same name. */
     @Override
     public final void close() {
+        close(STOP_TIMEOUT_MILLIS);
+    }
+
+    /**
+     * Stops the mapping, waiting for its thread for the timeout before and after interrupting it.
+     */
+    public final void close(long timeoutMillis) {
         beforeStop();
         isClosed = true;
         wake();
         try {
-            thread.join(STOP_TIMEOUT_MILLIS);
+            thread.join(timeoutMillis);
             if (thread.isAlive()) {
                 thread.interrupt();
-                thread.join(STOP_TIMEOUT_MILLIS);
+                thread.join(timeoutMillis);
             }
             afterStop();
             deadLetters.close();
