@@ -430,6 +430,13 @@ final class GatewayExchange {
         if (!(cause instanceof WampException wampError)) {
             throw new CompletionException(cause);
         }
+        if (wampError.error().equals(WampError.NO_MATCHING_AUTH_METHOD)
+                && http.exchange().isDuringDeployment()) {
+            throw new GatewayException(
+                    503,
+                    WampError.UNAVAILABLE.toString(),
+                    "a bundle is being deployed; retry the request");
+        }
         String error = wampError.error().toString();
         throw switch (error.substring(error.lastIndexOf('.') + 1)) {
             case "authentication_failed",

@@ -36,6 +36,7 @@ public final class ErrorStatuses {
                     Map.entry("wamp.error.payload_size_exceeded", 413),
                     Map.entry("wamp.error.procedure_already_exists", 400),
                     Map.entry("wamp.error.system_shutdown", 503),
+                    Map.entry("wamp.close.system_shutdown", 503),
                     Map.entry("wamp.error.timeout", 504),
                     Map.entry("wamp.error.unavailable", 503));
 
