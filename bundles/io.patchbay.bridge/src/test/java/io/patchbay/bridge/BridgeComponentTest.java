@@ -1,6 +1,7 @@
 package io.patchbay.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.api.bridge.BridgeConnector;
 import io.patchbay.api.bridge.BrokerConnection;
@@ -87,6 +88,20 @@ class BridgeComponentTest {
         } finally {
             component.deactivate();
         }
+    }
+
+    @Test
+    void excludesSecondManagerFromTheQueueDirectory() {
+        var realm = new FakeRealm();
+        var first = new BridgeComponent(context(), Map.of(), realm, realm);
+        try {
+            assertThatThrownBy(() -> new BridgeComponent(context(), Map.of(), realm, realm))
+                    .hasMessageContaining("another bridge manager");
+        } finally {
+            first.deactivate();
+        }
+
+        new BridgeComponent(context(), Map.of(), realm, realm).deactivate();
     }
 
     @Test

@@ -140,6 +140,76 @@ class RouterTest {
         assertThat(client.connection().isClosed()).isTrue();
     }
 
+    @Test
+    void opensNoRealmBeforeTheBridgeHasAttached() {
+        var waiting = new Router(context(), Map.of());
+        try {
+            waiting.addDirectory(directory);
+            assertThat(waiting.realms().all()).isEmpty();
+            assertThat(waiting.unmetCondition().orElseThrow()).contains("bridge");
+
+            waiting.realms()
+                    .taps()
+                    .markAttached(
+                            new Identity(
+                                    "bridge", Identity.TRUSTED, "local", "patchbay", Dict.EMPTY));
+
+            assertThat(waiting.realms().find(Uri.of(RouterKit.REALM))).isPresent();
+        } finally {
+            waiting.deactivate();
+        }
+    }
+
+    @Test
+    void defersRequestsAndHandshakesWithoutDirectory() {
+        TestClient joined = hello(router, loop, RouterKit.REALM);
+        joined.next(Message.Welcome.class);
+        router.removeDirectory(directory);
+        loop.runUntilIdle();
+
+        joined.send(new Message.Subscribe(1, Dict.EMPTY, Uri.of("com.example.topic")));
+        TestClient joining = hello(router, loop, RouterKit.REALM);
+        loop.runUntilIdle();
+        assertThat(joined.received()).isEmpty();
+        assertThat(joining.received()).isEmpty();
+        assertThat(router.unmetCondition()).contains("the realms are not loaded yet");
+
+        router.addDirectory(directory);
+        loop.runUntilIdle();
+        joined.next(Message.Subscribed.class);
+        joining.next(Message.Welcome.class);
+    }
+
+    @Test
+    void closesSessionsIfNoDirectoryReturns() {
+        TestClient client = hello(router, loop, RouterKit.REALM);
+        client.next(Message.Welcome.class);
+        router.modified(Map.of("hello.timeout.ms", "1"));
+
+        router.removeDirectory(directory);
+
+        var goodbyes =
+                await().until(
+                                () -> client.received(Message.Goodbye.class),
+                                list -> !list.isEmpty());
+        assertThat(goodbyes.getFirst().reason()).isEqualTo(WampError.UNAVAILABLE);
+    }
+
+    @Test
+    void keepsSessionsWhileNewClusterBundleRejoins() {
+        TestClient client = hello(router, loop, RouterKit.REALM);
+        client.next(Message.Welcome.class);
+        var cluster = new FakeCluster();
+        cluster.change(true);
+
+        router.addCluster(cluster);
+        cluster.change(true);
+        cluster.change(false, "n2");
+
+        loop.runUntilIdle();
+        assertThat(client.received()).isEmpty();
+    }
+
     /** A cluster whose membership the test controls. */
     private static final class FakeCluster implements Cluster {
         private final Node self = new Node("n1", 1);
