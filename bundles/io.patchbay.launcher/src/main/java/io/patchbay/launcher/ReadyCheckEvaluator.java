@@ -57,7 +57,7 @@ record ReadyCheckEvaluator(BundleContext system) {
         }
         try {
             return ((Optional<?>) check.get()).map(String::valueOf);
-        } catch (RuntimeException | LinkageError e) {
+        } catch (RuntimeException | Error e) {
             return Optional.of(check.getClass().getName() + ": readiness check failed: " + e);
         } finally {
             system.ungetService(reference);

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
@@ -36,6 +37,9 @@ public final class BundleRunner {
     private static final Logger LOG = LoggerFactory.getLogger(BundleRunner.class);
 
     private static final String ROUTER_BUNDLES = "io\\.patchbay\\..*";
+
+    private static final int MAX_INTERRUPTS = 60;
+    private static final long INTERRUPT_INTERVAL_NANOS = 1_000_000_000;
 
     private final BundleContext context;
     private final BundleResolver resolver;
@@ -65,7 +69,13 @@ public final class BundleRunner {
         this.context = context;
         this.resolver = resolver;
         context.registerService(
-                EventListenerHook.class, (event, listeners) -> activate(event), null);
+                EventListenerHook.class,
+                (event, listeners) -> {
+                    if (!activate(event)) {
+                        listeners.clear();
+                    }
+                },
+                null);
         FindHook hide = (finder, name, filter, all, found) -> found.removeAll(activating);
         context.registerService(FindHook.class, hide, null);
     }
@@ -73,8 +83,10 @@ public final class BundleRunner {
     /**
      * Activates a delayed component before its consumers are notified. Otherwise the first consumer
      * would activate it, and a failure would go unnoticed or block that consumer.
+     *
+     * @return false if the bundle was abandoned meanwhile, so that consumers must not be notified
      */
-    private void activate(ServiceEvent event) {
+    private boolean activate(ServiceEvent event) {
         ServiceReference<?> service = event.getServiceReference();
         Bundle starting = eager.get(Thread.currentThread());
         if (event.getType() == ServiceEvent.REGISTERED
@@ -86,7 +98,9 @@ public final class BundleRunner {
             } finally {
                 activating.remove(service);
             }
+            return !resolver.abandoned().contains(starting);
         }
+        return true;
     }
 
     /**
@@ -163,6 +177,7 @@ public final class BundleRunner {
             resolver.abandon(bundle);
             boolean isRunning = result.cancel(false);
             thread.interrupt();
+            Thread.startVirtualThread(() -> interruptRetries(thread));
             Thread.ofPlatform()
                     .daemon()
                     .name("patchbay-deployer-cleanup")
@@ -171,6 +186,20 @@ public final class BundleRunner {
                                     ? () -> unregisterServices(bundle)
                                     : () -> uninstallNow(bundle));
             throw blocked;
+        }
+    }
+
+    /** Interrupts an activation again, because SCR retries a constructor that was interrupted. */
+    private void interruptRetries(Thread thread) {
+        for (int i = 0; i < MAX_INTERRUPTS && eager.containsKey(thread); i++) {
+            LockSupport.parkNanos(INTERRUPT_INTERVAL_NANOS);
+            // Atomic with the removal, so that the thread is not interrupted while it uninstalls.
+            eager.computeIfPresent(
+                    thread,
+                    (starting, bundle) -> {
+                        starting.interrupt();
+                        return bundle;
+                    });
         }
     }
 
