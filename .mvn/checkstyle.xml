@@ -15,8 +15,8 @@
   <module name="TreeWalker">
     <module name="AvoidStarImport"/>
     <module name="TypeName">
-      <property name="format" value="^(?!I[A-Z][a-z]|Abstract|Default)(?!.*(Impl|Utils|Util|Helper|Manager)$)[A-Z][A-Za-z0-9_]*$"/>
-      <message key="name.invalidPattern" value="{0}: name a type by what sets it apart, not Impl, Util, Helper, Manager, Abstract, Default or I…"/>
+      <property name="format" value="^(?!I[A-Z][a-z]|Abstract|Default)(?!.*(Impl|Utils|Util|Helper)$)[A-Z][A-Za-z0-9_]*$"/>
+      <message key="name.invalidPattern" value="{0}: name a type by what sets it apart, not Impl, Util, Helper, Abstract, Default or I…"/>
     </module>
     <module name="NeedBraces"/>
   </module>

@@ -23,7 +23,8 @@ public interface RawSessionHandler {
     long pendingBytes();
 
     /**
-     * Returns a progress counter; see {@link io.patchbay.api.transport.Connection#writtenBytes}.
+     * Returns the number of bytes written so far, which tells a slow reader from a stalled one; see
+     * {@link io.patchbay.api.transport.Connection#writtenBytes}.
      */
     default long writtenBytes() {
         return 0;

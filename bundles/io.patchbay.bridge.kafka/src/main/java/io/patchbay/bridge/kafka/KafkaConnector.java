@@ -24,7 +24,7 @@ public final class KafkaConnector implements BridgeConnector {
     /** Returns the settings of each cluster by client ID. */
     private static Map<String, ConfigReader> clientSettings(ConfigReader settings) {
         if (!settings.has(CLIENTS)) {
-            return Map.of(KafkaBrokerConnection.DEFAULT_CLIENT_ID, settings);
+            return Map.of(KafkaClusterClients.DEFAULT_CLIENT_ID, settings);
         }
         ConfigReader clients = settings.getSection(CLIENTS);
         return clients.asMap().keySet().stream()
@@ -57,6 +57,6 @@ public final class KafkaConnector implements BridgeConnector {
             clusters.values().forEach(KafkaClusterClient::close);
             throw e;
         }
-        return new KafkaBrokerConnection(clusters, topics);
+        return new KafkaClusterClients(clusters, topics);
     }
 }

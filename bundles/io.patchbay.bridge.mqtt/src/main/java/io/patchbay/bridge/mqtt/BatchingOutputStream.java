@@ -114,7 +114,7 @@ final class BatchingOutputStream extends OutputStream {
         } else if (expectedMessages.decrementAndGet() <= 0) {
             isBatching = true;
             if (expectedMessages.get() > 0) {
-                endBatch(); // the next batch may already have ended
+                endBatch(); // setting isBatching may have undone a concurrent endBatch()
             }
             writeBuffer();
         }

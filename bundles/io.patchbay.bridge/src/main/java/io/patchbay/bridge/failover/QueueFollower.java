@@ -66,7 +66,10 @@ record QueueFollower(
         reportProgress(replica, peer);
     }
 
-    /** Deletes a released replica, first taking over its events if the leader has lost them. */
+    /**
+     * Handles the leader's request to delete a replica. Takes over its events first if the leader
+     * no longer has them.
+     */
     void release(QueueReplicationMessage.Release release) throws IOException {
         QueueReplica replica = replicas.find(release.queue()).orElse(null);
         if (replica != null && release.canDiscard()) {
@@ -107,7 +110,10 @@ record QueueFollower(
         }
     }
 
-    /** Announces or starts the failover of replicas whose leader is unreachable. */
+    /**
+     * Fails over the replicas whose leader has been unreachable for too long: broadcasts each
+     * replica's position, and starts the transfer at the next check.
+     */
     void checkFailover() {
         replicas.all().forEach(this::checkFailover);
     }

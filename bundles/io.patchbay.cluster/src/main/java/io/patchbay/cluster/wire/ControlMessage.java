@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * compatibility.
  */
 public record ControlMessage(Map<String, String> entries) {
-    /** First byte of a SWIM message; never a valid attribute count. */
+    /** First byte of a SWIM message. A control message starts with its entry count instead. */
     public static final byte SWIM_MARKER = -1;
 
     private static final int MAX_COUNT = 32;

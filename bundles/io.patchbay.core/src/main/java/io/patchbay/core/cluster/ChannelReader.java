@@ -252,7 +252,7 @@ final class ChannelReader {
      * expected.
      */
     private @Nullable DealerSession findAwaitingProxy(Realm realm, long request) {
-        PeerProxySession proxy = channel.peerNode.remoteRealm(realm).proxyAt(channel.index);
+        PeerForwardingSession proxy = channel.peerNode.remoteRealm(realm).proxyAt(channel.index);
         return proxy == null || !proxy.dealerSession().invocations().expectsResponse(request)
                 ? null
                 : proxy.dealerSession();

@@ -18,7 +18,7 @@ final class PeerRealm implements RemoteDealer {
 
     private final PeerNode peerNode;
     private final Realm realm;
-    private final @Nullable PeerProxySession[] proxies;
+    private final @Nullable PeerForwardingSession[] proxies;
     private final RemoteRealm[] singletonArray = {this};
     private final RouteDigest digest = new RouteDigest();
     private volatile boolean closed;
@@ -32,7 +32,7 @@ final class PeerRealm implements RemoteDealer {
     PeerRealm(PeerNode peerNode, Realm realm) {
         this.peerNode = peerNode;
         this.realm = realm;
-        this.proxies = new PeerProxySession[peerNode.channelCount()];
+        this.proxies = new PeerForwardingSession[peerNode.channelCount()];
     }
 
     Realm realm() {
@@ -80,24 +80,24 @@ final class PeerRealm implements RemoteDealer {
     }
 
     @Override
-    public @Nullable PeerProxySession proxyFor(RouterSession session) {
+    public @Nullable PeerForwardingSession proxyFor(RouterSession session) {
         return isReachable() ? proxyAt(peerNode.channelOf(session)) : null;
     }
 
     /** Returns the proxy for a channel index, or {@code null} if the channel is unavailable. */
-    @Nullable PeerProxySession proxyAt(int channel) {
-        PeerProxySession proxy = proxies[channel];
+    @Nullable PeerForwardingSession proxyAt(int channel) {
+        PeerForwardingSession proxy = proxies[channel];
         return proxy == null || closed ? getOrCreateProxy(channel) : proxy;
     }
 
-    private synchronized @Nullable PeerProxySession getOrCreateProxy(int index) {
+    private synchronized @Nullable PeerForwardingSession getOrCreateProxy(int index) {
         PeerChannel channel = peerNode.channel(index);
         if (closed || channel == null) {
             return null;
         }
-        PeerProxySession proxy = proxies[index];
+        PeerForwardingSession proxy = proxies[index];
         if (proxy == null) {
-            proxies[index] = proxy = new PeerProxySession(channel, realm);
+            proxies[index] = proxy = new PeerForwardingSession(channel, realm);
         }
         return proxy;
     }
@@ -105,7 +105,7 @@ final class PeerRealm implements RemoteDealer {
     /** Ends all proxy sessions, which fails their pending calls. */
     synchronized void close() {
         closed = true;
-        for (PeerProxySession proxy : proxies) {
+        for (PeerForwardingSession proxy : proxies) {
             if (proxy != null) {
                 proxy.session.loop().execute(proxy::close);
             }
@@ -114,7 +114,7 @@ final class PeerRealm implements RemoteDealer {
 
     @Override
     public void publish(RouterSession publisher, Publish message, boolean ordered) {
-        PeerProxySession proxy =
+        PeerForwardingSession proxy =
                 isReachable() ? proxyAt(ordered ? 0 : peerNode.channelOf(publisher)) : null;
         if (proxy == null) {
             return;

@@ -22,7 +22,7 @@ import java.util.List;
 
 /**
  * A proxy session for a caller on another node. Responses are sent to the realm's {@link
- * PeerProxySession} on that node. Confined to the channel's event loop.
+ * PeerForwardingSession} on that node. Confined to the channel's event loop.
  */
 final class RemoteCallerSession extends ChannelSession implements RemoteCallerNode {
     /** Inter-node detail that indicates whether the caller supports payload passthru mode. */

@@ -36,7 +36,10 @@ record CallOptions(
         @Nullable String key,
         Dict custom,
         int customBytes) {
-    /** An invocation detail and inter-node option. Ignored when sent by a client. */
+    /**
+     * Key of the caller's trust level in INVOCATION.Details and in CALL.Options between nodes.
+     * Ignored when sent by a client.
+     */
     static final String TRUST_LEVEL = "trustlevel";
 
     static final CallOptions NONE =

@@ -33,7 +33,7 @@ public final class LoginService implements LoginAttemptFactory {
      */
     final Set<String> successfulLogins;
 
-    final LoginCounters counters = new LoginCounters();
+    final LoginFailureMetrics counters = new LoginFailureMetrics();
 
     /**
      * The login throttling limits.

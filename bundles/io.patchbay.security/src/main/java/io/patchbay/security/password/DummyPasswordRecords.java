@@ -14,8 +14,8 @@ public final class DummyPasswordRecords {
     private final byte[] key;
 
     /**
-     * @param key the derivation key, which must stay secret because it identifies dummy records;
-     *     nodes with the same key generate the same records
+     * @param key the derivation key, which must stay secret because it would let an attacker tell
+     *     dummy records from real ones; nodes with the same key generate the same records
      */
     public DummyPasswordRecords(byte[] key) {
         this.key = key.clone();

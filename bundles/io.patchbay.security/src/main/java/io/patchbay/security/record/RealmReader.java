@@ -302,7 +302,9 @@ public final class RealmReader {
             boolean isTaken = !storedOwner.equals(username) && !byName.containsKey(storedOwner);
             if (duplicateOwner != null || isTaken || hasUser(realm, alias)) {
                 throw new RecordReferenceException(
-                        reader, "a name that no other user has", Reason.ALREADY_EXISTS);
+                        reader,
+                        "an alias that is not already a username or alias",
+                        Reason.ALREADY_EXISTS);
             }
         }
     }

@@ -16,8 +16,9 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * The directory of the data files, locked exclusively until closed. A file written by compaction or
- * crash recovery gets the next number; any other new file gets a random one.
+ * The directory of the data files, locked exclusively until closed. Data files are named {@code
+ * store-<number>.mv}. A file written by compaction or crash recovery gets the next number; any
+ * other new file gets a random one.
  */
 final class StoreDirectory implements Closeable {
     private static final Random RANDOM = new SecureRandom();
@@ -26,7 +27,10 @@ final class StoreDirectory implements Closeable {
     private static final String SUFFIX = ".mv";
     private static final String DATA_FILE_PATTERN = PREFIX + "[0-9a-f]{16}" + SUFFIX;
 
-    /** The successor of file n is n + 1, and its temporary recovery copy is n + 2. */
+    /**
+     * The largest difference between the number of the current file and that of a leftover file.
+     * Compaction of file n writes n + 1, and recovery also uses n + 2.
+     */
     private static final int CLEANUP_RANGE = 2;
 
     private final Path path;

@@ -299,8 +299,8 @@ final class AntiEntropyProtocol {
      * Pushes local changes to all bootstrapped peers. If the changes are too large, sends a status
      * so that the peer pulls them.
      */
-    void pushChanges(Optional<List<ReplicatedRecord>> items) {
-        List<ReplicatedRecord> changed = items.orElse(List.of());
+    void pushChanges(Optional<List<RecordTransfer>> items) {
+        List<RecordTransfer> changed = items.orElse(List.of());
         int bytes = changed.stream().mapToInt(PullCursor::estimateBytes).sum();
         ReplicationMessage push = new Push(store.context(), changed);
         ReplicationMessage hint = localStatus(false);
@@ -375,7 +375,7 @@ final class AntiEntropyProtocol {
         if (store.isEmpty()) {
             store.assumeContext(page.coveredContext());
         }
-        for (ReplicatedRecord item : page.items()) {
+        for (RecordTransfer item : page.items()) {
             boolean changed = store.merge(item, page.context());
             if (current.confirm(item.recordKey()) && changed) {
                 counters.repaired.increment();
@@ -395,7 +395,7 @@ final class AntiEntropyProtocol {
      */
     private void completePull(PendingPull current, CausalContext coveredContext) {
         for (RecordKey recordKey : current.unconfirmed()) {
-            var absent = new ReplicatedRecord(recordKey, RecordVersions.EMPTY);
+            var absent = new RecordTransfer(recordKey, RecordVersions.EMPTY);
             if (store.merge(absent, coveredContext)) {
                 counters.repaired.increment();
             }

@@ -35,11 +35,11 @@ final class PullCursor {
      */
     ReplicationMessage.Page nextPage(
             VersionedRecordStore store, int targetBytes, int maxRecordBytes) {
-        var items = new ArrayList<ReplicatedRecord>();
+        var items = new ArrayList<RecordTransfer>();
         int bytes = 0;
         while (recordKeys.hasNext() && bytes < targetBytes) {
             RecordKey recordKey = recordKeys.next();
-            ReplicatedRecord item = store.exportRecord(recordKey, maxRecordBytes);
+            RecordTransfer item = store.exportRecord(recordKey, maxRecordBytes);
             if (item == null) {
                 coveredContext = coveredContext.without(store.dots(recordKey));
             } else {
@@ -53,7 +53,7 @@ final class PullCursor {
     }
 
     /** Estimates the encoded size of a record. */
-    static int estimateBytes(ReplicatedRecord item) {
+    static int estimateBytes(RecordTransfer item) {
         int bytes = RECORD_OVERHEAD_BYTES + ReplicaDataEncoder.encodedSize(item.recordKey().key());
         for (RecordVersion version : item.entry().versions()) {
             byte[] value = version.value();

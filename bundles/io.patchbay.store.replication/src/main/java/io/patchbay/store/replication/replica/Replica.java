@@ -112,7 +112,7 @@ public final class Replica {
 
     /** Returns a removal for each record in a message, for validating the keys. */
     public static List<Change> keysAsRemovals(ReplicationMessage message) {
-        List<ReplicatedRecord> items =
+        List<RecordTransfer> items =
                 switch (message) {
                     case ReplicationMessage.Push push -> push.items();
                     case ReplicationMessage.Page page -> page.items();
@@ -323,11 +323,11 @@ public final class Replica {
      * Returns the locally changed records, or empty if they exceed a page and peers should pull
      * them instead.
      */
-    private Optional<List<ReplicatedRecord>> recordsToPush() {
-        var items = new ArrayList<ReplicatedRecord>();
+    private Optional<List<RecordTransfer>> recordsToPush() {
+        var items = new ArrayList<RecordTransfer>();
         int bytes = 0;
         for (RecordKey recordKey : store.changedKeys()) {
-            ReplicatedRecord item = store.exportRecord(recordKey);
+            RecordTransfer item = store.exportRecord(recordKey);
             if (item != null) {
                 items.add(item);
                 bytes += PullCursor.estimateBytes(item);

@@ -123,10 +123,10 @@ final class ReplicaDataDecoder {
         return new RecordVersion(dot, timestamp, kind == ReplicaDataEncoder.TOMBSTONE, value);
     }
 
-    List<ReplicatedRecord> readRecords() {
+    List<RecordTransfer> readRecords() {
         return readList(
                 () ->
-                        new ReplicatedRecord(
+                        new RecordTransfer(
                                 new RecordKey(readString(), readString()), readVersions()));
     }
 }

@@ -86,9 +86,9 @@ final class ReplicaDataEncoder {
         }
     }
 
-    ReplicaDataEncoder writeRecords(List<ReplicatedRecord> items) {
+    ReplicaDataEncoder writeRecords(List<RecordTransfer> items) {
         writeVarLong(items.size());
-        for (ReplicatedRecord item : items) {
+        for (RecordTransfer item : items) {
             writeString(item.recordKey().map())
                     .writeString(item.recordKey().key())
                     .writeVersions(item.entry());

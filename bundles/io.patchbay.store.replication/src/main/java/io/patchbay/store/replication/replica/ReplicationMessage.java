@@ -42,8 +42,7 @@ public sealed interface ReplicationMessage {
     }
 
     /** Records that were just changed on the sender. */
-    record Push(CausalContext context, List<ReplicatedRecord> items)
-            implements ReplicationMessage {}
+    record Push(CausalContext context, List<RecordTransfer> items) implements ReplicationMessage {}
 
     /**
      * Requests the records with versions that the context does not cover, or all records in the
@@ -67,7 +66,7 @@ public sealed interface ReplicationMessage {
             long id,
             int number,
             CausalContext context,
-            List<ReplicatedRecord> items,
+            List<RecordTransfer> items,
             CausalContext coveredContext,
             boolean isLast)
             implements ReplicationMessage {}

@@ -239,7 +239,7 @@ final class VersionedRecordStore {
      * Merges a remote record, given the sender's context. Returns whether the local versions
      * changed.
      */
-    boolean merge(ReplicatedRecord item, CausalContext senderContext) {
+    boolean merge(RecordTransfer item, CausalContext senderContext) {
         RecordKey recordKey = item.recordKey();
         RecordVersions local = batch.entry(recordKey);
         RecordVersions remote = item.entry();
@@ -373,14 +373,14 @@ final class VersionedRecordStore {
     /**
      * Returns a record with the values of all its versions, or {@code null} if one is unreadable.
      */
-    @Nullable ReplicatedRecord exportRecord(RecordKey recordKey) {
+    @Nullable RecordTransfer exportRecord(RecordKey recordKey) {
         RecordVersions entry = batch.entry(recordKey);
         List<RecordVersion> withValues = attachValues(entry.versions(), batch.value(recordKey));
         if (!withValues.stream().allMatch(RecordVersion::isComplete)) {
             counters.increment(ReplicationAnomaly.UNREADABLE);
             return null;
         }
-        return new ReplicatedRecord(
+        return new RecordTransfer(
                 recordKey, new RecordVersions(withValues, entry.extraContext().without(context)));
     }
 
@@ -388,8 +388,8 @@ final class VersionedRecordStore {
      * Returns a record with all its values, or {@code null} if it is unreadable or exceeds the size
      * limit.
      */
-    @Nullable ReplicatedRecord exportRecord(RecordKey recordKey, int maxBytes) {
-        ReplicatedRecord item = exportRecord(recordKey);
+    @Nullable RecordTransfer exportRecord(RecordKey recordKey, int maxBytes) {
+        RecordTransfer item = exportRecord(recordKey);
         if (item != null && PullCursor.estimateBytes(item) > maxBytes) {
             counters.increment(ReplicationAnomaly.OVERSIZED);
             return null;

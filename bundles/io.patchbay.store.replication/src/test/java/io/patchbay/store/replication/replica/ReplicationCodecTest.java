@@ -16,8 +16,8 @@ class ReplicationCodecTest {
             CausalContext.EMPTY
                     .with(ACTOR, LongRangeSet.of(1, 900))
                     .with(new VersionDot(new ActorId("n2", 5), 3));
-    private static final ReplicatedRecord RECORD =
-            new ReplicatedRecord(
+    private static final RecordTransfer RECORD =
+            new RecordTransfer(
                     new RecordKey("users", "\0\ud800/ü\u20ac\ud83d\ude00"),
                     new RecordVersions(
                             List.of(
@@ -70,7 +70,7 @@ class ReplicationCodecTest {
         var extraContext = CausalContext.EMPTY.with(new VersionDot(new ActorId("n2", 5), 3));
         var items =
                 List.of(
-                        new ReplicatedRecord(
+                        new RecordTransfer(
                                 new RecordKey("users", "joe"),
                                 new RecordVersions(versions, extraContext)));
         String contextHex = "01026e314d02018307870700";

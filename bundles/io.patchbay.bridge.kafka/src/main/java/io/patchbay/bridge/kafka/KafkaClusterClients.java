@@ -15,7 +15,7 @@ import java.util.Optional;
  *
  * @param topicAliases topic aliases available to mapping expressions
  */
-record KafkaBrokerConnection(
+record KafkaClusterClients(
         Map<String, KafkaClusterClient> clusters, Map<String, Object> topicAliases)
         implements BrokerConnection {
     static final String DEFAULT_CLIENT_ID = "default";

@@ -1,4 +1,4 @@
 package io.patchbay.store.replication.replica;
 
 /** A record in transit to another node, with the values of all its versions. */
-record ReplicatedRecord(RecordKey recordKey, RecordVersions entry) {}
+record RecordTransfer(RecordKey recordKey, RecordVersions entry) {}

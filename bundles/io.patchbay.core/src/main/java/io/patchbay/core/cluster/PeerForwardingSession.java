@@ -21,7 +21,7 @@ import io.patchbay.wamp.Message.ToClient;
  * A proxy session that forwards a realm's calls and events to a peer node over one channel.
  * Confined to the channel's event loop unless noted otherwise.
  */
-final class PeerProxySession extends ChannelSession implements RemoteDealer.Proxy {
+final class PeerForwardingSession extends ChannelSession implements RemoteDealer.Proxy {
 
     /** The features assumed for remote callees. The peer checks those of the actual callee. */
     private static final ClientFeatures FEATURES =
@@ -34,7 +34,7 @@ final class PeerProxySession extends ChannelSession implements RemoteDealer.Prox
                             Feature.PROGRESSIVE_CALL_RESULTS,
                             Feature.PROGRESSIVE_CALL_INVOCATIONS);
 
-    PeerProxySession(PeerChannel channel, Realm realm) {
+    PeerForwardingSession(PeerChannel channel, Realm realm) {
         super(channel, realm, ClientInfo.of(NODE_IDENTITY, channel.connection.info(), FEATURES));
     }
 

@@ -5,7 +5,7 @@ import io.patchbay.api.metrics.MetricSource;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counters for failed and throttled logins. Thread-safe. */
-final class LoginCounters {
+final class LoginFailureMetrics {
     final LongAdder failed = new LongAdder();
     final LongAdder throttledByAddress = new LongAdder();
     final LongAdder throttledByAuthid = new LongAdder();
