@@ -41,7 +41,7 @@ import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
-import io.patchbay.support.plugin.Plugins;
+import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.support.plugin.Providers;
 import io.patchbay.support.reload.FileReloader;
 import io.patchbay.support.secret.SecretReferences;
@@ -243,7 +243,7 @@ public final class BridgeComponent
         ReadyCheck check = bundle.getService(reference);
         try {
             return check != null
-                    && Plugins.guard(ReadyCheck.class, check).unmetCondition().isEmpty();
+                    && PluginGuard.guard(ReadyCheck.class, check).unmetCondition().isEmpty();
         } finally {
             bundle.ungetService(reference);
         }

@@ -14,7 +14,7 @@ import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.MappingStats;
-import io.patchbay.support.plugin.Plugins;
+import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.support.plugin.Providers;
 
 import org.jspecify.annotations.Nullable;
@@ -85,7 +85,7 @@ final class LinkAndMappingManager implements AutoCloseable {
 
     void addConnector(String name, BridgeConnector connector, Map<String, ?> properties) {
         validators.put(
-                Plugins.guard(BridgeConnector.class, connector),
+                PluginGuard.guard(BridgeConnector.class, connector),
                 new ConnectorExecutor(name, connector, connectorTimeout.get()));
         synchronized (connectors) {
             connectors.add(connector, properties, added -> name);
@@ -99,7 +99,7 @@ final class LinkAndMappingManager implements AutoCloseable {
             connectors.remove(connector);
             links.values().forEach(this::updateConnector);
         }
-        Optional.ofNullable(validators.remove(Plugins.guard(BridgeConnector.class, connector)))
+        Optional.ofNullable(validators.remove(PluginGuard.guard(BridgeConnector.class, connector)))
                 .ifPresent(ConnectorExecutor::interrupt);
         long deadline = System.nanoTime() + UNBIND_TIMEOUT_NANOS;
         for (ConnectionSupervisor link : links.values()) {

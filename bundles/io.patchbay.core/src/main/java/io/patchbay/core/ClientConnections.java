@@ -7,7 +7,7 @@ import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.core.connection.HandshakeService;
 import io.patchbay.core.connection.WampConnectionHandler;
 import io.patchbay.core.runtime.LoopState;
-import io.patchbay.support.plugin.Plugins;
+import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.WampError;
 
 import org.slf4j.Logger;
@@ -62,7 +62,7 @@ final class ClientConnections implements ConnectionAcceptor {
             return Optional.of(handler);
         } catch (RuntimeException | Error e) {
             context.releaseLoop(connection.loop());
-            Plugins.logFailure(
+            PluginGuard.logFailure(
                     LOG, "Failed to create a codec; refusing the connection", serializer, e);
             return Optional.empty();
         }

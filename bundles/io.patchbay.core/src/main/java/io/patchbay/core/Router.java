@@ -26,7 +26,7 @@ import io.patchbay.core.realm.RealmRegistry;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.concurrent.LoopWatchdog;
-import io.patchbay.support.plugin.Plugins;
+import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.WampError;
 
@@ -195,7 +195,7 @@ public final class Router {
     /** Unbinds a serializer and closes only the sessions that use it. */
     void removeSerializer(Serializer serializer) {
         List<Serializer> formats = context.removeSerializer(serializer);
-        connections.close(handler -> Plugins.unwrap(handler.format()) == serializer);
+        connections.close(handler -> PluginGuard.unwrap(handler.format()) == serializer);
         for (LoopState state : context.loops().all()) {
             state.loop().execute(() -> formats.forEach(state.codecs()::evict));
         }
@@ -242,20 +242,20 @@ public final class Router {
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void addAuthorizer(Authorizer authorizer) {
-        context.authorizers().add(Plugins.guard(Authorizer.class, authorizer));
+        context.authorizers().add(PluginGuard.guard(Authorizer.class, authorizer));
     }
 
     void removeAuthorizer(Authorizer authorizer) {
-        context.authorizers().remove(Plugins.guard(Authorizer.class, authorizer));
+        context.authorizers().remove(PluginGuard.guard(Authorizer.class, authorizer));
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void addTransport(Transport transport) {
-        transports.add(Plugins.guard(Transport.class, transport));
+        transports.add(PluginGuard.guard(Transport.class, transport));
     }
 
     void removeTransport(Transport transport) {
-        transports.remove(Plugins.guard(Transport.class, transport));
+        transports.remove(PluginGuard.guard(Transport.class, transport));
     }
 
     /** Binds the cluster service, which is absent on a standalone router. */
@@ -327,7 +327,7 @@ public final class Router {
             try {
                 transport.stopAccepting();
             } catch (RuntimeException e) {
-                Plugins.logFailure(
+                PluginGuard.logFailure(
                         LOG, "Transport failed to stop accepting connections", transport, e);
             }
         }
@@ -382,7 +382,7 @@ public final class Router {
         try {
             return !transport.addresses().isEmpty();
         } catch (RuntimeException e) {
-            Plugins.logFailure(LOG, "Transport failed to report its addresses", transport, e);
+            PluginGuard.logFailure(LOG, "Transport failed to report its addresses", transport, e);
             return false;
         }
     }

@@ -10,7 +10,7 @@ import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.SessionTerminator;
 import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.core.meta.RoutingProcedures;
-import io.patchbay.support.deploy.BundlePresence;
+import io.patchbay.support.deploy.BundleAbsenceWatcher;
 import io.patchbay.support.deploy.PendingStart;
 
 import org.osgi.framework.BundleContext;
@@ -54,8 +54,10 @@ public final class RouterServices {
         router.directory()
                 .setChangeListener(() -> pendingStart.setPending(!router.realms().areLoaded()));
         this.bridgePresence =
-                BundlePresence.whenAbsent(bundle, BRIDGE, router.realms().taps()::markBridgeAbsent);
-        this.clusterPresence = BundlePresence.whenAbsent(bundle, CLUSTER, router::onClusterAbsent);
+                BundleAbsenceWatcher.whenAbsent(
+                        bundle, BRIDGE, router.realms().taps()::markBridgeAbsent);
+        this.clusterPresence =
+                BundleAbsenceWatcher.whenAbsent(bundle, CLUSTER, router::onClusterAbsent);
         register(ReadyCheck.class, router::unmetCondition, ReadyCheck.ROUTING);
         register(Runnable.class, router::drain, "patchbay.shutdown=drain");
         register(MetricSource.class, router.newMetrics());

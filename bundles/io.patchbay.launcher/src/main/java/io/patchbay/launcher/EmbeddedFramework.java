@@ -51,7 +51,7 @@ final class EmbeddedFramework {
             properties.putAll(settings.framework());
             Framework framework = newFramework(properties);
             framework.init(EmbeddedFramework::logFrameworkEvent);
-            ComponentLog.register(framework.getBundleContext());
+            ScrLogBridge.register(framework.getBundleContext());
             var kernel = new EmbeddedFramework(framework);
             for (var bundle :
                     catalog.bundles(catalog.withDependencies(List.of(FeatureCatalog.PLATFORM)))) {

@@ -4,7 +4,7 @@ import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.metrics.MetricSource;
-import io.patchbay.support.plugin.Plugins;
+import io.patchbay.support.plugin.PluginGuard;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
@@ -38,11 +38,11 @@ public final class MetricsRoute implements HttpRoute {
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void bind(MetricSource source) {
-        sources.add(Plugins.guard(MetricSource.class, source));
+        sources.add(PluginGuard.guard(MetricSource.class, source));
     }
 
     void unbind(MetricSource source) {
-        sources.remove(Plugins.guard(MetricSource.class, source));
+        sources.remove(PluginGuard.guard(MetricSource.class, source));
     }
 
     @Override
@@ -84,7 +84,7 @@ public final class MetricsRoute implements HttpRoute {
             try {
                 source.collect(scrape);
             } catch (RuntimeException e) {
-                Plugins.logFailure(
+                PluginGuard.logFailure(
                         LOG, "Metric source failed; its metrics are incomplete", source, e);
             }
         }

@@ -56,7 +56,10 @@ public final class BodyWriter implements Flow.Publisher<ByteBuffer> {
         return queuedBytes;
     }
 
-    /** Returns a stage that completes once no piece is queued, which includes cancellation. */
+    /**
+     * Returns a stage that completes when all queued chunks have been emitted or the subscription
+     * is canceled.
+     */
     public synchronized CompletionStage<Void> whenDrained() {
         if (queue.isEmpty()) {
             return CompletableFuture.allOf();

@@ -13,8 +13,8 @@ import org.osgi.service.component.annotations.Component;
 import java.util.UUID;
 
 /**
- * The {@code anonymous} authentication method. Accepts every client with a random authid and the
- * role {@code anonymous}. The realm's sources restrict the client addresses.
+ * The {@code anonymous} authentication method. Accepts every client and assigns it a random authid
+ * and the role {@code anonymous}. The realm's sources restrict the client addresses.
  */
 @Component(immediate = true)
 @WampAuthMethod(method = "anonymous")

@@ -25,7 +25,7 @@ import java.util.Map;
  * @param directory the queue directory
  * @param failoverTimeout how long a node must be unreachable before another node sends its queued
  *     events; zero disables failover
- * @param connectorTimeout the time limit for a connector call or send result
+ * @param connectorTimeout the time allowed for a connector call to return or a send to complete
  * @param links the links defined by {@code broker_bridge.*} keys
  */
 public record BridgeSettings(

@@ -198,7 +198,8 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
      */
     CompletionStage<?> replay(BridgeRecord record) {
         if (isClosed() || !isRoutingReady.getAsBoolean()) {
-            return CompletableFuture.failedStage(new IOException("the mapping is not running"));
+            return CompletableFuture.failedStage(
+                    new IOException("cannot replay: the mapping is stopped or not ready"));
         }
         try {
             InboundConverter.Request request = convert(record);

@@ -6,7 +6,7 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.support.ErrorMessages;
-import io.patchbay.support.plugin.Plugins;
+import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.support.retry.Backoff;
 
 import org.jspecify.annotations.Nullable;
@@ -189,7 +189,7 @@ public final class ConnectionSupervisor implements AutoCloseable {
                                     throw e;
                                 }
                             });
-            LOG.info("Link {} is open ({})", name, Plugins.describe(currentConnector));
+            LOG.info("Link {} is open ({})", name, PluginGuard.describe(currentConnector));
             return current;
         } catch (ConfigException e) {
             recordOpenFailure(String.valueOf(e.getMessage()), e);

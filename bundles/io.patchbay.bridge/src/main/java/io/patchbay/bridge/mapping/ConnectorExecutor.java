@@ -5,7 +5,7 @@ import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.plugin.PluginException;
-import io.patchbay.support.plugin.Plugins;
+import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.InvalidOptionException;
 
 import org.jspecify.annotations.Nullable;
@@ -163,7 +163,7 @@ public final class ConnectorExecutor {
             if (call != null) {
                 hang.setStackTrace(call.thread.getStackTrace());
             }
-            Plugins.logFailure(LOG, "Abandoning a connector call that hangs", connector, hang);
+            PluginGuard.logFailure(LOG, "Abandoning a connector call that hangs", connector, hang);
             throw hang;
         } finally {
             result.cancel(false);
@@ -174,7 +174,7 @@ public final class ConnectorExecutor {
     Throwable attribute(String method, Throwable failure) {
         Throwable cause = ErrorMessages.unwrap(failure);
         if (cause instanceof PluginException) {
-            Plugins.logFailure(LOG, "Connector failed in " + method, connector, cause);
+            PluginGuard.logFailure(LOG, "Connector failed in " + method, connector, cause);
             return new ConnectorException(String.valueOf(cause.getMessage()), cause);
         }
         if (cause instanceof ConfigException
@@ -184,7 +184,8 @@ public final class ConnectorExecutor {
         }
         String description = ErrorMessages.describe(cause);
         return new ConnectorException(
-                Plugins.describe(connector) + " failed in " + method + ": " + description, cause);
+                PluginGuard.describe(connector) + " failed in " + method + ": " + description,
+                cause);
     }
 
     boolean isStuck() {
@@ -208,6 +209,6 @@ public final class ConnectorExecutor {
     }
 
     private String notReturned(String method) {
-        return Plugins.describe(connector) + " has not returned from " + method;
+        return PluginGuard.describe(connector) + " has not returned from " + method;
     }
 }

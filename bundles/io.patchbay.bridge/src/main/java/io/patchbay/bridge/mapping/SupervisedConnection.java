@@ -8,7 +8,7 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.support.plugin.PluginException;
-import io.patchbay.support.plugin.Plugins;
+import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Uri;
 
 import org.slf4j.Logger;
@@ -102,7 +102,7 @@ public final class SupervisedConnection implements BrokerConnection {
 
     @Override
     public String topicOf(Uri uri) {
-        if (!Plugins.isThirdParty(linkExecutor.connector)) {
+        if (!PluginGuard.isThirdParty(linkExecutor.connector)) {
             return connection.topicOf(uri); // saves a thread switch for each new topic
         }
         if (topics.size() >= MAX_CACHED_TOPICS) {
@@ -172,7 +172,7 @@ public final class SupervisedConnection implements BrokerConnection {
             try {
                 return statusExecutor.query("lag", source::lag);
             } catch (RuntimeException e) {
-                Plugins.logFailure(
+                PluginGuard.logFailure(
                         LOG, "Connector failed to report its lag", executor.connector, e);
                 return 0;
             }

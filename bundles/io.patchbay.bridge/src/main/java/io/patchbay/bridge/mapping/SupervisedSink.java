@@ -5,7 +5,7 @@ import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.bridge.Sink;
 import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.ErrorMessages;
-import io.patchbay.support.plugin.Plugins;
+import io.patchbay.support.plugin.PluginGuard;
 
 import org.jspecify.annotations.Nullable;
 
@@ -131,7 +131,7 @@ public final class SupervisedSink implements Sink {
         if (waited <= Math.min(executor.timeout.toNanos(), 2 * executor.grace.toNanos())) {
             return "";
         }
-        String error = Plugins.describe(executor.connector) + " has not reported a send result";
+        String error = PluginGuard.describe(executor.connector) + " has not reported a send result";
         if (waited > executor.timeout.toNanos()) {
             failure = new ConnectorException(error, null);
         }

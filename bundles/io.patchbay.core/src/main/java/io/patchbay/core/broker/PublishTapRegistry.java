@@ -12,7 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/** The publish taps of a realm on this node, indexed by topic. Thread-safe. */
+/**
+ * The publish taps (in-process observers of published events) of a realm on this node, indexed by
+ * topic. Thread-safe.
+ */
 final class PublishTapRegistry {
     private final UriRegistry<PublishTap[]> topics;
     private final AtomicInteger count = new AtomicInteger();

@@ -41,7 +41,10 @@ final class FrameType {
     /** The digest of a realm's routes, for anti-entropy. */
     static final int ROUTE_DIGEST = 9;
 
-    /** Routes recorded for the receiver, which replies with their current state. */
+    /**
+     * Lists routes that the sender believes the receiver has. The receiver replies with their
+     * current state.
+     */
     static final int VERIFY_ROUTES = 10;
 
     /**

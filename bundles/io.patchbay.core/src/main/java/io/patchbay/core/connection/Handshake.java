@@ -17,7 +17,7 @@ import io.patchbay.core.runtime.ErrorTextLimit;
 import io.patchbay.core.session.ClientFeatures;
 import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.ClientRole;
-import io.patchbay.support.plugin.Plugins;
+import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.InvalidOptionException;
@@ -348,7 +348,7 @@ public final class Handshake {
         } else if (cause instanceof InvalidOptionException invalid) {
             client.abort(WampError.INVALID_ARGUMENT, String.valueOf(invalid.getMessage()));
         } else {
-            Plugins.logFailure(
+            PluginGuard.logFailure(
                     LOG,
                     "Authentication method "
                             + method

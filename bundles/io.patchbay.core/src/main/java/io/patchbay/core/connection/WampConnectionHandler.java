@@ -14,7 +14,7 @@ import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionContext;
-import io.patchbay.support.plugin.Plugins;
+import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.Abort;
@@ -283,7 +283,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
     @Override
     public void onInternalError(Throwable cause) {
         context.counters().internalErrors.increment();
-        Plugins.logFailure(
+        PluginGuard.logFailure(
                 LOG,
                 "Closing session %s from %s after an internal error"
                         .formatted(

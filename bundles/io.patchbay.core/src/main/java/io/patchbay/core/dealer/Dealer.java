@@ -151,7 +151,7 @@ public final class Dealer {
 
     /**
      * Handles a call, or a further chunk of one, that another node has authorized and forwarded.
-     * Runs on the channel's event loop.
+     * Runs on the event loop of the inter-node channel.
      */
     public void receive(DealerSession state, Call message) {
         PendingCall pending = state.calls().get(message.request());
@@ -182,8 +182,8 @@ public final class Dealer {
     }
 
     /**
-     * Reroutes a call that another node returned as undeliverable. Runs on the channel's event
-     * loop.
+     * Reroutes a call that another node returned as undeliverable. Runs on the event loop of the
+     * inter-node channel.
      */
     public void onCallReturned(DealerSession proxy, Message.Error rejection) {
         PendingCall call = proxy.invocations().complete(rejection.request());

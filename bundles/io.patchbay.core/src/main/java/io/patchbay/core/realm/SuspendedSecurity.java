@@ -16,8 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The policy of a realm while there is no realm directory. It allows nothing except to trusted
- * sessions, and references no class of the previous security bundle.
+ * The placeholder policy of a realm while the security bundle is unavailable. It allows nothing
+ * except to trusted sessions, and references no class of the stopped bundle, so that it can be
+ * unloaded.
  *
  * @param rules the last known routing rules
  * @param resumed completes when the realm has a real policy again

@@ -13,7 +13,7 @@ import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.runtime.SessionLimits;
-import io.patchbay.support.plugin.Plugins;
+import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message.ToClient;
@@ -190,7 +190,8 @@ public final class RouterSession implements Session, FlowControlled {
             try {
                 decision = authorizer.authorize(this, action, uri, match);
             } catch (RuntimeException e) {
-                Plugins.logFailure(LOG, "Authorizer failed; denying the request", authorizer, e);
+                PluginGuard.logFailure(
+                        LOG, "Authorizer failed; denying the request", authorizer, e);
                 decision = Decision.FAILED;
             }
             if (decision != Decision.ALLOW) {

@@ -16,7 +16,7 @@ import io.patchbay.gateway.rest.spec.CompiledApi;
 import io.patchbay.gateway.rest.spec.SecurityScheme;
 import io.patchbay.json.Json;
 import io.patchbay.support.http.PathPattern;
-import io.patchbay.support.plugin.Plugins;
+import io.patchbay.support.plugin.PluginGuard;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -104,13 +104,13 @@ final class ApiRouteTableBuilder {
             try {
                 var endpoints = provider.endpoints(version.realm(), security.settings());
                 for (var endpoint : endpoints.entrySet()) {
-                    HttpHandler handler = Plugins.guard(HttpHandler.class, endpoint.getValue());
+                    HttpHandler handler = PluginGuard.guard(HttpHandler.class, endpoint.getValue());
                     addIfAbsent(api, version, endpoint.getKey(), handler);
                 }
             } catch (IllegalArgumentException e) {
                 errors.put(api.id(), "invalid security settings: " + e.getMessage());
             } catch (RuntimeException e) {
-                Plugins.logFailure(
+                PluginGuard.logFailure(
                         LOG, "Login endpoints of API " + api.id() + " failed", provider, e);
                 errors.put(api.id(), "the provider of its login endpoints failed: " + e);
             }

@@ -19,7 +19,7 @@ import io.patchbay.gateway.rest.spec.RequestPolicy;
 import io.patchbay.gateway.rest.traffic.BodySchema;
 import io.patchbay.gateway.rest.traffic.CircuitBreakerRegistry;
 import io.patchbay.gateway.rest.traffic.RateLimiter;
-import io.patchbay.support.plugin.Plugins;
+import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.format.DecodeBudget;
@@ -412,7 +412,7 @@ final class GatewayExchange {
                 yield GatewayException.response(policy.statusCodes().forError(uri), uri, message);
             }
             case null, default -> {
-                Plugins.logFailure(
+                PluginGuard.logFailure(
                         LOG,
                         "Unexpected error in %s request for operation %s; responding with 500"
                                 .formatted(http.method(), operation.pointer()),

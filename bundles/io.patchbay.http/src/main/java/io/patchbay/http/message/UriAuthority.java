@@ -20,8 +20,8 @@ record UriAuthority(String host, int port) {
             Pattern.compile("(?<host>[\\w.-]+|\\[[A-Za-z0-9:.]+])(:(?<port>\\d{1,5})?)?");
 
     /**
-     * Parses an authority, returning empty if it is invalid. Only plain hosts are accepted, because
-     * other parsers could interpret anything else differently.
+     * Parses an authority, returning empty if it is invalid. Accepts only host names and IP
+     * literals, because parsers disagree on user info and percent-encoding.
      */
     static Optional<UriAuthority> parse(String text) {
         Matcher parts = SYNTAX.matcher(text);

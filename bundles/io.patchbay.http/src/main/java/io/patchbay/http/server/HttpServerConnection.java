@@ -28,7 +28,7 @@ import io.patchbay.http.stream.OutgoingBody;
 import io.patchbay.net.ChannelMemoryAccount;
 import io.patchbay.net.NettyChannels;
 import io.patchbay.net.ShutdownEvent;
-import io.patchbay.support.plugin.Plugins;
+import io.patchbay.support.plugin.PluginGuard;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -372,7 +372,7 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
     }
 
     private void fail(String path, @Nullable Throwable failure) {
-        Plugins.logFailure(
+        PluginGuard.logFailure(
                 LOG,
                 "HTTP route failed to handle a request for " + path + "; responding with 500",
                 null,

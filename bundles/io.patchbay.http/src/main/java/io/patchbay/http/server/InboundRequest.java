@@ -19,7 +19,7 @@ import io.patchbay.http.stream.RequestBodyAggregator;
 import io.patchbay.http.stream.RequestMemoryAccount;
 import io.patchbay.net.ChannelMemoryAccount;
 import io.patchbay.net.MemoryBudget;
-import io.patchbay.support.plugin.Plugins;
+import io.patchbay.support.plugin.PluginGuard;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -97,7 +97,7 @@ final class InboundRequest {
     /** Calls the handler. The request stays charged while it runs, even if the client leaves. */
     CompletionStage<HttpResponse> handle() {
         CompletionStage<HttpResponse> response =
-                Plugins.guard(HttpHandler.class, requireRouted(handling).handler())
+                PluginGuard.guard(HttpHandler.class, requireRouted(handling).handler())
                         .handle(request());
         var done = new CompletableFuture<Boolean>();
         handlerDone = done;
@@ -150,7 +150,7 @@ final class InboundRequest {
                             .or(this::selectHandler)
                             .orElse(null);
         } catch (RuntimeException e) {
-            Plugins.logFailure(
+            PluginGuard.logFailure(
                     LOG,
                     "HTTP route failed to select a handler for "
                             + head.path()

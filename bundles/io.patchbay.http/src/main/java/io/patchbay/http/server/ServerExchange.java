@@ -6,7 +6,7 @@ import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.http.stream.IncomingBody;
 import io.patchbay.http.stream.RequestMemoryAccount;
 import io.patchbay.net.ChannelMemoryAccount;
-import io.patchbay.support.plugin.Plugins;
+import io.patchbay.support.plugin.PluginGuard;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -180,7 +180,7 @@ final class ServerExchange implements HttpExchange {
         try {
             task.run();
         } catch (RuntimeException | Error e) {
-            Plugins.logFailure(
+            PluginGuard.logFailure(
                     LOG,
                     "A route's callback failed after its HTTP request was aborted; ignoring it",
                     task,

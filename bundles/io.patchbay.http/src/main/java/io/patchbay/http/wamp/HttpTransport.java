@@ -28,7 +28,7 @@ import java.util.function.Supplier;
  *
  * <p>It reads the settings {@code listener}, {@code path}, {@code origins}, {@code
  * connections.max}, {@code message.limit.bytes} and {@code reconnect.timeout.ms}, in addition to
- * those of the {@link DeliveryMode}.
+ * those of the {@link DeliveryStrategy}.
  */
 public class HttpTransport implements MetricSource, ReadyCheck {
     private static final Logger LOG = LoggerFactory.getLogger(HttpTransport.class);
@@ -36,7 +36,7 @@ public class HttpTransport implements MetricSource, ReadyCheck {
     private final RouteRegistrar registrar;
     private final EventLoops loops;
     private final ConnectionAcceptor acceptor;
-    private final Function<ConfigReader, DeliveryMode> deliveryModeFactory;
+    private final Function<ConfigReader, DeliveryStrategy> deliveryModeFactory;
     private @Nullable EndpointSettings settings;
     private @Nullable HttpWampEndpoint endpoint;
     private @Nullable Runnable unmount;
@@ -71,7 +71,7 @@ public class HttpTransport implements MetricSource, ReadyCheck {
             RouteRegistrar registrar,
             EventLoops loops,
             ConnectionAcceptor acceptor,
-            Function<ConfigReader, DeliveryMode> deliveryModeFactory) {
+            Function<ConfigReader, DeliveryStrategy> deliveryModeFactory) {
         this.registrar = registrar;
         this.loops = loops;
         this.acceptor = acceptor;
@@ -97,7 +97,7 @@ public class HttpTransport implements MetricSource, ReadyCheck {
         }
     }
 
-    private void apply(EndpointSettings next, DeliveryMode deliveryMode) {
+    private void apply(EndpointSettings next, DeliveryStrategy deliveryMode) {
         if (endpoint != null && settings != null && next.isSameMount(settings)) {
             endpoint.configure(next, deliveryMode);
         } else {

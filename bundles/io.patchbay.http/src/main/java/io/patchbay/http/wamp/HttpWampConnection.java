@@ -53,7 +53,7 @@ final class HttpWampConnection implements Connection {
     private final NettyLoop loop;
     private final ConnectionInfo info;
     private final Subprotocol subprotocol;
-    private final DeliveryMode deliveryMode;
+    private final DeliveryStrategy deliveryMode;
     private final EndpointSettings settings;
     private final TrafficCounters.PerLoop traffic;
     private final Runnable onClosed;
@@ -83,7 +83,7 @@ final class HttpWampConnection implements Connection {
             EventLoops loops,
             ConnectionInfo info,
             Subprotocol subprotocol,
-            DeliveryMode deliveryMode,
+            DeliveryStrategy deliveryMode,
             EndpointSettings settings,
             TrafficCounters traffic,
             Runnable onClosed) {
@@ -298,7 +298,7 @@ final class HttpWampConnection implements Connection {
         }
         Optional<ReceiveRequest> opened =
                 deliveryMode.receive(
-                        new DeliveryMode.ReceiveContext(
+                        new DeliveryStrategy.ReceiveContext(
                                 request, subprotocol, outbox, loop, this::flushLater, response));
         if (opened.isEmpty()) {
             response.complete(TransportResponses.error(410, "messages_lost"));

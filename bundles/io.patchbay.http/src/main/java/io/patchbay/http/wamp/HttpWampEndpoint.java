@@ -50,14 +50,14 @@ final class HttpWampEndpoint implements HttpRoute {
     private final Map<String, HttpWampConnection> connections = new ConcurrentHashMap<>();
     private final CompletableFuture<Boolean> allClosed = new CompletableFuture<>();
     private volatile EndpointSettings settings;
-    private volatile DeliveryMode deliveryMode;
+    private volatile DeliveryStrategy deliveryMode;
     private volatile boolean closing;
 
     HttpWampEndpoint(
             EventLoops loops,
             ConnectionAcceptor acceptor,
             EndpointSettings settings,
-            DeliveryMode deliveryMode) {
+            DeliveryStrategy deliveryMode) {
         this.loops = loops;
         this.acceptor = acceptor;
         this.path = settings.path();
@@ -67,7 +67,7 @@ final class HttpWampEndpoint implements HttpRoute {
     }
 
     /** Sets the configuration for new connections. */
-    void configure(EndpointSettings next, DeliveryMode nextDeliveryMode) {
+    void configure(EndpointSettings next, DeliveryStrategy nextDeliveryMode) {
         settings = next;
         deliveryMode = nextDeliveryMode;
     }
@@ -197,7 +197,7 @@ final class HttpWampEndpoint implements HttpRoute {
     }
 
     private CompletionStage<HttpResponse> open(HttpRequest request) {
-        DeliveryMode mode = deliveryMode;
+        DeliveryStrategy mode = deliveryMode;
         var tickets = new TicketCookies(request);
         if (tickets.failsCsrfCheck()) {
             return rejectCsrf();

@@ -16,7 +16,7 @@ public interface ReceiveRequest {
     boolean send(SequencedMessageQueue outbox);
 
     /**
-     * Called each time {@link DeliveryMode#idleTimeout} elapses.
+     * Called each time {@link DeliveryStrategy#idleTimeout} elapses.
      *
      * @return whether the request stays open
      */

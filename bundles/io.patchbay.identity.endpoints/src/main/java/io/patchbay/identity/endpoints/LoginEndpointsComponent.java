@@ -7,7 +7,7 @@ import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.http.LoginEndpoints;
-import io.patchbay.support.plugin.Plugins;
+import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.support.plugin.Providers;
 import io.patchbay.wamp.Uri;
 
@@ -170,7 +170,7 @@ public final class LoginEndpointsComponent implements ReadyCheck {
         properties.put(HttpRoute.LISTENER, config.listener);
         try {
             var endpoints = new LinkedHashMap<>(provider.endpoints(config.realm, Map.of()));
-            endpoints.replaceAll((path, handler) -> Plugins.guard(HttpHandler.class, handler));
+            endpoints.replaceAll((path, handler) -> PluginGuard.guard(HttpHandler.class, handler));
             var route = new LoginRoute(config.basePath, endpoints);
             registration = bundle.registerService(HttpRoute.class, route, properties);
         } catch (IllegalArgumentException e) {
@@ -179,7 +179,7 @@ public final class LoginEndpointsComponent implements ReadyCheck {
                     config.settings.source(),
                     e.getMessage());
         } catch (RuntimeException e) {
-            Plugins.logFailure(LOG, "Cannot mount login endpoints", provider, e);
+            PluginGuard.logFailure(LOG, "Cannot mount login endpoints", provider, e);
         }
     }
 }

@@ -4,7 +4,7 @@ import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
-import io.patchbay.support.plugin.Plugins;
+import io.patchbay.support.plugin.PluginGuard;
 
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -67,7 +67,7 @@ public final class ReadyRoute implements HttpRoute {
         ReadyCheck check = bundle.getService(reference);
         try {
             return check != null
-                    && unmetCondition(Plugins.guard(ReadyCheck.class, check)).isEmpty();
+                    && unmetCondition(PluginGuard.guard(ReadyCheck.class, check)).isEmpty();
         } finally {
             bundle.ungetService(reference);
         }
@@ -75,11 +75,11 @@ public final class ReadyRoute implements HttpRoute {
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void bind(ReadyCheck check) {
-        checks.add(Plugins.guard(ReadyCheck.class, check));
+        checks.add(PluginGuard.guard(ReadyCheck.class, check));
     }
 
     void unbind(ReadyCheck check) {
-        checks.remove(Plugins.guard(ReadyCheck.class, check));
+        checks.remove(PluginGuard.guard(ReadyCheck.class, check));
     }
 
     @Override
@@ -120,8 +120,10 @@ public final class ReadyRoute implements HttpRoute {
         try {
             return check.unmetCondition();
         } catch (RuntimeException e) {
-            Plugins.logFailure(LOG, "Readiness check failed; the router is not ready", check, e);
-            return Optional.of(Plugins.describe(check) + " (readiness check failed: " + e + ")");
+            PluginGuard.logFailure(
+                    LOG, "Readiness check failed; the router is not ready", check, e);
+            return Optional.of(
+                    PluginGuard.describe(check) + " (readiness check failed: " + e + ")");
         }
     }
 }

@@ -7,7 +7,7 @@ import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.session.WampException;
-import io.patchbay.support.plugin.Plugins;
+import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
@@ -152,7 +152,8 @@ final class ManagementDispatcher {
     }
 
     private static WampException internalError(String procedure, @Nullable Throwable cause) {
-        Plugins.logFailure(LOG, "The management procedure " + procedure + " failed", null, cause);
+        PluginGuard.logFailure(
+                LOG, "The management procedure " + procedure + " failed", null, cause);
         return ManagementError.exception(ManagementError.INTERNAL_ERROR, "the procedure failed");
     }
 }

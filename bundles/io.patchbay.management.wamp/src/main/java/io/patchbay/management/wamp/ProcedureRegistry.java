@@ -2,7 +2,7 @@ package io.patchbay.management.wamp;
 
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
-import io.patchbay.support.plugin.Plugins;
+import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.support.plugin.Providers;
 import io.patchbay.wamp.Payload;
 
@@ -30,7 +30,9 @@ final class ProcedureRegistry {
                 provider,
                 properties,
                 () ->
-                        Plugins.guard(ManagementProcedures.class, provider).procedures().stream()
+                        PluginGuard.guard(ManagementProcedures.class, provider)
+                                .procedures()
+                                .stream()
                                 .collect(
                                         Collectors.toMap(
                                                 ManagementProcedure::name,
@@ -43,7 +45,7 @@ final class ProcedureRegistry {
                 procedure.scope(),
                 procedure.required(),
                 procedure.optional(),
-                Plugins.guard(ManagementProcedure.Handler.class, procedure.handler()));
+                PluginGuard.guard(ManagementProcedure.Handler.class, procedure.handler()));
     }
 
     void remove(ManagementProcedures provider) {

@@ -18,7 +18,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Parses and validates relay specifications. The records describe Bondy's format. */
+/**
+ * Parses and validates relay specifications. The nested records mirror Bondy's relay configuration
+ * format.
+ */
 public final class RelaySpecReader {
     private static final int MAX_MESSAGE_BYTES = 1 << 24;
 

@@ -13,7 +13,7 @@ import io.patchbay.api.store.MergeRule;
 import io.patchbay.api.store.Store;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
-import io.patchbay.support.deploy.BundlePresence;
+import io.patchbay.support.deploy.BundleAbsenceWatcher;
 import io.patchbay.support.deploy.PendingStart;
 
 import org.jspecify.annotations.Nullable;
@@ -76,7 +76,7 @@ public final class ReplicationComponent
     @Activate
     void activate() {
         clusterPresence =
-                BundlePresence.whenAbsent(bundle, "io.patchbay.cluster", this::runStandalone);
+                BundleAbsenceWatcher.whenAbsent(bundle, "io.patchbay.cluster", this::runStandalone);
     }
 
     /** Serves the local records without waiting for other nodes. */

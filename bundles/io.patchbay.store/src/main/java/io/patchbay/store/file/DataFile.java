@@ -60,7 +60,8 @@ final class DataFile implements AutoCloseable {
             store.setVersionsToKeep(0);
             store.setRetentionTime(RETENTION_MILLIS);
             if (initial == null && !(store.hasMap(RECORDS_MAP) && store.hasMap(COMMIT_MAP))) {
-                throw new IllegalStateException("the record map or the commit record is missing");
+                throw new IllegalStateException(
+                        "the data file is corrupt: it lacks the records or the last commit");
             }
             this.records = openMap(RECORDS_MAP);
             this.commitMap = openMap(COMMIT_MAP);

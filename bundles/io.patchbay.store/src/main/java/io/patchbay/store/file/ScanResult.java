@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param commitRecord the commit record against which the records were verified
  * @param records all readable records
- * @param problems corruption that goes beyond individual values
+ * @param problems file-level errors, such as missing commits; excludes corrupt values
  */
 record ScanResult(CommitRecord commitRecord, List<StoredRecord> records, List<String> problems) {
     /**

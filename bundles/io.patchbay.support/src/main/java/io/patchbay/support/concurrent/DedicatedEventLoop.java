@@ -1,7 +1,7 @@
 package io.patchbay.support.concurrent;
 
 import io.patchbay.api.transport.EventLoopExecutor;
-import io.patchbay.support.plugin.Plugins;
+import io.patchbay.support.plugin.PluginGuard;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -75,7 +75,7 @@ public final class DedicatedEventLoop implements EventLoopExecutor {
                 task.run();
             } catch (RuntimeException | Error e) {
                 String loop = Thread.currentThread().getName();
-                Plugins.logFailure(
+                PluginGuard.logFailure(
                         LOG, "Uncaught exception in a task on event loop " + loop, null, e);
             }
         };

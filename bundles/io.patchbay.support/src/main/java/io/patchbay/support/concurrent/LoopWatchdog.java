@@ -1,7 +1,7 @@
 package io.patchbay.support.concurrent;
 
 import io.patchbay.api.listener.ListenerRegistration;
-import io.patchbay.support.plugin.Plugins;
+import io.patchbay.support.plugin.PluginGuard;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -124,7 +124,7 @@ public final class LoopWatchdog {
             LOG.warn(
                     "Event loop {} has been blocked for over a second by {}",
                     blocked.getName(),
-                    Plugins.responsibleFor(trace.getStackTrace()),
+                    PluginGuard.responsibleFor(trace.getStackTrace()),
                     trace);
         }
     }

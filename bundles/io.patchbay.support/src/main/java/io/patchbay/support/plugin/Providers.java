@@ -52,13 +52,13 @@ public final class Providers<T> {
     }
 
     /**
-     * Adds a service, which lookups return {@linkplain Plugins#guard guarded}. If the function that
-     * gets its name throws, the service is logged and ignored.
+     * Adds a service, which lookups return {@linkplain PluginGuard#guard guarded}. If the function
+     * that gets its name throws, the service is logged and ignored.
      *
      * @param properties the OSGi service properties
      */
     public void add(T service, Map<String, ?> properties, Function<T, String> name) {
-        T guarded = Plugins.guard(type, service);
+        T guarded = PluginGuard.guard(type, service);
         addAll(service, properties, () -> Map.of(name.apply(guarded), guarded));
     }
 
@@ -68,13 +68,13 @@ public final class Providers<T> {
         try {
             providers = byName.get();
         } catch (RuntimeException e) {
-            Plugins.logFailure(LOG, "Ignoring a failed " + type.getSimpleName(), service, e);
+            PluginGuard.logFailure(LOG, "Ignoring a failed " + type.getSimpleName(), service, e);
             return;
         }
         long ranking = number(properties, Constants.SERVICE_RANKING);
         long id = number(properties, Constants.SERVICE_ID);
         Version version =
-                Plugins.bundleOf(service).map(Bundle::getVersion).orElse(Version.emptyVersion);
+                PluginGuard.bundleOf(service).map(Bundle::getVersion).orElse(Version.emptyVersion);
         providers.forEach(
                 (name, provider) ->
                         insert(new Entry<>(name, provider, service, ranking, version, id)));
@@ -91,7 +91,7 @@ public final class Providers<T> {
         List<String> candidates =
                 entries.reversed().stream()
                         .filter(entry -> entry.name.equals(added.name))
-                        .map(entry -> Plugins.describe(entry.service))
+                        .map(entry -> PluginGuard.describe(entry.service))
                         .toList();
         if (candidates.size() > 1) {
             LOG.warn(

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.patchbay.api.config.SecretProvider;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.json.Json;
-import io.patchbay.support.plugin.Plugins;
+import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.support.plugin.Providers;
 
 import org.jspecify.annotations.Nullable;
@@ -175,7 +175,7 @@ public final class SecretReferences {
         try {
             return provider.secret(key);
         } catch (RuntimeException e) {
-            Plugins.logFailure(
+            PluginGuard.logFailure(
                     LOG, "Secret provider failed; the secret is unavailable", provider, e);
             return Optional.empty();
         }

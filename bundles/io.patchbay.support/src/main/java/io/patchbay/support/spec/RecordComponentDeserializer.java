@@ -32,7 +32,8 @@ final class RecordComponentDeserializer extends JsonDeserializer<Object>
     private final BeanProperty property;
 
     /**
-     * An invalid scalar. Reading it again from the source document yields the error with its path.
+     * Thrown for an invalid scalar. Applying {@code read} to the source document yields an error
+     * that includes the key path.
      */
     static final class ScalarException extends JsonMappingException {
         private static final long serialVersionUID = 1;

@@ -67,7 +67,7 @@ public final class LongPollTransport extends HttpTransport {
             @Reference EventLoops loops,
             @Reference ConnectionAcceptor acceptor,
             Map<String, Object> properties) {
-        super(RouteRegistrar.of(bundle), loops, acceptor, LongPollDeliveryMode::of);
+        super(RouteRegistrar.of(bundle), loops, acceptor, LongPollDeliveryStrategy::of);
         modified(properties);
     }
 

@@ -38,7 +38,7 @@ final class LongPollTestServer implements AutoCloseable {
         listenerProperties.put("host", "127.0.0.1");
         listenerProperties.put("port", "0");
         listener = new HttpListener(loops, listenerProperties);
-        transport = new HttpTransport(this::mount, loops, acceptor, LongPollDeliveryMode::of);
+        transport = new HttpTransport(this::mount, loops, acceptor, LongPollDeliveryStrategy::of);
         configure(settings);
     }
 

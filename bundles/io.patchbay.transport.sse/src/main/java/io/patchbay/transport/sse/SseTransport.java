@@ -65,7 +65,7 @@ public final class SseTransport extends HttpTransport {
             @Reference EventLoops loops,
             @Reference ConnectionAcceptor acceptor,
             Map<String, Object> properties) {
-        super(RouteRegistrar.of(bundle), loops, acceptor, SseDeliveryMode::of);
+        super(RouteRegistrar.of(bundle), loops, acceptor, SseDeliveryStrategy::of);
         modified(properties);
     }
 

@@ -28,7 +28,7 @@ final class SseTestServer implements AutoCloseable {
      * @param settings alternating keys and values
      */
     SseTestServer(ConnectionAcceptor acceptor, String... settings) {
-        transport = new HttpTransport(this::mount, loops, acceptor, SseDeliveryMode::of);
+        transport = new HttpTransport(this::mount, loops, acceptor, SseDeliveryStrategy::of);
         configure(settings);
     }
 

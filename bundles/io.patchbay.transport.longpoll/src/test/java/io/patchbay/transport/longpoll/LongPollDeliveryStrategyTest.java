@@ -34,7 +34,7 @@ import java.util.concurrent.Flow;
 
 /** Tests the open, receive, send and close requests with a plain HTTP client. */
 @Timeout(60)
-class LongPollDeliveryModeTest {
+class LongPollDeliveryStrategyTest {
     private static final byte[] EMPTY = {};
     private static final String BASE = LongPollClient.PATH;
     private static final String TICKET = "bondy_ticket_com.shop=t1";

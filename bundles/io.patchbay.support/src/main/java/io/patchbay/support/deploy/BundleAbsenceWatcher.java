@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * Distinguishes a bundle that is not part of the router from one that is starting or being
  * replaced. A bundle is present while it is installed or has a {@link Deployment}. Thread-safe.
  */
-public final class BundlePresence implements ListenerRegistration {
+public final class BundleAbsenceWatcher implements ListenerRegistration {
     private final BundleContext context;
     private final String symbolicName;
     private final Runnable onAbsent;
@@ -24,7 +24,7 @@ public final class BundlePresence implements ListenerRegistration {
     private final ServiceListener deploymentListener = event -> update();
     private boolean isAbsent;
 
-    private BundlePresence(BundleContext context, String symbolicName, Runnable onAbsent) {
+    private BundleAbsenceWatcher(BundleContext context, String symbolicName, Runnable onAbsent) {
         this.context = context;
         this.symbolicName = symbolicName;
         this.onAbsent = onAbsent;
@@ -36,7 +36,7 @@ public final class BundlePresence implements ListenerRegistration {
      */
     public static ListenerRegistration whenAbsent(
             BundleContext context, String symbolicName, Runnable task) {
-        var presence = new BundlePresence(context, symbolicName, task);
+        var presence = new BundleAbsenceWatcher(context, symbolicName, task);
         context.addBundleListener(presence.bundleListener);
         try {
             context.addServiceListener(
@@ -55,7 +55,10 @@ public final class BundlePresence implements ListenerRegistration {
         }
     }
 
-    /** Checks the deployments first, because a bundle is installed before its deployment ends. */
+    /**
+     * Returns whether the bundle has just become absent. Checks deployments before installed
+     * bundles, so that a deployment that ends between the two checks is not mistaken for absence.
+     */
     private synchronized boolean becameAbsent() {
         boolean wasAbsent = isAbsent;
         isAbsent = !isDeploying() && !isInstalled();

@@ -14,9 +14,9 @@ import java.lang.reflect.Proxy;
 
 /**
  * Forwards the errors of Declarative Services to SLF4J; it would otherwise print them to standard
- * error. Implements the part of the OSGi {@link LoggerFactory} and {@link Logger} that it calls.
+ * error. Implements only the {@link LoggerFactory} and {@link Logger} methods that Felix SCR calls.
  */
-final class ComponentLog implements InvocationHandler {
+final class ScrLogBridge implements InvocationHandler {
     private static final org.slf4j.Logger LOG =
             org.slf4j.LoggerFactory.getLogger("org.apache.felix.scr");
 
@@ -26,12 +26,12 @@ final class ComponentLog implements InvocationHandler {
 
     private volatile String lastConfigError = "";
 
-    private ComponentLog() {}
+    private ScrLogBridge() {}
 
     static void register(BundleContext system) {
         Class<?>[] types = {LoggerFactory.class, Logger.class};
         Object proxy =
-                Proxy.newProxyInstance(Logger.class.getClassLoader(), types, new ComponentLog());
+                Proxy.newProxyInstance(Logger.class.getClassLoader(), types, new ScrLogBridge());
         system.registerService(LoggerFactory.class, (LoggerFactory) proxy, null);
     }
 

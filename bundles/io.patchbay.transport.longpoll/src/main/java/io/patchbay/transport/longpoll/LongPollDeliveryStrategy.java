@@ -3,14 +3,18 @@ package io.patchbay.transport.longpoll;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.serializer.Subprotocol;
-import io.patchbay.http.wamp.DeliveryMode;
+import io.patchbay.http.wamp.DeliveryStrategy;
 import io.patchbay.http.wamp.ReceiveRequest;
 
 import java.time.Duration;
 import java.util.Optional;
 
-/** A poll waits until a message is available, and returns multiple messages in batched mode. */
-record LongPollDeliveryMode(Duration idleTimeout, int successStatus) implements DeliveryMode {
+/**
+ * Delivers messages by HTTP long polling. A poll waits until a message is available; in batched
+ * mode it may return several.
+ */
+record LongPollDeliveryStrategy(Duration idleTimeout, int successStatus)
+        implements DeliveryStrategy {
 
     private static final String SUCCESS_STATUS_KEY = "success.status";
 
@@ -19,12 +23,13 @@ record LongPollDeliveryMode(Duration idleTimeout, int successStatus) implements 
      *
      * @throws ConfigException if a value is invalid
      */
-    static LongPollDeliveryMode of(ConfigReader settings) {
+    static LongPollDeliveryStrategy of(ConfigReader settings) {
         int successStatus = settings.getInt(SUCCESS_STATUS_KEY, 200, 299);
         if (successStatus != 202 && successStatus != 204) {
             throw settings.invalid(SUCCESS_STATUS_KEY, "202 or 204");
         }
-        return new LongPollDeliveryMode(settings.getMillis("poll.timeout.ms", 1), successStatus);
+        return new LongPollDeliveryStrategy(
+                settings.getMillis("poll.timeout.ms", 1), successStatus);
     }
 
     @Override

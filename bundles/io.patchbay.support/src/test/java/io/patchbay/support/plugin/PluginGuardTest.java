@@ -25,7 +25,7 @@ import java.util.ServiceConfigurationError;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 
-class PluginsTest {
+class PluginGuardTest {
     private static final ConfigReader NO_SETTINGS = ConfigReader.of(Map.of());
 
     private final Providers<SecretProvider> providers = new Providers<>(SecretProvider.class);
@@ -34,7 +34,7 @@ class PluginsTest {
         private final Bundle bundle;
 
         BundleLoader(String name, String version) {
-            super(PluginsTest.class.getClassLoader());
+            super(PluginGuardTest.class.getClassLoader());
             InvocationHandler handler =
                     (proxy, method, args) ->
                             method.getName().equals("getVersion") ? new Version(version) : name;
@@ -57,7 +57,7 @@ class PluginsTest {
     }
 
     private static BridgeConnector guardedConnector(Callable<?> open) {
-        return Plugins.guard(
+        return PluginGuard.guard(
                 BridgeConnector.class, service(BridgeConnector.class, "com.acme", "1.2.0", open));
     }
 
@@ -97,7 +97,7 @@ class PluginsTest {
 
         connector.open("a", NO_SETTINGS).close();
 
-        assertThat(seen.get()).isSameAs(Plugins.unwrap(connector).getClass().getClassLoader());
+        assertThat(seen.get()).isSameAs(PluginGuard.unwrap(connector).getClass().getClassLoader());
         assertThat(Thread.currentThread().getContextClassLoader()).isSameAs(before);
     }
 
@@ -114,8 +114,8 @@ class PluginsTest {
                         });
         Serializer thirdParty = service(Serializer.class, "com.acme", "1", () -> failing);
 
-        assertThat(Plugins.guard(Serializer.class, builtIn) == builtIn).isTrue();
-        assertThatThrownBy(() -> Plugins.guard(Serializer.class, thirdParty).newReader().read())
+        assertThat(PluginGuard.guard(Serializer.class, builtIn) == builtIn).isTrue();
+        assertThatThrownBy(() -> PluginGuard.guard(Serializer.class, thirdParty).newReader().read())
                 .isInstanceOf(PluginException.class);
     }
 
@@ -123,10 +123,10 @@ class PluginsTest {
     void proxiesOfOneServiceAreEqual() {
         ReadyCheck check = Optional::empty;
 
-        assertThat(Plugins.guard(ReadyCheck.class, check))
-                .isEqualTo(Plugins.guard(ReadyCheck.class, check))
-                .hasSameHashCodeAs(Plugins.guard(ReadyCheck.class, check))
-                .isNotEqualTo(Plugins.guard(ReadyCheck.class, () -> Optional.of("other")));
+        assertThat(PluginGuard.guard(ReadyCheck.class, check))
+                .isEqualTo(PluginGuard.guard(ReadyCheck.class, check))
+                .hasSameHashCodeAs(PluginGuard.guard(ReadyCheck.class, check))
+                .isNotEqualTo(PluginGuard.guard(ReadyCheck.class, () -> Optional.of("other")));
     }
 
     private SecretProvider add(String version, int ranking, long id) {
@@ -146,7 +146,7 @@ class PluginsTest {
         SecretProvider lowerVersion = add("1.9", 0, 4);
 
         for (SecretProvider expected : new SecretProvider[] {ranked, newer, older, lowerVersion}) {
-            assertThat(Plugins.unwrap(providers.get("vault")) == expected).isTrue();
+            assertThat(PluginGuard.unwrap(providers.get("vault")) == expected).isTrue();
             providers.remove(expected);
         }
         assertThat(providers.asMap()).isEmpty();

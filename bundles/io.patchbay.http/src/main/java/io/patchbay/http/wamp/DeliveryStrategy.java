@@ -16,7 +16,7 @@ import java.util.concurrent.Executor;
  * server-sent events. Implementations must be thread-safe.
  */
 @ConsumerType
-public interface DeliveryMode {
+public interface DeliveryStrategy {
     /** Returns the transport name, such as {@code longpoll}. */
     String name();
 

@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Guards calls to plug-ins and attributes failures to bundles. Thread-safe. */
-public final class Plugins {
+public final class PluginGuard {
     /** The interfaces that services return and that are guarded like the service itself. */
     private static final Set<Class<?>> GUARDED_RESULTS =
             Set.of(
@@ -42,7 +42,7 @@ public final class Plugins {
 
     private static final LogThrottle THROTTLE = new LogThrottle(5, 200);
 
-    private Plugins() {}
+    private PluginGuard() {}
 
     /**
      * Returns a proxy that converts errors, undeclared checked exceptions and {@code null} results
@@ -71,7 +71,7 @@ public final class Plugins {
 
     /** Returns whether the service comes from a bundle that is not named {@code io.patchbay.*}. */
     public static boolean isThirdParty(Object service) {
-        return bundleOf(service).filter(Plugins::isThirdPartyBundle).isPresent();
+        return bundleOf(service).filter(PluginGuard::isThirdPartyBundle).isPresent();
     }
 
     private static boolean isThirdPartyBundle(Bundle bundle) {
@@ -88,7 +88,7 @@ public final class Plugins {
     /** Returns {@code bundle NAME VERSION}, or the class name if the service is in no bundle. */
     public static String describe(Object service) {
         return bundleOf(service)
-                .map(Plugins::describeBundle)
+                .map(PluginGuard::describeBundle)
                 .orElseGet(() -> unwrap(service).getClass().getName());
     }
 
@@ -131,14 +131,14 @@ public final class Plugins {
                 .distinct()
                 .flatMap(file -> bundles.stream().filter(bundle -> contains(bundle, file)))
                 .min(Comparator.comparing(bundle -> !isThirdPartyBundle(bundle)))
-                .map(Plugins::describeBundle)
+                .map(PluginGuard::describeBundle)
                 .orElse("unknown bundle");
     }
 
     private static List<Bundle> bundlesWithServices() {
         try {
             BundleContext context =
-                    Plugins.class.getClassLoader() instanceof BundleReference loader
+                    PluginGuard.class.getClassLoader() instanceof BundleReference loader
                             ? loader.getBundle().getBundleContext()
                             : null;
             return context == null
@@ -178,12 +178,14 @@ public final class Plugins {
     }
 
     /**
-     * @param service the registered service, which is the target or has returned it
+     * @param service the registered OSGi service: either the target itself or the service that
+     *     returned it
      */
     private record Guard(Object target, Object service, boolean setsLoader)
             implements InvocationHandler {
         Object proxy(Class<?> type) {
-            // The interface's loader defines the proxy class, which thus retains no plug-in.
+            // Define the proxy in the interface's class loader, so that it does not leak the
+            // plug-in's.
             return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, this);
         }
 

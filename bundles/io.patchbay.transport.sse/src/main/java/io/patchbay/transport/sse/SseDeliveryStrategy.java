@@ -4,7 +4,7 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.serializer.Subprotocol;
-import io.patchbay.http.wamp.DeliveryMode;
+import io.patchbay.http.wamp.DeliveryStrategy;
 import io.patchbay.http.wamp.ReceiveRequest;
 
 import java.time.Duration;
@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param idleTimeout the interval between heartbeat comments
  * @param replayBytes the size of the replay buffer for sent messages
  */
-record SseDeliveryMode(Duration idleTimeout, int replayBytes) implements DeliveryMode {
+record SseDeliveryStrategy(Duration idleTimeout, int replayBytes) implements DeliveryStrategy {
 
     private static final int MAX_REPLAY_BYTES = 1 << 24;
     private static final int ACCEPTED = 202;
@@ -27,8 +27,8 @@ record SseDeliveryMode(Duration idleTimeout, int replayBytes) implements Deliver
      *
      * @throws ConfigException if a value is invalid
      */
-    static SseDeliveryMode of(ConfigReader settings) {
-        return new SseDeliveryMode(
+    static SseDeliveryStrategy of(ConfigReader settings) {
+        return new SseDeliveryStrategy(
                 settings.getMillis("heartbeat.ms", 1),
                 settings.getInt("replay.limit.bytes", 0, MAX_REPLAY_BYTES));
     }
