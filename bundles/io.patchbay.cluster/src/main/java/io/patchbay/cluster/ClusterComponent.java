@@ -19,6 +19,7 @@ import io.patchbay.cluster.link.NodeLink;
 import io.patchbay.cluster.membership.MembershipListeners;
 import io.patchbay.cluster.membership.MembershipListeners.View;
 import io.patchbay.cluster.membership.MembershipRuntime;
+import io.patchbay.cluster.swim.ReactorThreads;
 import io.patchbay.net.EventLoops;
 import io.patchbay.support.plugin.Providers;
 
@@ -392,6 +393,12 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     }
 
     @Deactivate
+    void deactivateBundle() {
+        deactivate();
+        ReactorThreads.shutDown();
+    }
+
+    /** Stops this node, but not the threads that it shares with other nodes in the class loader. */
     synchronized void deactivate() {
         if (membership != null) {
             membership.close();

@@ -46,6 +46,8 @@ import java.util.function.Function;
 @Component(
         name = "io.patchbay.store.backup",
         configurationPid = StoreComponent.PID,
+        // The management bundle would otherwise activate it while its own events are unavailable.
+        immediate = true,
         service = ManagementProcedures.class)
 public final class BackupProcedures implements ManagementProcedures {
     private static final String TOPIC_PREFIX = "bondy.backup.";

@@ -78,6 +78,7 @@ public final class SwimProtocol implements MembershipProtocol, ClusterMessageHan
     private void run(SwimTransport swimTransport) {
         // ScaleCube loads services through the context class loader.
         Thread.currentThread().setContextClassLoader(SwimProtocol.class.getClassLoader());
+        ReactorThreads.track();
         try {
             ClusterImpl created = createProtocol(swimTransport);
             synchronized (this) {

@@ -36,8 +36,6 @@ import java.util.function.LongFunction;
 final class LocalClient extends InProcessSession implements LocalSession {
     private static final Logger LOG = LoggerFactory.getLogger(LocalClient.class);
     private static final Uri RUNTIME_ERROR = Uri.of("wamp.error.runtime_error");
-    private static final WampException SESSION_CLOSED =
-            new WampException(WampError.CANCELED, Payload.of("the session has left its realm"));
 
     private final Map<Long, CompletableFuture<Message>> requests = new HashMap<>();
     private final Map<Long, OngoingCall> calls = new HashMap<>();
@@ -219,7 +217,7 @@ final class LocalClient extends InProcessSession implements LocalSession {
 
     private void send(LongFunction<Message> message, CompletableFuture<Message> response) {
         if (!session.isOpen()) {
-            response.completeExceptionally(SESSION_CLOSED);
+            response.completeExceptionally(sessionClosed());
             return;
         }
         lastRequest = Ids.next(lastRequest);
@@ -401,13 +399,18 @@ final class LocalClient extends InProcessSession implements LocalSession {
         session.loop().execute(this::end);
     }
 
+    /** Not a constant, whose stack trace would retain the bundle that first opened a session. */
+    private static WampException sessionClosed() {
+        return new WampException(WampError.CANCELED, Payload.of("the session has left its realm"));
+    }
+
     private void end() {
         if (hasEnded) {
             return;
         }
         hasEnded = true;
         member.end();
-        requests.values().forEach(future -> future.completeExceptionally(SESSION_CLOSED));
+        requests.values().forEach(future -> future.completeExceptionally(sessionClosed()));
         requests.clear();
         subscriptions.clear();
         registrations.clear();
