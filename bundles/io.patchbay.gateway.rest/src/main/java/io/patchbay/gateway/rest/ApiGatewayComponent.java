@@ -23,6 +23,7 @@ import io.patchbay.support.plugin.Providers;
 import io.patchbay.support.reload.FileReloader;
 
 import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
@@ -251,9 +252,12 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
         setRouteEnabled(false);
         realmTracker.close();
         sessionPool.close();
-        int remaining = sessionPool.awaitReleased(DRAIN_TIMEOUT);
-        if (remaining > 0) {
-            LOG.warn("Stopping the API gateway with {} requests still in flight", remaining);
+        // Requests can outlive this component, but not the classes of its bundle.
+        if (bundle.getBundle().getState() == Bundle.STOPPING) {
+            int remaining = sessionPool.awaitReleased(DRAIN_TIMEOUT);
+            if (remaining > 0) {
+                LOG.warn("Stopping the API gateway with {} requests still in flight", remaining);
+            }
         }
     }
 }
