@@ -8,6 +8,7 @@ import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
 import io.patchbay.api.deploy.Deployment;
 import io.patchbay.api.metrics.MetricSource;
+import io.patchbay.support.plugin.PluginGuard;
 
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -198,6 +199,6 @@ public final class ConnectorCyclesProbe {
     }
 
     private static String responsibleFor(StackTraceElement... stack) {
-        return io.patchbay.support.plugin.Plugins.responsibleFor(stack);
+        return PluginGuard.responsibleFor(stack);
     }
 }
