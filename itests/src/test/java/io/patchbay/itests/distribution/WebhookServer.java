@@ -17,7 +17,7 @@ import java.util.concurrent.Executors;
  * An HTTP server on an ephemeral port that records webhooks or rejects them with a configurable
  * status.
  */
-final class WebhookServer implements AutoCloseable {
+public final class WebhookServer implements AutoCloseable {
     private final List<Hook> hooks = new CopyOnWriteArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final HttpServer server;
@@ -26,7 +26,7 @@ final class WebhookServer implements AutoCloseable {
     /** An accepted request. */
     record Hook(String path, String id, String body) {}
 
-    WebhookServer() throws IOException {
+    public WebhookServer() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", this::handle);
         server.setExecutor(threads);
@@ -44,7 +44,7 @@ final class WebhookServer implements AutoCloseable {
         exchange.close();
     }
 
-    String url() {
+    public String url() {
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }
 
@@ -58,7 +58,7 @@ final class WebhookServer implements AutoCloseable {
     }
 
     /** Returns the bodies of the accepted requests in order of arrival. */
-    List<String> bodies() {
+    public List<String> bodies() {
         return hooks.stream().map(Hook::body).toList();
     }
 

@@ -162,6 +162,9 @@ final class ExamFramework implements AutoCloseable {
                                 .value(base.resolve("etc").toString()),
                         frameworkProperty("felix.fileinstall.noInitialDelay").value("true"),
                         vmOption("--enable-native-access=ALL-UNNAMED"),
+                        // The JDK caches method handles softly, which would look like a class
+                        // loader leak.
+                        vmOption("-XX:SoftRefLRUPolicyMSPerMB=0"),
                         vmOption("-Dlogback.configurationFile=" + logback())));
         Stream.of(System.getProperty("patchbay.itests.jvm.options", "").split(" "))
                 .filter(option -> !option.isEmpty())

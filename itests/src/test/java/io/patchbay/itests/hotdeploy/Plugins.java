@@ -9,6 +9,7 @@ import io.patchbay.itests.client.PluginJar;
 
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleException;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.wiring.BundleWiring;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /** Changes the jars in {@code deploy/} from inside the framework, and waits for the deployer. */
@@ -40,6 +42,8 @@ final class Plugins {
      * The class loaders of uninstalled and updated bundles, shared by all tests in the framework.
      */
     private static final List<WeakReference<ClassLoader>> REMOVED_LOADERS = new ArrayList<>();
+
+    private static final List<ClassLoader> IGNORED_LOADERS = new ArrayList<>();
 
     private static int updates;
 
@@ -71,6 +75,13 @@ final class Plugins {
         change(name, () -> write(name, Files.readAllBytes(shipped(name))));
     }
 
+    /** Stops a bundle until its next update, without the deployer. */
+    void stop(String name) throws BundleException {
+        Bundle bundle = find(name).orElseThrow();
+        REMOVED_LOADERS.add(loader(bundle));
+        bundle.stop(Bundle.STOP_TRANSIENT);
+    }
+
     /** Updates a bundle to a higher version. */
     void update(String name) {
         change(name, () -> write(name, PluginJar.withVersion(shipped(name), "0.2." + ++updates)));
@@ -91,10 +102,17 @@ final class Plugins {
         }
         await().atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(5))
-                .until(
-                        () ->
-                                !find(name).equals(before)
-                                        && context.getServiceReference(Deployment.class) == null);
+                .until(() -> !find(name).equals(before) && !isDeploying());
+    }
+
+    /** Ignores the deployments of bundles that wait for a service, which may have been removed. */
+    private boolean isDeploying() throws InvalidSyntaxException {
+        return context.getServiceReferences(Deployment.class, null).stream()
+                .map(ServiceReference::getBundle)
+                .anyMatch(
+                        owner ->
+                                owner != null
+                                        && owner.getSymbolicName().equals("io.patchbay.deployer"));
     }
 
     private void write(String name, byte[] jar) throws IOException {
@@ -116,8 +134,22 @@ final class Plugins {
                 .untilAsserted(
                         () -> {
                             System.gc();
-                            assertThat(REMOVED_LOADERS).allMatch(loader -> loader.get() == null);
+                            assertThat(
+                                            REMOVED_LOADERS.stream()
+                                                    .map(WeakReference::get)
+                                                    .filter(Objects::nonNull)
+                                                    .filter(
+                                                            loader ->
+                                                                    !IGNORED_LOADERS.contains(
+                                                                            loader))
+                                                    .map(String::valueOf))
+                                    .isEmpty();
                         });
+    }
+
+    /** Excludes the class loader of the running version of a bundle from the leak check. */
+    void ignoreLoader(String name) {
+        IGNORED_LOADERS.add(loader(find(name).orElseThrow()).get());
     }
 
     /** Returns the number of class loaders discarded so far. */
