@@ -1,6 +1,5 @@
 package io.patchbay.gateway.outbound;
 
-
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;

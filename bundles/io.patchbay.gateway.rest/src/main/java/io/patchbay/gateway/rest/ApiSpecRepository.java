@@ -120,9 +120,8 @@ final class ApiSpecRepository {
     List<SpecRevision> history(String id) {
 
         int length =
-                key(id, 0)
-                        .length(); // Another ID may share the prefix, so only keys of this length
-                                   // belong to the API.
+                key(id, 0).length(); // Another ID may share the prefix, so only keys of this length
+        // belong to the API.
         var keys = new ArrayList<String>();
         store.map(HISTORY_MAP).forEach(prefix(id), (key, bytes) -> keys.add(key));
         return keys.reversed().stream()
