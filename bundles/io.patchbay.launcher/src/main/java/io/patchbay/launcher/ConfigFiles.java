@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -61,6 +62,14 @@ final class ConfigFiles {
                     "management.rest.api.AdminApi",
                     "metrics.MetricsRoute");
 
+    /** Components that select their HTTP listener with the key {@code listener}. */
+    private static final Set<String> ENDPOINTS =
+            Set.of(
+                    "identity.endpoints",
+                    "transport.longpoll",
+                    "transport.sse",
+                    "transport.websocket");
+
     private static final List<String> COMPONENTS =
             Stream.of(SINGLETONS, FACTORIES, ROUTES).flatMap(Set::stream).toList();
 
@@ -101,9 +110,11 @@ final class ConfigFiles {
     private List<String> errors() {
         var errors = new ArrayList<String>();
         var filesByPid = new HashMap<String, Path>();
-        for (Path file : directories.stream().flatMap(ConfigFiles::list).toList()) {
+        List<Path> files = directories.stream().flatMap(ConfigFiles::list).toList();
+        Set<String> listeners = listenerNames(files);
+        for (Path file : files) {
             try {
-                check(file, filesByPid);
+                check(file, filesByPid, listeners);
             } catch (ConfigException e) {
                 errors.add(e.getMessage());
             }
@@ -119,9 +130,47 @@ final class ConfigFiles {
                 .map(directory::resolve);
     }
 
-    private static void check(Path file, Map<String, Path> filesByPid) {
+    /** Returns the PID and, if the file has one, the instance name. */
+    private static String[] nameParts(Path file) {
         String name = String.valueOf(file.getFileName());
-        String[] parts = name.substring(0, name.lastIndexOf('.')).split("[-~]", 2);
+        return name.substring(0, name.lastIndexOf('.')).split("[-~]", 2);
+    }
+
+    /** Includes the default listeners, whose files may be deleted to disable them. */
+    private static Set<String> listenerNames(List<Path> files) {
+        var names = new HashSet<>(Set.of("public", "admin"));
+        for (Path file : files) {
+            String[] parts = nameParts(file);
+            if (parts[0].equals(PREFIX + "http")) {
+                names.add(parts.length == 1 ? "default" : parts[1]);
+            }
+        }
+        return names;
+    }
+
+    private static void rejectUnknownListeners(
+            ConfigReader keys, String component, Set<String> listeners) {
+        String key = ENDPOINTS.contains(component) ? "listener" : HttpRoute.LISTENER;
+        String value = keys.getString(key, "public").strip();
+        if (value.contains("$") || value.contains("\"")) {
+            return; // File Install resolves variables and typed values
+        }
+        for (String name :
+                component.equals("gateway.rest") ? keys.getStringList(key) : List.of(value)) {
+            if (!listeners.contains(name)) {
+                throw keys.invalid(
+                        key,
+                        "a listener defined by a file %shttp-<name>.cfg; the closest valid name is \"%s\""
+                                .formatted(
+                                        PREFIX,
+                                        ConfigReader.closest(name, listeners).orElseThrow()));
+            }
+        }
+    }
+
+    private static void check(Path file, Map<String, Path> filesByPid, Set<String> listeners) {
+        String name = String.valueOf(file.getFileName());
+        String[] parts = nameParts(file);
         rejectConflicts(file, String.join("~", parts), filesByPid);
         String pid = parts[0];
         String suffix = pid.replace(PREFIX, "");
@@ -132,10 +181,11 @@ final class ConfigFiles {
         boolean isFactory = FACTORIES.contains(component);
         if (pid.equals(PREFIX + component) && (isFactory || parts.length == 1)) {
             if (name.endsWith(".cfg")) {
-                var keys = ConfigReader.of(file.toString(), ComponentConfig.load(file));
+                var keys = ConfigReader.of(file.toString(), ComponentConfig.loadCfg(file));
                 if (ROUTES.contains(component)) {
                     keys.rejectUnknownKeys(Set.of(HttpRoute.LISTENER));
                 }
+                rejectUnknownListeners(keys, component, listeners);
             }
         } else if (pid.equals(component) || hasReservedPrefix(pid)) {
             throw new ConfigException(

@@ -17,7 +17,9 @@ public final class Main {
 
     public static void main(String... arguments) throws Exception {
         String command = arguments.length == 0 ? "run" : arguments[0];
-        initializeLogging();
+        String failure =
+                command.equals("check") ? "Patchbay check failed: " : "Patchbay failed to start: ";
+        initializeLogging(failure);
         try {
             switch (command) {
                 case "run" -> Launcher.run(DirectoryLayout.ofSystemProperties());
@@ -29,20 +31,20 @@ public final class Main {
                 default -> throw new StartupException(command + ": expected run or check");
             }
         } catch (StartupException | ConfigException e) {
-            System.err.println("Patchbay failed to start: " + e.getMessage());
+            System.err.println(failure + e.getMessage());
             LoggerFactory.getLogger(Main.class).debug("Startup failed", e);
             System.exit(1);
         }
     }
 
     /** Validates the settings first, because Logback ignores the failure of a configurator. */
-    private static void initializeLogging() {
+    private static void initializeLogging(String failure) {
         try {
             if (System.getProperty("logback.configurationFile") == null) {
                 LogSettings.read(DirectoryLayout.ofSystemProperties().base());
             }
         } catch (ConfigException e) {
-            System.err.println("Patchbay failed to start: " + e.getMessage());
+            System.err.println(failure + e.getMessage());
             System.exit(1);
         }
         LogManager.getLogManager().reset();

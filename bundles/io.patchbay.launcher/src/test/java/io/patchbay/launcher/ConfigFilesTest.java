@@ -62,4 +62,22 @@ class ConfigFilesTest {
                         "a is set more than once",
                         "listener is an unknown key");
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "transport.websocket, listener",
+        "identity.endpoints-a, listener",
+        "gateway.rest, patchbay.http.listener",
+        "metrics.MetricsRoute, patchbay.http.listener"
+    })
+    void rejectsUndefinedListener(String component, String key) throws IOException {
+        Path file = etc.resolve("io.patchbay." + component + ".cfg");
+        Files.writeString(file, key + " = pubic");
+        assertThatThrownBy(new ConfigFiles(etc)::validate)
+                .hasMessageContainingAll(
+                        file.toString(), "pubic", "closest valid name is \"public\"");
+
+        Files.createFile(etc.resolve("io.patchbay.http-pubic.cfg"));
+        assertThatCode(new ConfigFiles(etc)::validate).doesNotThrowAnyException();
+    }
 }

@@ -33,6 +33,7 @@ public final class ComponentConfig {
     private static final String FILE = "felix.fileinstall.filename";
     private static final String SERVICE_PID = "service.pid";
 
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^}]*)}");
     private static final Pattern VARIABLE = Pattern.compile("\\$\\[env:(\\w+)");
 
     /** Properties that are set by the framework or in a component description. */
@@ -69,7 +70,7 @@ public final class ComponentConfig {
             String pid, Map<String, ?> defaults, Map<String, ?> properties, String... prefixes) {
         // Configuration Admin keeps only the last of duplicate keys, so the file is read again.
         if (properties.get(FILE) instanceof String file && file.matches("file:/.*\\.cfg")) {
-            load(new File(URI.create(file)).toPath());
+            loadCfg(new File(URI.create(file)).toPath());
         }
         var values = new TreeMap<String, String>();
         defaults.forEach((key, value) -> values.put(key, text(value)));
@@ -92,6 +93,28 @@ public final class ComponentConfig {
             }
         }
         return reader;
+    }
+
+    /**
+     * Like {@link #load}, for a {@code .cfg} file. Also rejects a <code>${NAME}</code> placeholder
+     * that does not name a system property, because File Install replaces it with an empty string.
+     */
+    public static Map<String, String> loadCfg(Path file) {
+        Map<String, String> values = load(file);
+        for (var entry : values.entrySet()) {
+            Matcher placeholder = PLACEHOLDER.matcher(entry.getValue());
+            while (placeholder.find()) {
+                String name = placeholder.group(1);
+                if (name.isEmpty() || System.getProperty(name) == null) {
+                    // Other text is not printed because it may be part of a secret.
+                    String shown = name.matches("[A-Z][A-Z0-9_]*") ? name : "NAME";
+                    throw new ConfigException(
+                            "%s: %s contains the unsupported placeholder ${%s}; use $[env:%s] for an environment variable"
+                                    .formatted(file, entry.getKey(), shown, shown));
+                }
+            }
+        }
+        return values;
     }
 
     /**

@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -33,6 +34,8 @@ import java.util.stream.IntStream;
  */
 public final class ConfigReader {
     private static final int MAX_VALUE_LENGTH = 80;
+    private static final String DURATION_UNITS = " (an integer with ms, s, m, h or d)";
+    private static final String DURATION = "a duration such as 500ms or 10s" + DURATION_UNITS;
 
     private final String source;
     private final String path;
@@ -271,8 +274,17 @@ public final class ConfigReader {
     public Duration getDuration(String key, Duration defaultValue) {
         return isBlank(key)
                 ? defaultValue
-                : Units.parseDuration(getString(key))
-                        .orElseThrow(() -> invalid(key, "a duration such as 500ms or 10s"));
+                : Units.parseDuration(getString(key)).orElseThrow(() -> invalid(key, DURATION));
+    }
+
+    /**
+     * Rejects a nonzero duration without a unit, which {@link #getDuration} reads as milliseconds.
+     * Intended for validating new documents; stored ones may lack the unit.
+     */
+    public void requireDurationUnit(String key) {
+        if (!isBlank(key) && getString(key).strip().matches("0*[1-9][0-9]*")) {
+            throw invalid(key, DURATION);
+        }
     }
 
     /**
@@ -351,7 +363,8 @@ public final class ConfigReader {
 
     /**
      * Rejects any key of this object that is not one of the given keys. The error suggests the
-     * closest valid key. It omits the value, because the misspelled key may hold a secret.
+     * closest valid key, if one is similar. It omits the value, because the misspelled key may hold
+     * a secret.
      */
     public void rejectUnknownKeys(Collection<String> known) {
         for (Object name : object().keySet()) {
@@ -359,6 +372,7 @@ public final class ConfigReader {
             if (!known.contains(key)) {
                 String hint =
                         closest(key, known)
+                                .filter(valid -> isSimilar(key, valid))
                                 .map(valid -> "; the closest valid key is \"" + valid + "\"")
                                 .orElse("");
                 throw child(key, "").error("is an unknown key" + hint);
@@ -376,6 +390,25 @@ public final class ConfigReader {
                 .min(Comparator.comparingInt(candidate -> editDistance(prefix, candidate)));
     }
 
+    /**
+     * Returns the candidate from which a name differs only by case or by one typo. Returns empty if
+     * there is none, or if the name is itself a candidate.
+     */
+    public static Optional<String> nearMiss(String name, Collection<String> candidates) {
+        String lowerCase = name.toLowerCase(Locale.ROOT);
+        return candidates.contains(name)
+                ? Optional.empty()
+                : closest(lowerCase, candidates)
+                        .filter(valid -> editDistance(lowerCase, valid) <= 2);
+    }
+
+    /** Returns whether two names have at least 60% of their characters in common. */
+    private static boolean isSimilar(String name, String valid) {
+        return name.length() <= MAX_VALUE_LENGTH
+                && 5 * editDistance(name.toLowerCase(Locale.ROOT), valid)
+                        <= 2 * (name.length() + valid.length());
+    }
+
     /** Creates an exception that reports the value of a key as invalid. */
     public ConfigException invalid(String key, String expected) {
         return get(key).invalid(expected);
@@ -387,6 +420,9 @@ public final class ConfigReader {
      * @param expected a noun phrase that describes the valid values, such as {@code "a string"}
      */
     public ConfigException invalid(String expected) {
+        if (isProperties && "".equals(value)) {
+            return error("is not set, expected " + expected);
+        }
         if (isProperties && value != null) {
             return new ConfigException(source, path, value, expected);
         }
@@ -445,8 +481,11 @@ public final class ConfigReader {
     private long number(String key, String unit, long min, long max) {
         String hint =
                 switch (unit) {
-                    case "ms", "s" -> " (" + unit + "), or a duration such as 30s in that range";
-                    case "bytes" -> " (bytes), or a size such as 16MiB in that range";
+                    case "ms" -> " (ms), or a duration such as 30s in that range" + DURATION_UNITS;
+                    case "s" ->
+                            " (s), or a duration of whole seconds in that range" + DURATION_UNITS;
+                    case "bytes" ->
+                            " (bytes), or a size such as 16MiB in that range (an integer with B, KiB, MiB or GiB)";
                     default -> "";
                 };
         return parseNumber(String.valueOf(value(key)).strip(), unit)

@@ -57,7 +57,7 @@ class ComponentConfigTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"11", "-1", "1.5", "ten", "", "99999999999999999999"})
+    @ValueSource(strings = {"11", "-1", "1.5", "ten", "99999999999999999999"})
     void reportsInvalidNumber(String value) {
         ConfigReader settings =
                 settings("size.limit.bytes", value, FILE, "file:/etc/com.example.thing-a.cfg");
@@ -89,6 +89,39 @@ class ComponentConfigTest {
 
         assertThatThrownBy(() -> settings(FILE, file.toUri().toString(), "folder", "b"))
                 .hasMessage(file + ": folder is set more than once");
+    }
+
+    @Test
+    void rejectsPlaceholderThatWouldBecomeEmpty(@TempDir Path etc) throws Exception {
+        Path file =
+                Files.writeString(etc.resolve(PID + ".cfg"), "folder = ${user.dir}/${TLS_CERT}");
+
+        assertThatThrownBy(() -> settings(FILE, file.toUri().toString(), "folder", ""))
+                .hasMessageContainingAll(file + ": folder", "${TLS_CERT}", "$[env:TLS_CERT]");
+    }
+
+    @Test
+    void reportsEmptyValueAsNotSet() {
+        assertThatThrownBy(() -> settings("size.limit.bytes", "").getInt("size.limit.bytes", 0, 10))
+                .hasMessageContaining(
+                        "size.limit.bytes is not set, expected an integer from 0 to 10");
+    }
+
+    @Test
+    void suggestsNoKeyIfNoneIsSimilar() {
+        assertThatThrownBy(() -> settings("banana", "x"))
+                .hasMessageEndingWith("banana is an unknown key");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a.s, 1500ms, whole seconds",
+        "a.ms, 1.5s, 'ms, s, m, h or d'",
+        "a.bytes, 16MB, 'B, KiB, MiB or GiB'"
+    })
+    void explainsValidUnits(String key, String value, String expected) {
+        assertThatThrownBy(() -> ConfigReader.of(Map.of(key, value)).getInt(key, 0, 100))
+                .hasMessageContaining(expected);
     }
 
     @Test

@@ -161,6 +161,6 @@ class ProxyTest {
 
         assertThat(fixture.listener().unmetCondition())
                 .hasValueSatisfying(
-                        text -> assertThat(text).contains("proxy.trusted = : expected"));
+                        text -> assertThat(text).contains("proxy.trusted is not set, expected"));
     }
 }

@@ -127,7 +127,11 @@ final class RecordComponentDeserializer extends JsonDeserializer<Object>
         String text = parent.getString(key);
         if (type == Duration.class) {
             return Units.parseDuration(text)
-                    .orElseThrow(() -> parent.invalid(key, "a duration such as 500ms or 10s"));
+                    .orElseThrow(
+                            () ->
+                                    parent.invalid(
+                                            key,
+                                            "a duration such as 500ms or 10s (an integer with ms, s, m, h or d)"));
         }
         if (type.isEnum()) {
             List<String> names =
