@@ -10,6 +10,7 @@ import io.patchbay.cluster.config.ClusterSettings;
 
 import org.junit.jupiter.api.Test;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
@@ -36,5 +37,19 @@ class ClusterSettingsTest {
         assertThatThrownBy(() -> address(wildcardHost, "10.0.0.1", "10.0.0.2"))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContainingAll("advertised.address", "10.0.0.1", "10.0.0.2");
+    }
+
+    @Test
+    void rejectsTlsFilesWithoutCertificate() {
+        for (String key : List.of("tls.key.file", "tls.client.ca.file")) {
+            ConfigReader settings =
+                    ComponentConfig.read(
+                            ClusterComponent.PID,
+                            ClusterComponent.Config.class,
+                            Map.of("port", "0", key, "a.pem"));
+
+            assertThatThrownBy(() -> ClusterSettings.of(settings, Path.of(".")))
+                    .hasMessageContaining("because " + key + " is set");
+        }
     }
 }

@@ -54,6 +54,7 @@ public final class SocketListener {
     private final ChannelTracker connections = new ChannelTracker();
     private final PerAddressLimiter addressLimiter;
     private final List<Channel> servers = new CopyOnWriteArrayList<>();
+    private volatile boolean isReplaced;
     private @Nullable UnixSocketFile unixFile;
     private final LongAdder accepted = new LongAdder();
     private final LongAdder dropped = new LongAdder();
@@ -135,15 +136,21 @@ public final class SocketListener {
      */
     public SocketListener openReplacement(ListenerSettings next) {
         if (!next.collidesWith(settings)) {
-            return open(loops, next, initializer);
+            return replaceWith(next);
         }
         stopAccepting();
         try {
-            return open(loops, next, initializer);
+            return replaceWith(next);
         } catch (ConfigException e) {
             startAccepting();
             throw e;
         }
+    }
+
+    private SocketListener replaceWith(ListenerSettings next) {
+        SocketListener replacement = open(loops, next, initializer);
+        isReplaced = true;
+        return replacement;
     }
 
     public ListenerSettings settings() {
@@ -234,7 +241,13 @@ public final class SocketListener {
     public void close(Uri reason, Duration gracePeriod) {
         stopAccepting();
         connections.shutDown(reason, gracePeriod);
-        LOG.info("Listener {} is closed", settings.name());
+        if (isReplaced) {
+            LOG.info(
+                    "Listener {} closed its previous sockets; the new ones stay open",
+                    settings.name());
+        } else {
+            LOG.info("Listener {} is closed", settings.name());
+        }
     }
 
     private void openTcp(int port) {

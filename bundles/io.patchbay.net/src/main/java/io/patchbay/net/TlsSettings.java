@@ -7,6 +7,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
@@ -65,6 +66,7 @@ public record TlsSettings(
         List<Path> certificates = paths(settings, CERTIFICATE);
         List<Path> keys = paths(settings, KEY);
         if (certificates.isEmpty() && keys.isEmpty()) {
+            rejectOptionsWithoutCertificate(settings);
             return Optional.empty();
         }
         if (certificates.isEmpty()) {
@@ -80,6 +82,20 @@ public record TlsSettings(
         Optional<Path> ca = settings.getPath(CLIENT_CA);
         var tls = new TlsSettings(pairs, ca, clientAuth(settings), protocols(settings), List.of());
         return Optional.of(tls);
+    }
+
+    private static void rejectOptionsWithoutCertificate(ConfigReader settings) {
+        String expected = "a PEM file, because %s is set";
+        if (!settings.getString(CLIENT_AUTH, "none").equals("none")) {
+            throw settings.invalid(CERTIFICATE, expected.formatted(CLIENT_AUTH));
+        }
+        if (settings.getPath(CLIENT_CA).isPresent()) {
+            throw settings.invalid(CERTIFICATE, expected.formatted(CLIENT_CA));
+        }
+        List<String> protocols = settings.getStringList(PROTOCOLS);
+        if (!protocols.isEmpty() && !Set.copyOf(protocols).equals(Set.of("TLSv1.3", "TLSv1.2"))) {
+            throw settings.invalid(CERTIFICATE, expected.formatted(PROTOCOLS));
+        }
     }
 
     private static List<Path> paths(ConfigReader settings, String key) {

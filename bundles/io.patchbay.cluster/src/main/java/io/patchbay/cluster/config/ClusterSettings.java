@@ -170,6 +170,12 @@ public record ClusterSettings(
     private static Optional<TlsSettings> tls(ConfigReader settings, Path base) {
         Optional<Path> certificate = settings.getPath("tls.certificate.file");
         if (certificate.isEmpty()) {
+            for (String key : List.of("tls.key.file", "tls.client.ca.file")) {
+                if (settings.getPath(key).isPresent()) {
+                    throw settings.invalid(
+                            "tls.certificate.file", "a PEM file, because " + key + " is set");
+                }
+            }
             return Optional.empty();
         }
         return Optional.of(
