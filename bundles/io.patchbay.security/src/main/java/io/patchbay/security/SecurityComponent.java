@@ -42,6 +42,7 @@ import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.security.ticket.TicketIssuer;
 import io.patchbay.support.crypto.RandomSecrets;
+import io.patchbay.support.reload.FileReloader;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
@@ -106,7 +107,7 @@ public final class SecurityComponent
     @ObjectClassDefinition(name = "Patchbay security")
     @interface Config {
         @AttributeDefinition(description = "The static realm file, relative to the base directory")
-        String realms_file() default "etc/realms.json";
+        String realms_file() default SecuritySettings.DEFAULT_REALMS_FILE;
 
         @AttributeDefinition(
                 description = "Whether unknown realms are created when a client tries to join them")
@@ -283,6 +284,11 @@ public final class SecurityComponent
         SecuritySettings newSettings;
         try {
             newSettings = SecuritySettings.of(properties);
+            if (newSettings.isRealmsFileRequired()
+                    && !newSettings.realmsFile().equals(previous.realmsFile())) {
+                FileReloader.requireExists(
+                        baseDir.resolve(newSettings.realmsFile()), "realms.file");
+            }
         } catch (ConfigException e) {
             LOG.error("{}; keeping the previous configuration", e.getMessage());
             return;
@@ -393,7 +399,10 @@ public final class SecurityComponent
 
     private RealmFileWatcher createWatcher(SecuritySettings newSettings) {
         return new RealmFileWatcher(
-                baseDir.resolve(newSettings.realmsFile()), repository, passwordHasher);
+                baseDir.resolve(newSettings.realmsFile()),
+                newSettings.isRealmsFileRequired(),
+                repository,
+                passwordHasher);
     }
 
     @Deactivate

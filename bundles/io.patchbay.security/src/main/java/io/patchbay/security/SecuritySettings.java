@@ -9,6 +9,7 @@ import io.patchbay.security.dynamic.DynamicAuthorizer;
 import io.patchbay.security.oauth.OAuthSettings;
 import io.patchbay.security.password.PasswordHashExecutor;
 import io.patchbay.security.password.VerifiedPasswordCache;
+import io.patchbay.security.record.AuthMethodNames;
 import io.patchbay.security.ticket.TicketSettings;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
@@ -37,6 +38,8 @@ record SecuritySettings(
         DynamicAuthorizer.CacheSettings authorizerCache,
         TicketSettings tickets,
         OAuthSettings tokens) {
+    static final String DEFAULT_REALMS_FILE = "etc/realms.json";
+
     private static final int MAX_THREADS = 1024;
     private static final int MAX_VALUE = 10_000_000;
     private static final int MAX_AUTO_CREATED_REALMS = 100_000;
@@ -88,6 +91,11 @@ record SecuritySettings(
                         settings.getInt("oauth2.grants.per.user.max", 1, MAX_VALUE)));
     }
 
+    /** Only the default realm file may be absent. */
+    boolean isRealmsFileRequired() {
+        return !realmsFile.normalize().equals(Path.of(DEFAULT_REALMS_FILE));
+    }
+
     private static Optional<Uri> autoCreatePrototype(ConfigReader settings) {
         String text = settings.getString("realms.auto.prototype").toLowerCase(Locale.ROOT);
         if (!text.isEmpty() && !Uri.of(text).isValid(UriRule.LOOSE)) {
@@ -104,6 +112,10 @@ record SecuritySettings(
                     "methods other than "
                             + String.join(", ", new TreeSet<>(TicketSettings.FORBIDDEN_METHODS)));
         }
+        methods.forEach(
+                method ->
+                        AuthMethodNames.warnIfMisspelled(
+                                settings.get("ticket.authmethods"), method));
         return methods;
     }
 

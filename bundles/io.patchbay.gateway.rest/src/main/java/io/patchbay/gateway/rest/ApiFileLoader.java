@@ -9,6 +9,9 @@ import io.patchbay.json.Json;
 import io.patchbay.support.reload.FileReloader;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,12 +23,32 @@ import java.util.Map;
  * Loads a file with one API specification or a list of them. If any is invalid, none is stored.
  * APIs removed from the file stay loaded.
  */
-record ApiFileLoader(
-        ApiRegistry registry, ApiSpecRepository repository, ApiManagementProcedures procedures)
-        implements FileReloader.Loader {
+final class ApiFileLoader implements FileReloader.Loader {
+    private static final Logger LOG = LoggerFactory.getLogger(ApiFileLoader.class);
+
+    private final ApiRegistry registry;
+    private final ApiSpecRepository repository;
+    private final ApiManagementProcedures procedures;
+    private List<String> loadedIds = List.of();
+
+    ApiFileLoader(
+            ApiRegistry registry,
+            ApiSpecRepository repository,
+            ApiManagementProcedures procedures) {
+        this.registry = registry;
+        this.repository = repository;
+        this.procedures = procedures;
+    }
+
     @Override
     public void load(Path file) throws IOException, InvalidJsonException {
         if (Files.notExists(file)) {
+            if (!loadedIds.isEmpty()) {
+                LOG.warn(
+                        "API file {} no longer exists; its APIs {} stay loaded until they are deleted through the management API",
+                        file,
+                        loadedIds);
+            }
             return;
         }
         ConfigReader document = ConfigReader.of("", Json.read(Files.readAllBytes(file)));
@@ -50,6 +73,7 @@ record ApiFileLoader(
                 procedures.store(api, spec, "file", WriteOrigin.FILE).toCompletableFuture().join();
             }
         }
+        loadedIds = apis.stream().map(CompiledApi::id).toList();
     }
 
     private CompiledApi compile(ConfigReader spec) {

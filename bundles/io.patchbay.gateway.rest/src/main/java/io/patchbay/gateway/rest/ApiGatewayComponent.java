@@ -119,10 +119,14 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
                         this::setRouteEnabled);
         procedures = new ApiManagementProcedures(registry, repository, realmTracker);
         storeListener = store.listen(this::onCommit);
+        var loader = new ApiFileLoader(registry, repository, procedures);
         apiFile =
                 new FileReloader(
                         base.resolve(settings.apisFile()),
-                        new ApiFileLoader(registry, repository, procedures));
+                        file -> {
+                            settings.requireApisFile(base);
+                            loader.load(file);
+                        });
     }
 
     /** Loads the APIs once the available plug-ins are bound, and before the deployment ends. */

@@ -4,6 +4,7 @@ import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.http.HttpRoute;
+import io.patchbay.support.reload.FileReloader;
 
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
@@ -17,9 +18,11 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Publishes the last valid gateway settings as a service. {@link ApiGatewayComponent} depends on
@@ -32,6 +35,7 @@ import java.util.Map;
 @Designate(ocd = GatewayConfiguration.Config.class)
 public final class GatewayConfiguration {
     static final String PID = "io.patchbay.gateway.rest";
+    private static final String DEFAULT_APIS_FILE = "etc/apis.json";
     private static final Logger LOG = LoggerFactory.getLogger(GatewayConfiguration.class);
 
     /** Configuration from {@code etc/io.patchbay.gateway.rest.cfg}. */
@@ -40,7 +44,7 @@ public final class GatewayConfiguration {
         @AttributeDefinition(
                 description =
                         "File with the API specifications to load, relative to the base directory")
-        String apis_file() default "etc/apis.json";
+        String apis_file() default DEFAULT_APIS_FILE;
 
         @AttributeDefinition(
                 description =
@@ -63,7 +67,15 @@ public final class GatewayConfiguration {
             String apisFile,
             List<String> forwardHosts,
             Duration sessionTtl,
-            List<String> listeners) {}
+            List<String> listeners) {
+        /** Throws a {@link ConfigException} if the API file is absent and is not the default. */
+        void requireApisFile(Path base) {
+            Path file = base.resolve(apisFile);
+            if (!file.normalize().equals(base.resolve(DEFAULT_APIS_FILE).normalize())) {
+                FileReloader.requireExists(file, "apis.file");
+            }
+        }
+    }
 
     private final BundleContext bundle;
     private ServiceRegistration<Settings> registration;
@@ -78,6 +90,8 @@ public final class GatewayConfiguration {
     synchronized void modified(Map<String, Object> properties) {
         try {
             Settings next = read(properties);
+            next.requireApisFile(
+                    Path.of(Objects.requireNonNullElse(bundle.getProperty("patchbay.base"), ".")));
             registration.unregister();
             registration = bundle.registerService(Settings.class, next, null);
         } catch (ConfigException e) {

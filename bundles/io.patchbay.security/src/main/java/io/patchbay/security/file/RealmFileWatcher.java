@@ -29,6 +29,7 @@ public final class RealmFileWatcher {
     private static final Logger LOG = LoggerFactory.getLogger(RealmFileWatcher.class);
 
     private final FileReloader reloader;
+    private final boolean isRequired;
     private final SecurityRepository repository;
     private final BlockingPasswordHasher hasher;
     private volatile BiConsumer<Uri, String> listener = (realm, username) -> {};
@@ -36,8 +37,23 @@ public final class RealmFileWatcher {
     /** Whether the store was initialized by another node and this node has no baseline yet. */
     private boolean isJoining;
 
+    /** Creates a watcher for a file that may be absent. */
     public RealmFileWatcher(
             Path file, SecurityRepository repository, BlockingPasswordHasher hasher) {
+        this(file, false, repository, hasher);
+    }
+
+    /**
+     * Creates a watcher.
+     *
+     * @param isRequired whether a missing file is treated like an invalid one
+     */
+    public RealmFileWatcher(
+            Path file,
+            boolean isRequired,
+            SecurityRepository repository,
+            BlockingPasswordHasher hasher) {
+        this.isRequired = isRequired;
 
         this.repository = repository;
         this.hasher = hasher;
@@ -66,7 +82,7 @@ public final class RealmFileWatcher {
     }
 
     private void load(Path file) {
-        if (Files.notExists(file)) {
+        if (!isRequired && Files.notExists(file)) {
             LOG.error("Realm file {} does not exist; realms are unchanged", file);
             markBaseline();
             return;
@@ -74,6 +90,7 @@ public final class RealmFileWatcher {
         if (!isJoining) {
             markBaseline(); // even if the file is invalid, so that its correction is applied
         }
+        FileReloader.requireExists(file, "realms.file");
         var lookup = new RecordsOutsideRealmFile(repository, repository.fileRecordIds());
         List<RealmDefinition> definitions = new RealmFile(file).read(lookup);
         apply(RealmFileDiff.of(repository, hasher, definitions, isJoining));

@@ -114,8 +114,9 @@ public record GrantRecord(
     }
 
     /**
-     * Rejects undefined permissions in the {@code wamp} and {@code bondy} namespaces. Applies only
-     * to new grants, so that stored ones can still be loaded and revoked.
+     * Rejects undefined permissions in the {@code wamp} and {@code bondy} namespaces, and near
+     * misses of defined ones. Applies only to new grants, so that stored ones can still be loaded
+     * and revoked.
      */
     public static void rejectUnknownPermissions(ConfigReader grant) {
         for (ConfigReader item : grant.get("permissions").items("an array of permissions")) {
@@ -124,7 +125,24 @@ public record GrantRecord(
                 String closest = ConfigReader.closest(permission, PERMISSIONS).orElseThrow();
                 throw item.invalid("a defined permission; the closest is \"" + closest + "\"");
             }
+            Optional<String> intended = nearMiss(permission);
+            if (intended.isPresent()) {
+                throw item.invalid(
+                        "a defined permission or a clearly different URI; the closest is \""
+                                + intended.get()
+                                + "\"");
+            }
         }
+    }
+
+    /** Returns the defined permission that has been misspelled or lacks its namespace. */
+    private static Optional<String> nearMiss(String permission) {
+        for (String defined : PERMISSIONS) {
+            if (permission.equalsIgnoreCase(defined.substring(defined.indexOf('.') + 1))) {
+                return Optional.of(defined);
+            }
+        }
+        return ConfigReader.nearMiss(permission, PERMISSIONS);
     }
 
     static Uri uri(ConfigReader reader) {

@@ -105,6 +105,9 @@ public final class RealmReader {
             throw item.invalid("security_enabled", "true (required for the master realm)");
         }
         checkKeys(item.get("private_keys"));
+        for (ConfigReader method : item.get("authmethods").optionalItems("an array of strings")) {
+            AuthMethodNames.warnIfMisspelled(method, method.asString());
+        }
         if (documents.putIfAbsent(realm.uri(), item) != null) {
             throw item.invalid("uri", "a unique realm URI");
         }
@@ -260,6 +263,9 @@ public final class RealmReader {
 
         UserDefinition add(ConfigReader item, Map<String, GroupRecord> allGroups) {
             checkFields(item, UserRecord.FIELDS, BONDY_USER_KEYS);
+            if (!item.has("enabled") && item.asMap().containsKey("enabled")) {
+                throw item.get("enabled").error("is null, expected true or false");
+            }
             checkGroups(item.get("groups"), allGroups);
             UserDefinition user = UserDefinition.read(item);
             String name = user.username();
@@ -357,6 +363,7 @@ public final class RealmReader {
     public List<SourceRecord> sources(Uri realm, ConfigReader item) {
         checkFields(item, SourceRecord.FIELDS, BONDY_KEYS);
         List<SourceRecord> parsed = SourceRecord.read(item);
+        AuthMethodNames.warnIfMisspelled(item.get("authmethod"), item.getString("authmethod", ""));
         for (int i = 0; i < parsed.size(); i++) {
             String name = parsed.get(i).username();
             if (!isBuiltInRole(name) && !hasUser(realm, name)) {

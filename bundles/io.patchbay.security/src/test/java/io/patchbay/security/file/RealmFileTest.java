@@ -15,6 +15,7 @@ import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
 import io.patchbay.security.realm.LoginAttemptFactory;
 import io.patchbay.security.realm.StoredRealmDirectory;
+import io.patchbay.security.record.AuthMethodNames;
 import io.patchbay.security.record.GrantRecord;
 import io.patchbay.security.record.RealmDefinition;
 import io.patchbay.security.record.RealmReader;
@@ -61,6 +62,12 @@ class RealmFileTest {
             value = {
                 "{}| the document is an object, expected an array of realms",
                 "null| the document is missing, expected an array of realms",
+                "[{'uri': 'a', 'users': [{'username': 'joe', 'enabled': null}]}]"
+                        + "| /0/users/0/enabled is null",
+                "[{'uri': 'a', 'grants': [{'roles': 'all', 'permissions': ['wmap.publish'], 'uri': 'x'}]}]"
+                        + "| the closest is \"wamp.publish\"",
+                "[{'uri': 'a', 'grants': [{'roles': 'all', 'permissions': ['app.call', 'publish'], 'uri': 'x'}]}]"
+                        + "| the closest is \"wamp.publish\"",
                 "[1]| /0 is 1, expected an object",
                 "[{'uri': 'a', 'grants': [{'roles': 'all', 'permissions': ['wamp.call'], 'uri': 'x', 'efect': 'deny'}]}]"
                         + "| /0/grants/0/efect is an unknown key; the closest valid key is \"effect\"",
@@ -276,6 +283,41 @@ class RealmFileTest {
         Files.writeString(file, "[]");
         watcher.reloadIfChanged();
         assertThat(watcher.unmetCondition()).isEmpty();
+    }
+
+    @Test
+    void isNotReadyWithoutRequiredFileAndNamesItOnce() throws Exception {
+        Path file = tempDir.resolve("realms.json");
+        var watcher =
+                new RealmFileWatcher(
+                        file, true, repository, (username, password, realm, previous) -> Map.of());
+        watcher.reloadIfChanged();
+        assertThat(watcher.unmetCondition().orElseThrow()).contains("no such file");
+
+        Files.writeString(file, "[,]");
+        watcher.reloadIfChanged();
+        assertThat(watcher.unmetCondition().orElseThrow()).containsOnlyOnce("realms.json");
+    }
+
+    @Test
+    void warnsAboutMisspelledAuthMethods() throws Exception {
+        String json =
+                """
+                [{"uri": "a", "authmethods": ["pasword", "ticket", "kerberos"],
+                  "sources": [{"usernames": "all", "authmethod": "wamp-cra", "cidr": "::1/128"}]}]
+                """;
+        Path file = Files.writeString(tempDir.resolve("realms.json"), json);
+        var log = new ListAppender<ILoggingEvent>();
+        log.start();
+        var logger = (Logger) LoggerFactory.getLogger(AuthMethodNames.class);
+        logger.addAppender(log);
+
+        new RealmFile(file).read(RecordView.EMPTY);
+        logger.detachAppender(log);
+
+        assertThat(log.list)
+                .extracting(event -> event.getArgumentArray()[2])
+                .containsExactly("password", "wampcra");
     }
 
     @Test

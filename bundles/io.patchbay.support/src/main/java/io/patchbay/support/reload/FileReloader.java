@@ -1,11 +1,13 @@
 package io.patchbay.support.reload;
 
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.health.ReadyCheck;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -44,6 +46,22 @@ public final class FileReloader implements ReadyCheck {
         this.startupError = Optional.of(file + " has not been loaded yet");
     }
 
+    /**
+     * Checks a file that the operator has configured. Only a default file may be absent.
+     *
+     * @param key the configuration key that names the file
+     * @throws ConfigException if the file does not exist
+     */
+    public static void requireExists(Path file, String key) {
+        if (Files.notExists(file)) {
+            throw new ConfigException(
+                    file
+                            + ": no such file, expected an existing file for the setting '"
+                            + key
+                            + "'");
+        }
+    }
+
     /** Loads the file on the first call and after each change. Blocks, and logs any failure. */
     public void poll() {
         if (!watch.hasChanged() && !isRetryDue) {
@@ -58,7 +76,9 @@ public final class FileReloader implements ReadyCheck {
         } catch (Exception e) {
             isRetryDue = e instanceof IOException || e instanceof CompletionException;
             String cause = isRetryDue || e.getMessage() == null ? e.toString() : e.getMessage();
-            String error = cause.contains(file.getFileName() + ":") ? cause : file + ": " + cause;
+            boolean namesFile =
+                    cause.startsWith(file.toString()) || cause.contains(file.getFileName() + ":");
+            String error = namesFile ? cause : file + ": " + cause;
             if (!wasRetry || !error.equals(lastError)) {
                 LOG.error(
                         "Failed to load {}; {}",
