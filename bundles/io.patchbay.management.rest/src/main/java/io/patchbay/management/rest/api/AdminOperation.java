@@ -48,6 +48,11 @@ record AdminOperation(
         return with(new Body()).schema(schemaName);
     }
 
+    /** Like {@link #body}, for a procedure that would ignore keys other than the given ones. */
+    AdminOperation bodyWithKeys(String schemaName, String... names) {
+        return with(new ArgumentSource.BodyWithKeys(List.of(names))).schema(schemaName);
+    }
+
     /** Returns a copy that passes a binary body as the next argument. */
     AdminOperation jar() {
         return with(new ArgumentSource.Jar());

@@ -265,9 +265,9 @@ final class AdminOperations {
                                 "/services/create_backup",
                                 "bondy.backup.create",
                                 "Create a backup of the store")
-                        .body("Backup"),
+                        .bodyWithKeys("Backup", "path"),
                 post("/services/restore_backup", "bondy.backup.restore", "Restore a backup")
-                        .body("BackupFile"),
+                        .bodyWithKeys("BackupFile", "filename"),
                 get("/services/backup_status", "bondy.backup.status", "Get the status of a backup")
                         .queryObject("filename"));
     }

@@ -1,5 +1,7 @@
 package io.patchbay.management.rest.api;
 
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
@@ -33,6 +35,7 @@ final class ArgumentBinder {
             throw AdminApiException.invalid("this operation does not accept a request body");
         }
         this.body = operation.schema() == null ? Map.of() : parseBody(request);
+        checkBodyKeys();
         checkQuery();
     }
 
@@ -56,6 +59,25 @@ final class ArgumentBinder {
             throw AdminApiException.invalid("invalid JSON in request body: " + e.getMessage());
         }
         throw AdminApiException.invalid("request body is not a JSON object");
+    }
+
+    /** Rejects unknown keys, unless the procedure receives and validates the entire body. */
+    private void checkBodyKeys() {
+        var known = new ArrayList<String>();
+        for (ArgumentSource input : operation.inputs()) {
+            if (input instanceof ArgumentSource.Body) {
+                return;
+            } else if (input instanceof ArgumentSource.BodyField field) {
+                known.addAll(field.names());
+            } else if (input instanceof ArgumentSource.BodyWithKeys keys) {
+                known.addAll(keys.names());
+            }
+        }
+        try {
+            ConfigReader.of("request body", body).rejectUnknownKeys(known);
+        } catch (ConfigException e) {
+            throw AdminApiException.invalid(e.getMessage());
+        }
     }
 
     private void checkQuery() {
@@ -92,6 +114,7 @@ final class ArgumentBinder {
             case ArgumentSource.QueryObject query -> queryObject(query.name());
             case ArgumentSource.Jar jar -> request.body();
             case ArgumentSource.Body entireBody -> body;
+            case ArgumentSource.BodyWithKeys checkedBody -> body;
             case ArgumentSource.BodyField field -> bodyField(field);
         };
     }

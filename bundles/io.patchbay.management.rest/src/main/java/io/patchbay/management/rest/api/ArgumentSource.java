@@ -30,4 +30,7 @@ sealed interface ArgumentSource {
 
     /** The entire body, which must be a JSON object. */
     record Body() implements ArgumentSource {}
+
+    /** The entire body, which must be a JSON object without keys other than these. */
+    record BodyWithKeys(List<String> names) implements ArgumentSource {}
 }

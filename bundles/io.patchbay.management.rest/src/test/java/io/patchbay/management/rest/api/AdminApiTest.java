@@ -1,6 +1,9 @@
 package io.patchbay.management.rest.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.http.HttpExchange;
 import io.patchbay.api.http.HttpRequest;
@@ -105,5 +108,32 @@ class AdminApiTest {
         assertThat(response.body())
                 .asString()
                 .contains("\"code\":\"" + error + "\",\"message\":\"text\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Password, old_pasword, old_password",
+        "Backup, pth, path",
+        "MappingCheck, smaple, sample"
+    })
+    void rejectsUnknownBodyKey(String schema, String key, String closest) {
+        AdminOperation operation =
+                AdminOperations.ALL.stream()
+                        .filter(each -> schema.equals(each.schema()))
+                        .findFirst()
+                        .orElseThrow();
+        var request =
+                request("POST", "/", Map.of("content-type", List.of("application/json")))
+                        .withBody(("{\"" + key + "\": 1}").getBytes(UTF_8));
+
+        assertThatThrownBy(() -> new ArgumentBinder(operation, Map.of(), request))
+                .isInstanceOfSatisfying(
+                        AdminApiException.class,
+                        e -> {
+                            assertThat(e.toResponse().status()).isEqualTo(400);
+                            assertThat(e.toResponse().body())
+                                    .asString()
+                                    .contains(key, "closest valid key", closest);
+                        });
     }
 }
