@@ -274,6 +274,9 @@ public final class BridgeComponent
     private void applySettings(BridgeSettings changed) {
         try {
             changed.links().forEach(validator::validateLink);
+            if (!changed.file().equals(settings.file())) {
+                changed.requireFile(base);
+            }
         } catch (ConfigException e) {
             LOG.error(
                     "{}.cfg: {}; keeping the previous configuration",
@@ -298,12 +301,19 @@ public final class BridgeComponent
     }
 
     private void loadFile(Path path) throws IOException, InvalidJsonException {
+        settings.requireFile(base);
         BridgeSpecFile loaded =
                 Files.notExists(path)
                         ? BridgeSpecFile.EMPTY
                         : BridgeSpecFile.read(Files.readAllBytes(path));
         validate(loaded, true);
-        if (!loaded.equals(file)) {
+        if (Files.notExists(path) && !loaded.equals(file)) {
+            LOG.warn(
+                    "Bridge file {} no longer exists; removing its {} links and {} mappings",
+                    path,
+                    file.links().size(),
+                    file.mappings().size());
+        } else if (!loaded.equals(file)) {
             LOG.info("Loaded bridge file {} with {} mappings", path, loaded.mappings().size());
         }
         file = loaded;

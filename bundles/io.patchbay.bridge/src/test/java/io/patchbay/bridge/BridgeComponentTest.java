@@ -128,4 +128,27 @@ class BridgeComponentTest {
             component.deactivate();
         }
     }
+
+    @Test
+    void missingConfiguredFileBlocksReadinessAtStartupAndIsIgnoredOnReload() throws IOException {
+        var realm = new FakeRealm();
+        Map<String, Object> properties = Map.of("file", "a.json");
+        var component = new BridgeComponent(context(), properties, realm, realm);
+        try {
+            assertThat(component.unmetCondition().orElseThrow()).contains("a.json: no such file");
+
+            Files.writeString(base.resolve("a.json"), "{\"links\": [{\"name\": \"erp\"}]}");
+            component.modified(properties);
+            component.reconcile().toCompletableFuture().join();
+            Files.delete(base.resolve("a.json"));
+            component.modified(properties);
+            component.modified(Map.of("file", "b.json"));
+            component.reconcile().toCompletableFuture().join();
+
+            assertThat(component.unmetCondition()).isEmpty();
+            assertThat(component.specs().links()).hasSize(1);
+        } finally {
+            component.deactivate();
+        }
+    }
 }

@@ -13,6 +13,7 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.convert.LoopDetector;
 import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.bridge.mapping.BridgeContext;
+import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.bridge.mapping.ShardAssignment;
 import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.spec.LinkSpec;
@@ -423,5 +424,18 @@ class LinkAndMappingManagerTest {
 
         faultEntered.acquire();
         assertThat(faultEntered.availablePermits()).as("further stuck threads").isZero();
+    }
+
+    @Test
+    void waitsForSerializerWithoutRecordingAnError() throws Exception {
+        var json = new HashMap<>(ordersMapping("exact", TOPIC, "").json());
+        json.put("action", Map.of("options", Map.of("encoding", "json")));
+        apply(MappingSpec.read(json));
+        RunningMapping mapping = bridges.mapping("orders").orElseThrow();
+
+        await(() -> mapping.currentError().contains("serializer json"));
+
+        assertThat(mapping.currentError()).startsWith("waiting");
+        assertThat(mapping.stats.lastError()).isNull();
     }
 }

@@ -16,6 +16,7 @@ public final class MqttConnector implements BridgeConnector {
 
     @Override
     public void validateSettings(ConfigReader settings) {
+        settings.requireDurationUnit("keep_alive");
         MqttBrokerSettings.of("", settings);
         readWill(settings);
     }
@@ -27,6 +28,7 @@ public final class MqttConnector implements BridgeConnector {
 
     @Override
     public void validateSourceOptions(ConfigReader options) {
+        options.requireDurationUnit("session_expiry");
         MqttSource.Options.of(options);
     }
 

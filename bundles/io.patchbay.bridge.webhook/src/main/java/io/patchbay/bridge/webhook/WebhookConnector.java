@@ -42,6 +42,7 @@ public final class WebhookConnector implements BridgeConnector {
 
     @Override
     public void validateSettings(ConfigReader settings) {
+        settings.requireDurationUnit("timeout");
         open("", settings).close(); // does not connect
     }
 

@@ -184,4 +184,12 @@ class WebhookConnectorTest {
                                                 ConfigReader.of(Map.of("url", "example.com"))))
                 .hasMessageContaining("/url is \"example.com\"");
     }
+
+    @Test
+    void rejectsNewTimeoutWithoutUnit() {
+        var settings = ConfigReader.of(Map.of("url", "http://localhost", "timeout", 10));
+
+        assertThatThrownBy(() -> new WebhookConnector().validateSettings(settings))
+                .hasMessageContaining("/timeout is 10, expected a duration");
+    }
 }

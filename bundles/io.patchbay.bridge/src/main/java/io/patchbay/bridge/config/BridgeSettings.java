@@ -1,8 +1,10 @@
 package io.patchbay.bridge.config;
 
 import io.patchbay.api.config.ComponentConfig;
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.spec.LinkSpec;
+import io.patchbay.support.reload.FileReloader;
 import io.patchbay.support.spec.DottedKeys;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 
@@ -35,6 +37,7 @@ public record BridgeSettings(
         Duration connectorTimeout,
         List<LinkSpec> links) {
     public static final String PID = "io.patchbay.bridge";
+    private static final String DEFAULT_FILE = "etc/bridges.json";
 
     /** The settings in {@code etc/io.patchbay.bridge.cfg}. */
     @ObjectClassDefinition(name = "Patchbay bridges")
@@ -42,7 +45,7 @@ public record BridgeSettings(
         @AttributeDefinition(
                 description =
                         "JSON file that defines links and mappings, relative to the base directory")
-        String file() default "etc/bridges.json";
+        String file() default DEFAULT_FILE;
 
         @AttributeDefinition(
                 description = "Directory for the queues, relative to the base directory")
@@ -67,11 +70,18 @@ public record BridgeSettings(
     public static BridgeSettings of(Map<String, Object> properties, Path base) {
         ConfigReader settings = ComponentConfig.read(PID, Config.class, properties, PREFIX);
         return new BridgeSettings(
-                base.resolve(settings.getPath("file").orElse(Path.of("etc/bridges.json"))),
+                base.resolve(settings.getPath("file").orElse(Path.of(DEFAULT_FILE))),
                 base.resolve(settings.getPath("data.dir").orElse(Path.of("data/bridge"))),
                 Duration.ofMillis(settings.getInt("failover.timeout.ms", 0, Integer.MAX_VALUE)),
                 Duration.ofMillis(settings.getInt("connector.timeout.ms", 100, Integer.MAX_VALUE)),
                 parseLinks(properties));
+    }
+
+    /** Throws a {@link ConfigException} if {@link #file} is absent and is not the default file. */
+    public void requireFile(Path base) {
+        if (!file.normalize().equals(base.resolve(DEFAULT_FILE).normalize())) {
+            FileReloader.requireExists(file, "file");
+        }
     }
 
     private static List<LinkSpec> parseLinks(Map<String, Object> properties) {

@@ -41,7 +41,7 @@ public interface PayloadEncoding {
         return switch (name) {
             case "string" -> new Text();
             case "raw" -> new Raw();
-            default -> new Document(formats.require(name, IllegalStateException::new));
+            default -> new Document(formats.require(name));
         };
     }
 

@@ -7,6 +7,7 @@ import io.patchbay.bridge.convert.TemplateContext;
 import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.queue.DeadLetterQueue;
+import io.patchbay.bridge.queue.SerializerUnavailableException;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
@@ -189,6 +190,12 @@ public abstract class RunningMapping implements AutoCloseable {
 
     final void recordFailure(String cause, Throwable e) {
         LOG.debug("Mapping {} failed", spec.name(), e);
+        if (e instanceof SerializerUnavailableException
+                || e.getCause() instanceof SerializerUnavailableException) {
+            // Mappings start in the component's constructor, before serializers are bound.
+            currentError = "waiting because " + e.getMessage();
+            return;
+        }
         currentError = cause;
         stats.recordError(cause);
     }

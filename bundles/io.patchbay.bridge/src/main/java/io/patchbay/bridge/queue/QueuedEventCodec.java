@@ -85,6 +85,8 @@ public final class QueuedEventCodec {
             Dict others = id == null ? details : details.without(ID_DETAIL);
             Payload payload = readPayload(buffer);
             return Optional.of(new QueuedEvent(id, topic, publication, timestamp, others, payload));
+        } catch (SerializerUnavailableException e) {
+            throw new IOException(e.getMessage(), e);
         } catch (InvalidJsonException | RuntimeException e) {
             LOG.error(
                     "Skipping a queue record of {} bytes that cannot be decoded as an event",
@@ -94,7 +96,7 @@ public final class QueuedEventCodec {
         }
     }
 
-    private Payload readPayload(ByteBuffer buffer) throws IOException, InvalidJsonException {
+    private Payload readPayload(ByteBuffer buffer) throws InvalidJsonException {
         int count = buffer.get();
         if (count == 0) {
             return Payload.EMPTY;
@@ -106,7 +108,7 @@ public final class QueuedEventCodec {
             List<?> parts = (List<?>) Objects.requireNonNull(Json.read(values));
             return Payload.of(toList((List<?>) parts.getFirst()), toStringMap(parts.getLast()));
         }
-        Format format = formats.require(name, IOException::new);
+        Format format = formats.require(name);
         return Payload.encoded(
                 format, buffer.array(), buffer.position(), buffer.remaining(), count);
     }

@@ -131,6 +131,9 @@ public record MappingSpec(
     public static MappingSpec read(ConfigReader source, UnknownKeyPolicy unknownKeys) {
         Document mapping = BINDER.bind(source, unknownKeys);
         Retry retry = mapping.retry;
+        if (unknownKeys == UnknownKeyPolicy.REJECT) {
+            checkDurations(source, retry);
+        }
         var backoff = new Backoff(nonZero(retry.min), nonZero(retry.max));
         boolean isAtLeastOnce = mapping.delivery == Guarantee.AT_LEAST_ONCE;
         return new MappingSpec(
@@ -148,6 +151,17 @@ public record MappingSpec(
                 mapping.ready,
                 Collections.unmodifiableMap(source.asMap()),
                 unknownKeys);
+    }
+
+    /** Applies only to new specifications, so that stored ones still load. */
+    private static void checkDurations(ConfigReader source, Retry retry) {
+        source.getSection("queue").requireDurationUnit("max_age");
+        ConfigReader section = source.getSection("retry");
+        section.requireDurationUnit("min");
+        section.requireDurationUnit("max");
+        if (section.has("min") && retry.min.compareTo(retry.max) > 0) {
+            throw section.invalid("min", "at most 'max' (" + retry.max.toMillis() + "ms)");
+        }
     }
 
     /** Returns a reader for a part of this mapping, which is at the given JSON pointer. */

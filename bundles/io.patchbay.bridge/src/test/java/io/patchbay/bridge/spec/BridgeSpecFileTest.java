@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 import io.patchbay.wamp.MatchPolicy;
@@ -79,11 +80,31 @@ class BridgeSpecFileTest {
                 "{'subscriptions': [{'queue': {'when_full': 'x'}}]}|/queue/when_full is \"x\"",
                 "{'subscriptions': [{'match': {'options': {'mach': 'prefix'}}}]}|/options/mach is",
                 "{'subscriptions': [{'bridge': 'x', 'from': {}, 'shrads': 2}]}|key is \"shards\"",
+                "{'subscriptions': [{'bridge': 'x', 'from': {}, 'queue': {'max_age': 3600}}]}|max_age is 3600, expected a duration",
+                "{'subscriptions': [{'bridge': 'x', 'from': {}, 'retry': {'min': '2s', 'max': '1s'}}]}|expected at most 'max'",
                 "{'subscriptions': [|line 1, column"
             })
     void identifiesInvalidField(String json, String expectedMessage) {
         assertThatThrownBy(() -> read(json))
                 .isInstanceOfAny(ConfigException.class, InvalidJsonException.class)
                 .hasMessageContaining(expectedMessage);
+    }
+
+    @Test
+    void loadsStoredDurationWithoutUnit() {
+        var stored =
+                ConfigReader.of(
+                        Map.of(
+                                "name",
+                                "a",
+                                "bridge",
+                                "x",
+                                "from",
+                                Map.of(),
+                                "queue",
+                                Map.of("max_age", 3600)));
+
+        assertThat(MappingSpec.read(stored, UnknownKeyPolicy.WARN).queue().maxAge())
+                .isEqualTo(Duration.ofMillis(3600));
     }
 }
