@@ -219,10 +219,10 @@ class RealmFileTest {
                         + "| expected up to 5 aliases",
                 "[{'uri': 'a', 'users': [{'username': 'joe', 'aliases': ['jim']},"
                         + " {'username': 'jim'}]}]"
-                        + "| /0/users/0/aliases/0 is \"jim\", expected a name that no other user",
+                        + "| /0/users/0/aliases/0 is \"jim\", expected an alias that is not",
                 "[{'uri': 'a', 'users': [{'username': 'joe', 'aliases': ['xxx']},"
                         + " {'username': 'jim', 'aliases': ['XXX']}]}]"
-                        + "| /0/users/1/aliases/0 is \"XXX\", expected a name that no other user",
+                        + "| /0/users/1/aliases/0 is \"XXX\", expected an alias that is not",
                 "[{'uri': 'a', 'sources': [{'usernames': 'joe', 'authmethod': 'x',"
                         + " 'cidr': '10.0.0.0/8'}]}]"
                         + "| /0/sources/0/usernames is \"joe\", expected a user of this realm",
