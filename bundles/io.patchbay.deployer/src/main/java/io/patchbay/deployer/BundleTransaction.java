@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 
@@ -99,7 +100,7 @@ record BundleTransaction(
     }
 
     private Result install(InstalledBundle next) throws InterruptedException {
-        Failed failure = start(next, null);
+        Failed failure = start(next, List.of());
         return failure == null ? new Committed() : failure;
     }
 
@@ -116,7 +117,7 @@ record BundleTransaction(
             runner.uninstall(current.bundle());
             return new Committed();
         }
-        boolean isRestored = isStopped && start(current, null) == null;
+        boolean isRestored = isStopped && start(current, List.of()) == null;
         return new Failed(failure.reason(), failure.cause(), isRestored);
     }
 
@@ -124,19 +125,20 @@ record BundleTransaction(
      * Starts a bundle, or uninstalls it and returns the failure. The jars of features are trusted:
      * there is no other version to fall back to, so a slow or failed component is only reported.
      *
-     * @param before the components of the version that it replaces, or null
+     * @param before the components of the version that it replaces
      */
-    private @Nullable Failed start(InstalledBundle next, @Nullable List<Component> before)
+    private @Nullable Failed start(InstalledBundle next, List<Component> before)
             throws InterruptedException {
         Bundle bundle = next.bundle();
         Failed failure;
         try {
             runner.start(bundle, next.jar().isShipped() ? null : timeout);
-            Component failed = next.jar().isShipped() ? null : awaitComponents(bundle, before);
-            if (failed == null) {
+            Optional<String> error =
+                    next.jar().isShipped() ? Optional.empty() : verify(bundle, before);
+            if (error.isEmpty()) {
                 return null;
             }
-            failure = new Failed(failed.toString(), null, false);
+            failure = new Failed(error.get(), null, false);
             stop(bundle);
         } catch (ExecutionException e) {
             failure = new Failed("its activation failed: " + e.getCause(), e.getCause(), false);
@@ -148,30 +150,32 @@ record BundleTransaction(
     }
 
     /**
-     * Returns a component that has failed, or that was active in the previous version and is still
-     * waiting for a service after the timeout. Without a previous version, a misconfigured
-     * component is tolerated, because it starts once the operator corrects its file.
+     * Returns the error of a component that cannot be loaded or has failed. A component that was
+     * active in the previous version must also accept its configuration, and get its services
+     * within the timeout.
      */
-    private @Nullable Component awaitComponents(Bundle bundle, @Nullable List<Component> before)
+    private Optional<String> verify(Bundle bundle, List<Component> before)
             throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
-        while (true) {
-            Component waiting = null;
+        Optional<String> error = inspector.loadError(bundle);
+        while (error.isEmpty()) {
+            Optional<String> waiting = Optional.empty();
             for (Component component : inspector.components(bundle)) {
                 State state = component.state();
-                if (state == State.FAILED || (state == State.MISCONFIGURED && before != null)) {
-                    return component;
-                } else if (state == State.UNSATISFIED
-                        && before != null
-                        && before.contains(new Component(component.name(), State.ACTIVE, ""))) {
-                    waiting = component;
+                boolean wasActive =
+                        before.contains(new Component(component.name(), State.ACTIVE, ""));
+                if (state == State.FAILED || (state == State.MISCONFIGURED && wasActive)) {
+                    return Optional.of(component.toString());
+                } else if (state == State.UNSATISFIED && wasActive) {
+                    waiting = Optional.of(component.toString());
                 }
             }
-            if (waiting == null || System.nanoTime() - deadline > 0) {
+            if (waiting.isEmpty() || System.nanoTime() - deadline > 0) {
                 return waiting;
             }
             Thread.sleep(POLL_INTERVAL);
         }
+        return error;
     }
 
     /** Returns false if the bundle did not stop in time and was abandoned. */

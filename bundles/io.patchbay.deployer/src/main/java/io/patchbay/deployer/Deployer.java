@@ -75,6 +75,7 @@ final class Deployer {
     private final Map<String, InstalledBundle> running = new TreeMap<>();
     private final Map<String, Change> changes = new HashMap<>();
     private final Map<String, Bundle> blockedSingletons = new HashMap<>();
+    private final Set<String> misconfigured = new HashSet<>();
     private final Set<String> rollbacks = new HashSet<>();
 
     /** The bundles that have not reached their final state, which may take several transactions. */
@@ -139,6 +140,20 @@ final class Deployer {
         wakeUp.release();
     }
 
+    /**
+     * Restarts the bundles whose components rejected their configuration, because Declarative
+     * Services does not retry a failed activation.
+     */
+    synchronized void configurationChanged() {
+        for (InstalledBundle installed : running.values()) {
+            if (inspector.isMisconfigured(installed.bundle())) {
+                misconfigured.add(installed.jar().name());
+                repository.retryRejected();
+                wakeUp.release();
+            }
+        }
+    }
+
     private void loadFeatures() {
         Set<String> selected = selection.read();
         var jars = new ArrayList<BundleJar>();
@@ -174,11 +189,17 @@ final class Deployer {
                 return;
             }
             Duration maxWait = isExclusive(change) ? timeout.get() : PLUGIN_GRACE;
-            Thread.ofPlatform()
-                    .daemon()
-                    .name("patchbay-deployment")
-                    .start(() -> execute(change))
-                    .join(maxWait);
+            Thread deployment =
+                    Thread.ofPlatform()
+                            .daemon()
+                            .name("patchbay-deployment")
+                            .start(() -> execute(change));
+            if (!deployment.join(maxWait)) {
+                LOG.warn(
+                        "Bundle {} is still starting or stopping after {} s; continuing with the other bundles",
+                        change.name(),
+                        maxWait.toSeconds());
+            }
             wakeUp.release();
         }
     }
@@ -220,9 +241,10 @@ final class Deployer {
         if (jar == null) {
             return current == null ? null : new Change(name, current, null);
         }
-        if (current != null
-                && current.jar().hasContentOf(jar)
-                && !resolver.isStale(current.bundle())) {
+        boolean needsRestart =
+                current != null
+                        && (misconfigured.remove(name) || resolver.isStale(current.bundle()));
+        if (current != null && current.jar().hasContentOf(jar) && !needsRestart) {
             running.put(name, new InstalledBundle(jar, current.bundle()));
             repository.started(jar, null);
             return null;
@@ -316,7 +338,9 @@ final class Deployer {
                 log.installed(jar);
             }
         } else if (previous.jar().hasContentOf(jar)) {
-            LOG.info("Restarted bundle {} because a bundle that it imports from has changed", jar);
+            LOG.info(
+                    "Restarted bundle {} because its configuration or a dependency has changed",
+                    jar);
         } else {
             reported.put(previous.jar().id(), supersededBy(jar));
             boolean isDowngrade = jar.version().compareTo(previous.jar().version()) < 0;
@@ -326,7 +350,11 @@ final class Deployer {
 
     private void failed(@Nullable InstalledBundle previous, BundleJar jar, Failed failure) {
         boolean timedOut = failure.cause() instanceof BundleRunner.BlockedException;
-        if (!jar.isShipped() && (timedOut || previous != null)) {
+        if (previous != null
+                && failure.isRestored()
+                && inspector.isMisconfigured(previous.bundle())) {
+            repository.reject(jar, failure.reason(), true); // neither version accepts the file
+        } else if (!jar.isShipped() && (timedOut || previous != null)) {
             repository.quarantine(jar, failure.reason());
         } else {
             repository.reject(jar, failure.reason(), false);

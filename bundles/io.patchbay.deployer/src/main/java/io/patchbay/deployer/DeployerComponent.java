@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.service.cm.ConfigurationAdmin;
+import org.osgi.service.cm.ConfigurationListener;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -106,6 +107,8 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
         var procedures = new DeployerProcedures(deployer, this::compareNodes, this::isApiEnabled);
         context.registerService(ManagementProcedures.class, procedures, null);
         context.registerService(ClusterProtocol.class, inventory, null);
+        ConfigurationListener listener = event -> deployer.configurationChanged();
+        context.registerService(ConfigurationListener.class, listener, null);
         context.registerService(ArtifactInstaller.class, this, null);
         watchJars(context, configurations, base.resolve("deploy"));
         deployer.start(() -> inventory.update(deployer.status()));

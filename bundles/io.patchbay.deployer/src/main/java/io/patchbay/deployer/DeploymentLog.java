@@ -75,7 +75,9 @@ final class DeploymentLog {
     /** Reports a file that is not a bundle. */
     void rejected(String file, String reason) {
         LOG.error("Rejected deploy/{}: {}", file, reason);
-        record(Outcome.REJECTED, Map.of("source", "deploy/" + file, "reason", reason));
+        record(
+                Outcome.REJECTED,
+                Map.of("name", file, "source", "deploy/" + file, "reason", reason));
     }
 
     void rejected(BundleJar jar, String reason, @Nullable Throwable cause) {

@@ -6,6 +6,7 @@ import static io.patchbay.itests.distribution.RouterProcess.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.itests.client.Caller;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,6 +34,9 @@ import java.util.Map;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import java.util.zip.ZipOutputStream;
 
 /** Tests validation, version selection, rollback, features and their management procedures. */
 class DeploymentIT {
@@ -168,6 +173,49 @@ class DeploymentIT {
         assertThat(states()).startsWith("1.0.0 active", "2.0.0 rejected");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "component.xml, <scr:component, <<, descriptors is invalid",
+        "component.xml, distribution.ScriptedPlugin, distribution.Missing, cannot be loaded",
+        "META-INF/MANIFEST.MF, component.xml, absent.xml, absent.xml is missing",
+        "ScriptedPlugin.class, (?s)^(.{7})., $1~, needs Java 82"
+    })
+    void keepsWorkingVersionWhenComponentCannotBeLoaded(
+            String entry, String regex, String replacement, String reason) throws Exception {
+        install(component("1", "work", ""));
+        var edited = new ByteArrayOutputStream();
+        try (var in = new ZipInputStream(new ByteArrayInputStream(component("2", "work", "")));
+                var out = new ZipOutputStream(edited)) {
+            for (ZipEntry next = in.getNextEntry(); next != null; next = in.getNextEntry()) {
+                String content = new String(in.readAllBytes(), ISO_8859_1);
+                boolean isEdited = next.getName().endsWith(entry);
+                out.putNextEntry(new ZipEntry(next.getName()));
+                out.write(
+                        (isEdited ? content.replaceFirst(regex, replacement) : content)
+                                .getBytes(ISO_8859_1));
+            }
+        }
+
+        write(name, edited.toByteArray());
+
+        router.awaitLog("ERROR", name, reason);
+        assertThat(states()).startsWith("1.0.0 active");
+    }
+
+    @Test
+    void completesUpdateOnceInvalidConfigurationIsCorrected() throws Exception {
+        String gateway = "io.patchbay.gateway.rest";
+        Files.writeString(router.etc(gateway + ".cfg"), "bogus = 1\n");
+        router.awaitLog("ERROR", "bogus");
+        write(gateway, PluginJar.withVersion(router.shipped(gateway), "0.2.0"));
+        router.awaitLog("Rolled back bundle " + gateway, "bogus");
+
+        Files.writeString(router.etc(gateway + ".cfg"), "");
+
+        router.awaitLog("Updated bundle " + gateway);
+        eventually().until(() -> admin.call("bondy.http_gateway.api.list").error() == null);
+    }
+
     @Test
     void replacesBundleThatHangsWhileStopping() throws Exception {
         install(jar("1", "hang-in-stop"));
@@ -270,7 +318,8 @@ class DeploymentIT {
 
             restarted.start();
 
-            assertThat(restarted.log()).contains("scripted hang");
+            assertThat(restarted.log())
+                    .contains("scripted hang", "Bundle " + name + " is still starting");
             for (String bundle : updates.keySet()) {
                 eventually()
                         .until(() -> restarted.get("/metrics").body().contains(bundle + ":1.0.0"));

@@ -9,12 +9,15 @@ import static java.util.stream.Collectors.joining;
 import io.patchbay.api.config.ConfigException;
 
 import org.osgi.framework.Bundle;
+import org.osgi.service.component.ComponentConstants;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Reports the state of the Declarative Services components of a bundle. Thread-safe. */
@@ -57,6 +60,42 @@ public record ComponentInspector(ServiceComponentRuntime runtime) {
             }
         }
         return components;
+    }
+
+    /**
+     * Returns why Declarative Services skipped a component of a started bundle. It logs such errors
+     * but does not report them as the failure of a component.
+     */
+    public Optional<String> loadError(Bundle bundle) {
+        int descriptors = 0;
+        String header = bundle.getHeaders("").get(ComponentConstants.SERVICE_COMPONENT);
+        for (String path : header == null ? new String[0] : header.strip().split("\\s*,\\s*")) {
+            int slash = path.lastIndexOf('/') + 1;
+            var files =
+                    bundle.findEntries(
+                            "/" + path.substring(0, slash), path.substring(slash), false);
+            if (files == null && !path.isEmpty() && !path.contains("*")) {
+                return Optional.of("its component descriptor " + path + " is missing");
+            }
+            descriptors += files == null ? 0 : Collections.list(files).size();
+        }
+        var descriptions = runtime.getComponentDescriptionDTOs(bundle);
+        for (ComponentDescriptionDTO description : descriptions) {
+            try {
+                bundle.loadClass(description.implementationClass);
+            } catch (ClassNotFoundException | LinkageError e) {
+                return Optional.of("component " + description.name + " cannot be loaded: " + e);
+            }
+        }
+        return descriptions.size() < descriptors
+                ? Optional.of("one of its component descriptors is invalid; see the log")
+                : Optional.empty();
+    }
+
+    /** Returns whether a component of the bundle has rejected its configuration. */
+    public boolean isMisconfigured(Bundle bundle) {
+        return components(bundle).stream()
+                .anyMatch(component -> component.state() == State.MISCONFIGURED);
     }
 
     private static Component describe(

@@ -6,6 +6,7 @@ import org.osgi.framework.Version;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
@@ -32,6 +33,12 @@ import java.util.zip.CheckedInputStream;
  */
 public record BundleJar(
         String name, Version version, Path path, String checksum, String file, long modified) {
+
+    /** The magic number, minor version and major version of a class file. */
+    private static final int CLASS_HEADER_BYTES = 8;
+
+    /** The difference between the major version of a class file and its Java release. */
+    private static final int MAJOR_VERSION_OFFSET = 44;
 
     /** Orders by version, then by modification time. The greatest jar of a bundle runs. */
     public static final Comparator<BundleJar> PRECEDENCE =
@@ -67,19 +74,35 @@ public record BundleJar(
         }
     }
 
-    /** Checks that a jar is complete and that the CRC of every entry matches. */
+    /** Checks that a jar is complete and intact, and that this JVM can load its classes. */
     public static void verify(Path path) throws InvalidBundleException {
         try (var jar = new JarFile(path.toFile())) {
             for (JarEntry entry : Collections.list(jar.entries())) {
                 try (var content = new CheckedInputStream(jar.getInputStream(entry), new CRC32())) {
+                    byte[] header = content.readNBytes(CLASS_HEADER_BYTES);
                     content.transferTo(OutputStream.nullOutputStream());
                     if (content.getChecksum().getValue() != entry.getCrc()) {
                         throw new IOException("CRC mismatch in " + entry.getName());
                     }
+                    checkJavaVersion(entry.getName(), header);
                 }
             }
         } catch (IOException | SecurityException e) {
             throw unreadable(e);
+        }
+    }
+
+    private static void checkJavaVersion(String entry, byte[] header)
+            throws InvalidBundleException {
+        if (entry.endsWith(".class")
+                && !entry.startsWith("META-INF/")
+                && header.length == CLASS_HEADER_BYTES) {
+            int release = ByteBuffer.wrap(header).getChar(6) - MAJOR_VERSION_OFFSET;
+            if (release > Runtime.version().feature()) {
+                throw new InvalidBundleException(
+                        "%s needs Java %d, but the router runs on Java %d"
+                                .formatted(entry, release, Runtime.version().feature()));
+            }
         }
     }
 
