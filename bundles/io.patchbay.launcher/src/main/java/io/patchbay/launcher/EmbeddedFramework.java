@@ -30,6 +30,10 @@ import java.util.Map;
  */
 final class EmbeddedFramework {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedFramework.class);
+
+    /** A normal phase of the startup. The deployer itself reports bundles that are slow. */
+    private static final List<String> BUNDLES_STARTING = List.of("bundles are starting");
+
     private static final long STOP_TIMEOUT_MS = 10_000;
     private static final Duration NOT_READY_WARNING_DELAY = Duration.ofSeconds(3);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
@@ -165,7 +169,7 @@ final class EmbeddedFramework {
             if (late) {
                 checkActivation();
             }
-            if (late && !pending.equals(lastLogged)) {
+            if (late && !pending.equals(lastLogged) && !pending.equals(BUNDLES_STARTING)) {
                 LOG.warn("Patchbay is not ready: {}", String.join("; ", pending));
                 lastLogged = pending;
             }
