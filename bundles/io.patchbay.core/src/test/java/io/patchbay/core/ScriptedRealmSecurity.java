@@ -7,6 +7,7 @@ import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.realm.DisclosurePolicy;
 import io.patchbay.api.realm.JoinDecision;
 import io.patchbay.api.realm.LoginAttempt;
+import io.patchbay.api.realm.RealmQuotas;
 import io.patchbay.api.realm.RealmRules;
 import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.api.realm.RetentionLimits;
@@ -71,7 +72,8 @@ public final class ScriptedRealmSecurity implements RealmSecurity, LoginAttempt 
                 DisclosurePolicy.ON_REQUEST,
                 DisclosurePolicy.ON_REQUEST,
                 RetentionLimits.DEFAULT,
-                List.of());
+                List.of(),
+                RealmQuotas.NONE);
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.util.Set;
  * @param publisherDisclosure the policy for disclosing publishers to subscribers
  * @param retention the limits on retained events
  * @param history the event history rules; the first rule that matches a topic applies
+ * @param quotas the quotas
  */
 public record RealmRules(
         UriRule uriRule,
@@ -21,10 +22,23 @@ public record RealmRules(
         DisclosurePolicy callerDisclosure,
         DisclosurePolicy publisherDisclosure,
         RetentionLimits retention,
-        List<HistoryRule> history) {
+        List<HistoryRule> history,
+        RealmQuotas quotas) {
 
     public RealmRules {
         disabledFeatures = Set.copyOf(disabledFeatures);
         history = List.copyOf(history);
+    }
+
+    /** Returns a copy with the given quotas. */
+    public RealmRules withQuotas(RealmQuotas newQuotas) {
+        return new RealmRules(
+                uriRule,
+                disabledFeatures,
+                callerDisclosure,
+                publisherDisclosure,
+                retention,
+                history,
+                newQuotas);
     }
 }

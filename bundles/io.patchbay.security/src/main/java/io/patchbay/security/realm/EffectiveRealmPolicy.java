@@ -38,6 +38,7 @@ public final class EffectiveRealmPolicy {
 
     private final RealmSnapshot state;
     private final InheritableSettings settings;
+    private final RealmRules rules;
     private final GroupMembershipGraph groups;
     private final Map<String, List<CompiledGrant>> grants = new HashMap<>();
     private final List<SourceRecord> sources = new ArrayList<>();
@@ -53,6 +54,13 @@ public final class EffectiveRealmPolicy {
                         ? defaults
                         : prototype.realm().inheritable().withFallback(defaults);
         this.settings = state.realm().inheritable().withFallback(inherited);
+        RealmRules own = state.realm().rules();
+        // A quota on the master realm could lock out the only operators who can lift it.
+        this.rules =
+                prototype == null || isMaster()
+                        ? own
+                        : own.withQuotas(
+                                own.quotas().withFallback(prototype.realm().rules().quotas()));
         var allGroups = new TreeMap<String, GroupRecord>();
         sources.addAll(state.sources());
         if (prototype != null) {
@@ -100,7 +108,7 @@ public final class EffectiveRealmPolicy {
     }
 
     public RealmRules rules() {
-        return state.realm().rules();
+        return rules;
     }
 
     /** Returns the signing keys, which are parsed lazily because most realms never use them. */

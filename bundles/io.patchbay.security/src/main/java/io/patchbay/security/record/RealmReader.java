@@ -113,6 +113,7 @@ public final class RealmReader {
         }
         item.get("retention").rejectUnknownKeys();
         item.get("history").rejectUnknownKeys();
+        item.get(RealmQuotasCodec.FIELD).rejectUnknownKeys();
         // Options stored before they were validated must not block other updates of the realm.
         if (lookup.realm(realm.uri())
                 .filter(stored -> stored.passwordOpts().equals(realm.passwordOpts()))

@@ -70,6 +70,7 @@ public record RealmRecord(
                     "publisher_disclosure",
                     "retention",
                     "history",
+                    RealmQuotasCodec.FIELD,
                     TrustRule.FIELD);
 
     /**
@@ -109,6 +110,10 @@ public record RealmRecord(
     }
 
     private void validate(ConfigReader realm) {
+        if (uri.equals(MASTER) && !rules.quotas().limits().isEmpty()) {
+            throw realm.invalid(
+                    RealmQuotasCodec.FIELD, "no value (the master realm cannot have quotas)");
+        }
         if (isPrototype && prototypeUri != null) {
             throw realm.invalid("prototype_uri", "no value (a prototype cannot have a prototype)");
         }

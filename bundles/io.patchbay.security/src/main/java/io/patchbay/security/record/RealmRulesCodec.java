@@ -37,7 +37,8 @@ final class RealmRulesCodec {
                         : RetentionLimits.DEFAULT,
                 realm.get("history").optionalItems("an array of rules").stream()
                         .map(RealmRulesCodec::historyRule)
-                        .toList());
+                        .toList(),
+                RealmQuotasCodec.read(realm));
     }
 
     private static Set<Feature> features(ConfigReader list) {
@@ -92,6 +93,7 @@ final class RealmRulesCodec {
                         "bytes_max", retention.bytes(),
                         "event_bytes_max", retention.eventBytes()));
         json.put("history", rules.history().stream().map(RealmRulesCodec::toJson).toList());
+        RealmQuotasCodec.write(rules.quotas(), json);
     }
 
     private static Map<String, Object> toJson(HistoryRule rule) {
