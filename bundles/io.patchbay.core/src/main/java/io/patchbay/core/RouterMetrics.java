@@ -20,6 +20,7 @@ record RouterMetrics(RouterContext context, ClientConnections connections, Realm
         sink.gauge(
                 "patchbay_connections_active", "Open WAMP client connections", connections.count());
         for (Realm realm : realms.all()) {
+            realm.quotas().collect(sink);
             collect(
                     realm,
                     (name, help, value) ->

@@ -50,6 +50,7 @@ import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -551,6 +552,21 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
         assertThat(handlers).as("peers").isEmpty();
         for (Realm realm : realms.all()) {
             assertThat(realm.sessionCount()).as("sessions of the realm").isZero();
+            assertThat(realm.quotas().report().get("usage"))
+                    .as("quota usage")
+                    .asInstanceOf(InstanceOfAssertFactories.MAP)
+                    .containsAllEntriesOf(
+                            Map.of(
+                                    "sessions",
+                                    0L,
+                                    "users",
+                                    0L,
+                                    "subscriptions",
+                                    0L,
+                                    "registrations",
+                                    0L,
+                                    "paused_sessions",
+                                    0L));
             assertThat(realm.broker().subscriptionCount()).as("subscriptions").isZero();
             assertThat(realm.dealer().registrationCount()).as("registrations").isZero();
         }

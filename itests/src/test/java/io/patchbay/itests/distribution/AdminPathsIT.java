@@ -542,6 +542,27 @@ class AdminPathsIT {
     }
 
     @Test
+    @Exercises("GET /realms/{realm}/quota_usage")
+    void setsQuotasAndReportsTheirUsage() throws Exception {
+        String path = "/realms/com.limited";
+        expect(201, admin.send("POST", "/realms", ADMIN, realm("com.limited")));
+        expect(201, admin.send("POST", path + "/users", ADMIN, Map.of("username", "joe")));
+        try (Caller joe = caller("com.limited", "joe")) {
+            admin.sendOk("PUT", path, Map.of("quotas", Map.of("sessions_max", 7)));
+
+            assertThat(getObject(path).get("quotas")).hasToString("{sessions_max=7}");
+            assertThat(getObject(path + "/quota_usage").toString())
+                    .contains("limits={sessions_max=7}", "{sessions=1,");
+            assertThat(admin.send("GET", "/metrics", "", null).body())
+                    .contains(
+                            "patchbay_quota_usage{quota=\"sessions_max\",realm=\"com.limited\"} 1");
+            assertThat(joe.call("bondy.quota.usage").error())
+                    .isEqualTo("wamp.error.not_authorized");
+        }
+        expect(404, admin.send("GET", "/realms/com.none/quota_usage"));
+    }
+
+    @Test
     @Exercises({
         "GET /bridge_links",
         "POST /bridge_links",

@@ -114,6 +114,56 @@ class ApiManagementIT {
     }
 
     @Test
+    @Exercises("bondy.quota.usage")
+    void appliesQuotasThatOnlyTheMasterRealmCanChange() throws Exception {
+        Map<String, Object> call =
+                Map.of("action", Map.of("type", "wamp_call", "procedure", "wamp.session.count"));
+        var spec = new HashMap<>(spec("com.example.count", "/count", ""));
+        spec.put(
+                "versions",
+                Map.of(
+                        "1",
+                        Map.of("base_path", "/", "paths", Map.of("/count", Map.of("get", call)))));
+        try (Caller admin = router.admin();
+                Caller operator = router.operator()) {
+            admin.result(API + "load", spec);
+            Map<String, Object> none = Map.of("quotas", Map.of());
+            Map<String, Object> full = Map.of("quotas", Map.of("sessions_max", 0));
+            try {
+                admin.result("bondy.realm.update", "com.acme", full);
+                assertThat(get("/count")).isEqualTo("429");
+                assertRejected(
+                        operator,
+                        ManagedRouter.NOT_AUTHORIZED,
+                        "",
+                        "bondy.realm.update",
+                        "com.acme",
+                        none);
+                assertThat(Caller.dict(operator.result("bondy.quota.usage")))
+                        .containsEntry("limits", Map.of("sessions_max", 0L))
+                        .containsEntry("exceeded", Map.of("sessions_max", Map.of("refused", 1L)));
+                assertRejected(
+                        admin,
+                        "bondy.error.invalid_data",
+                        "",
+                        "bondy.realm.update",
+                        ManagedRouter.MASTER,
+                        full);
+
+                admin.result(
+                        "bondy.realm.update",
+                        "com.acme",
+                        Map.of("quotas", Map.of("bytes_per_s", 1)));
+                assertThat(get("/count")).contains("args");
+                RouterProcess.eventually().until(() -> get("/count").equals("429"));
+            } finally {
+                admin.result("bondy.realm.update", "com.acme", none);
+                admin.result(API + "delete", "com.example.count");
+            }
+        }
+    }
+
+    @Test
     @Exercises(API + "validate")
     void rejectsInvalidSpecAtomically() throws Exception {
         try (Caller admin = router.admin()) {

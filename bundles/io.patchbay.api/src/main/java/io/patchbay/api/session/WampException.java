@@ -10,6 +10,9 @@ import java.util.concurrent.ExecutionException;
 
 /** An exception that represents a WAMP ERROR, with its error URI and payload. */
 public final class WampException extends RuntimeException {
+    /** The URI of the ERROR or ABORT with which a realm's quota refuses a client. */
+    public static final Uri QUOTA_EXCEEDED = Uri.of("bondy.error.quota_exceeded");
+
     private static final long serialVersionUID = 1;
 
     private final transient Uri error;

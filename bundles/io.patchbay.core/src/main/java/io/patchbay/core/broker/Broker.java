@@ -153,6 +153,10 @@ public final class Broker {
                             .formatted(topic, SubscriptionShardKeys.MAX_KEYS));
             return;
         }
+        if (existing == null
+                && !validator.checkQuotaOrReject(session.quota().acquireSubscription())) {
+            return;
+        }
         Subscriber subscriber = existing == null ? join(state, topic, match) : existing;
         if (!Objects.equals(subscriber.shardKey, key)) {
             setShardKey(subscriber, key);
@@ -263,6 +267,7 @@ public final class Broker {
      */
     private void remove(Subscriber subscriber) {
         subscriber.isRemoved = true;
+        subscriber.session.quota().releaseSubscription();
         Subscription subscription = subscriber.subscription;
         if (subscriber.shardKey != null) {
             setShardKey(subscriber, null);

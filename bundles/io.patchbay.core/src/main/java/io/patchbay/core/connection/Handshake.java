@@ -12,6 +12,8 @@ import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.core.connection.HandshakeService.NamedMethod;
+import io.patchbay.core.quota.QuotaExceededException;
+import io.patchbay.core.quota.SessionQuota;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.runtime.ErrorTextLimit;
 import io.patchbay.core.session.ClientFeatures;
@@ -320,8 +322,9 @@ public final class Handshake {
 
     private void admit(Identity identity) {
         Realm joinedRealm = Objects.requireNonNull(realm);
-        client.admit(
-                joinedRealm, new ClientInfo(id, identity, client.info(), features, attributes()));
+        if (!admitOrAbort(joinedRealm, identity)) {
+            return;
+        }
         if (!Objects.requireNonNull(login).confirmJoin(identity)) {
             client.abort(
                     WampError.AUTHENTICATION_FAILED,
@@ -335,6 +338,26 @@ public final class Handshake {
         } else {
             client.welcome();
         }
+    }
+
+    /** Creates the session unless a quota refuses it. */
+    private boolean admitOrAbort(Realm joinedRealm, Identity identity) {
+        boolean countsForUser = !client.isInProcess() && !method.equals("anonymous");
+        SessionQuota quota;
+        try {
+            quota = joinedRealm.quotas().admit(id, identity, countsForUser, client.loop());
+        } catch (QuotaExceededException e) {
+            client.abort(WampException.QUOTA_EXCEEDED, String.valueOf(e.getMessage()));
+            return false;
+        }
+        try {
+            var info = new ClientInfo(id, identity, client.info(), features, attributes());
+            client.admit(joinedRealm, info, quota);
+        } catch (RuntimeException | Error e) {
+            quota.close();
+            throw e;
+        }
+        return true;
     }
 
     private void reject(Rejected rejection) {

@@ -2,6 +2,7 @@ package io.patchbay.core.connection;
 
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.core.quota.SessionQuota;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.session.ClientInfo;
 import io.patchbay.wamp.Message;
@@ -22,8 +23,17 @@ public interface HandshakeClient {
     /** Sends a CHALLENGE. The response must be passed to {@link Handshake#authenticate}. */
     void challenge(Message.Challenge challenge);
 
-    /** Creates the session and adds it to the realm, without notifying the client yet. */
-    void admit(Realm realm, ClientInfo client);
+    /**
+     * Creates the session and adds it to the realm, without notifying the client yet.
+     *
+     * @param quota the session's quota, which is closed when the session ends
+     */
+    void admit(Realm realm, ClientInfo client, SessionQuota quota);
+
+    /** Returns whether a router component decides how many sessions the client has. */
+    default boolean isInProcess() {
+        return false;
+    }
 
     /** Completes the handshake with WELCOME. */
     void welcome();

@@ -6,6 +6,7 @@ import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.core.quota.SessionQuota;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmSession;
 import io.patchbay.core.runtime.ErrorTextLimit;
@@ -121,6 +122,9 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
         try {
             Message message = codec.decode(data, offset, length);
             loopState.received(message.type());
+            if (member != null) {
+                member.throttle(message, length);
+            }
             handle(message);
         } catch (RuntimeException | Error e) {
             failed(e);
@@ -219,10 +223,12 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
     }
 
     @Override
-    public void admit(Realm realm, ClientInfo client) {
+    public void admit(Realm realm, ClientInfo client, SessionQuota quota) {
         var joined = new RouterSession(client, realm.policy(), context, loopState, output);
+        joined.setQuota(quota);
         member = new RealmSession(realm, joined);
         member.join();
+        quota.throttleJoin(joined);
     }
 
     @Override

@@ -60,6 +60,10 @@ public final class PendingInvocations {
         return call;
     }
 
+    public boolean isPending(long id) {
+        return pending.get(id) != null;
+    }
+
     /**
      * Removes and returns the call for a final response, or {@code null} if the response must be
      * dropped.

@@ -67,10 +67,14 @@ public final class RegistrationTable {
             validator.reject(WampError.UNAVAILABLE, UriRegistry.PATTERN_LIMIT_MESSAGE);
             return;
         }
+        if (!validator.checkQuotaOrReject(session.quota().acquireRegistration())) {
+            return;
+        }
         var operation = new RegisterOperation(state, procedure, options);
         Registration entry = registry.compute(options.match(), procedure, operation::join);
         Callee callee = operation.callee;
         if (callee == null) {
+            session.quota().releaseRegistration();
             rejectConflict(validator, Objects.requireNonNull(entry), options.policy());
         } else {
             state.registrations().put(callee.registration().id(), callee);
@@ -263,6 +267,7 @@ public final class RegistrationTable {
      * Removes a callee from its registration. It must already have been removed from its session.
      */
     void leave(Callee callee) {
+        callee.session().quota().releaseRegistration();
         registry.update(callee.registration(), () -> removeCallee(callee, callee.session()));
     }
 

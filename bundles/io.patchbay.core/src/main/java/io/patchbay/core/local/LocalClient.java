@@ -4,6 +4,7 @@ import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.realm.Realm;
+import io.patchbay.core.runtime.SizeEstimator;
 import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.RouterHost;
 import io.patchbay.wamp.Dict;
@@ -220,15 +221,38 @@ final class LocalClient extends InProcessSession implements LocalSession {
             response.completeExceptionally(sessionClosed());
             return;
         }
-        lastRequest = Ids.next(lastRequest);
-        long request = lastRequest;
-        requests.put(request, response);
+        long request = Ids.next(lastRequest);
         try {
-            member.handle(message.apply(request));
+            Message created = message.apply(request);
+            chargeRates(created);
+            lastRequest = request;
+            requests.put(request, response);
+            member.handle(created);
         } catch (RuntimeException e) {
             requests.remove(request);
             response.completeExceptionally(e);
         }
+    }
+
+    /** Refuses a request that exceeds a rate limit, because this client cannot be paused. */
+    private void chargeRates(Message request) {
+        if (!session.quota().isRateLimited()) {
+            return;
+        }
+        int bytes = request instanceof Message.WithPayload carrier ? size(carrier.payload()) : 0;
+        String refusal = session.quota().acquireRequest(bytes);
+        if (refusal != null) {
+            session.counters().rejected(WampException.QUOTA_EXCEEDED);
+            throw new WampException(WampException.QUOTA_EXCEEDED, Payload.of(refusal));
+        }
+    }
+
+    private static int size(Payload payload) {
+        if (payload.format() != null) {
+            return payload.length();
+        }
+        long estimate = SizeEstimator.of(payload.args()) + SizeEstimator.of(payload.kwargs());
+        return (int) Math.min(estimate, Integer.MAX_VALUE);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.connection.Handshake;
 import io.patchbay.core.connection.HandshakeClient;
 import io.patchbay.core.connection.HandshakeService;
+import io.patchbay.core.quota.SessionQuota;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.session.ClientFeatures;
 import io.patchbay.core.session.ClientInfo;
@@ -118,7 +119,7 @@ final class LocalHandshakeClient implements HandshakeClient {
     }
 
     @Override
-    public void admit(Realm realm, ClientInfo admitted) {
+    public void admit(Realm realm, ClientInfo admitted, SessionQuota quota) {
         var info =
                 new ClientInfo(
                         admitted.id(),
@@ -127,7 +128,13 @@ final class LocalHandshakeClient implements HandshakeClient {
                         ClientFeatures.LOCAL,
                         admitted.attributes());
         client = new LocalClient(host, loop, realm, info);
+        client.session.setQuota(quota);
         client.member.join();
+    }
+
+    @Override
+    public boolean isInProcess() {
+        return true;
     }
 
     @Override

@@ -18,12 +18,14 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The management procedures {@code bondy.session.*}, {@code bondy.registration.*} and {@code
- * bondy.subscription.*}. The router's internal registrations are hidden. Thread-safe.
+ * The management procedures {@code bondy.session.*}, {@code bondy.quota.*}, {@code
+ * bondy.registration.*} and {@code bondy.subscription.*}. The router's internal registrations are
+ * hidden. Thread-safe.
  */
 public final class RoutingProcedures implements ManagementProcedures {
 
@@ -37,6 +39,7 @@ public final class RoutingProcedures implements ManagementProcedures {
     public Collection<ManagementProcedure> procedures() {
         return List.of(
                 ofSession("session.self", this::self),
+                inRealm("quota.usage", this::quotaUsage),
                 inRealm("registration.list", call -> views(call).registrations()),
                 inRealm("registration.get", call -> views(call).registration(), "registration"),
                 inRealm("registration.summary", call -> views(call).registrationSummary()),
@@ -48,13 +51,24 @@ public final class RoutingProcedures implements ManagementProcedures {
                 inRealm("subscription.summary", call -> views(call).subscriptionSummary()));
     }
 
+    private CompletionStage<Payload> quotaUsage(ManagementCall call) {
+        Realm realm = realm(call);
+        var report = new TreeMap<>(realm.quotas().report());
+        report.put("node", realm.peers().localNodeName());
+        return CompletableFuture.completedStage(Payload.of(report));
+    }
+
     private RegistryReports views(ManagementCall call) {
+        return new RegistryReports(realm(call), call, caller(call));
+    }
+
+    private Realm realm(ManagementCall call) {
         Realm realm = realms.find(call.realm()).orElse(null);
         if (realm == null) {
             throw ManagementError.exception(
                     ManagementError.NOT_FOUND, "there is no realm '" + call.realm() + "'");
         }
-        return new RegistryReports(realm, call, caller(call));
+        return realm;
     }
 
     private RouterSession caller(ManagementCall call) {

@@ -7,6 +7,7 @@ import io.patchbay.core.broker.Broker;
 import io.patchbay.core.broker.EventHistoryStore;
 import io.patchbay.core.dealer.BuiltInProcedures;
 import io.patchbay.core.dealer.Dealer;
+import io.patchbay.core.quota.QuotaTracker;
 import io.patchbay.core.remote.RealmPeers;
 import io.patchbay.core.remote.RegistryEntry;
 import io.patchbay.core.remote.RemoteRealm;
@@ -38,6 +39,7 @@ public final class Realm implements RealmPeers {
     private final RealmMetaApi meta;
     private final ClusterPeerView peers;
     private final RealmPolicy policy;
+    private final QuotaTracker quotas;
     private final RealmEventListener listener;
     private final RouteDigest routeDigest = new RouteDigest();
     private final NavigableMap<Long, RealmSession> sessions = new ConcurrentSkipListMap<>();
@@ -54,6 +56,8 @@ public final class Realm implements RealmPeers {
             Function<Realm, RealmMetaApi> metaFactory) {
         this.peers = peers;
         this.policy = new RealmPolicy(security);
+        this.quotas = new QuotaTracker(security.uri());
+        quotas.update(security.rules().quotas());
         this.listener = listenerFactory.apply(this);
         this.broker = new Broker(policy, historyStore, this, listener);
         BuiltInProcedures builtIns = (caller, call) -> meta().tryHandle(caller, call);
@@ -65,6 +69,10 @@ public final class Realm implements RealmPeers {
 
     public RealmPolicy policy() {
         return policy;
+    }
+
+    public QuotaTracker quotas() {
+        return quotas;
     }
 
     RealmEventListener listener() {
@@ -115,6 +123,7 @@ public final class Realm implements RealmPeers {
     void update(RealmSecurity newSecurity) {
         RealmSecurity previous = security();
         policy.update(newSecurity);
+        quotas.update(newSecurity.rules().quotas());
         broker.setHistoryRules(policy.historyRules());
         if (!policy.isEnabled(Feature.EVENT_RETENTION)) {
             broker.clearRetained();

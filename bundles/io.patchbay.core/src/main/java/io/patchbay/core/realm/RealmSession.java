@@ -147,6 +147,32 @@ public final class RealmSession {
         return message instanceof Message.Yield || message instanceof Message.Error;
     }
 
+    /**
+     * Charges a message from a transport to the rate limits, before it is handled.
+     *
+     * @param bytes the encoded size of the message
+     */
+    public void throttle(Message message, int bytes) {
+        if (session.quota().isRateLimited()
+                && !(message instanceof Message.Goodbye || message instanceof Message.Abort)) {
+            session.quota().throttle(session, completesCall(message) ? 0 : 1, bytes);
+        }
+    }
+
+    /**
+     * Returns whether the message is the final response to a call. The call was already charged,
+     * and a callee that competed with its callers for the message rate could not keep up.
+     */
+    private boolean completesCall(Message message) {
+        return switch (message) {
+            case Message.Yield m ->
+                    !Boolean.TRUE.equals(m.options().get("progress"))
+                            && dealerSession.invocations().isPending(m.request());
+            case Message.Error m -> dealerSession.invocations().isPending(m.request());
+            default -> false;
+        };
+    }
+
     /** Runs a task after all messages received so far have been handled. */
     public void whenHandled(Runnable task) {
         if (authorizationQueue.isWaiting()) {

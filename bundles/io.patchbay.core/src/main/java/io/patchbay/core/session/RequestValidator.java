@@ -2,12 +2,16 @@ package io.patchbay.core.session;
 
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.realm.DisclosurePolicy;
+import io.patchbay.api.session.WampException;
+import io.patchbay.core.quota.SessionQuota;
 import io.patchbay.core.runtime.ErrorTextLimit;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
 import io.patchbay.wamp.WampError;
+
+import org.jspecify.annotations.Nullable;
 
 /**
  * Validates and authorizes one client request. A failed check responds with ERROR and returns
@@ -91,6 +95,11 @@ public record RequestValidator(RouterSession session, int type, long id, boolean
                 "option 'disclose_me' is not allowed: "
                         + role
                         + " disclosure is disabled in this realm");
+    }
+
+    /** Rejects the request if a method of {@link SessionQuota} returned a refusal. */
+    public boolean checkQuotaOrReject(@Nullable String refusal) {
+        return refusal == null || reject(WampException.QUOTA_EXCEEDED, refusal);
     }
 
     /** Rejects the request with ERROR, unless it is silent. Always returns {@code false}. */

@@ -8,6 +8,7 @@ import io.patchbay.api.realm.Feature;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.core.quota.SessionQuota;
 import io.patchbay.core.registry.LongMap;
 import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.runtime.LoopState;
@@ -54,6 +55,7 @@ public final class RouterSession implements Session, FlowControlled {
     private volatile Dict attributes;
     private volatile boolean leaveEventsSuppressed;
     private @Nullable SlowConsumerHandler slowConsumerHandler;
+    private SessionQuota quota = SessionQuota.EXEMPT;
     private int pauses;
     private List<Runnable> closeListeners = List.of();
     private volatile boolean open = true;
@@ -105,6 +107,15 @@ public final class RouterSession implements Session, FlowControlled {
     /** Returns the policy of the session's realm. Thread-safe. */
     public RealmPolicy policy() {
         return policy;
+    }
+
+    public SessionQuota quota() {
+        return quota;
+    }
+
+    /** Subjects the session to its realm's quotas. Must be called before it joins the realm. */
+    public void setQuota(SessionQuota quota) {
+        this.quota = quota;
     }
 
     public SessionOutput output() {
@@ -450,6 +461,7 @@ public final class RouterSession implements Session, FlowControlled {
      */
     public void close(Runnable cleanup) {
         open = false;
+        quota.close();
         cleanup.run();
         if (slowConsumerHandler != null) {
             slowConsumerHandler.reset();

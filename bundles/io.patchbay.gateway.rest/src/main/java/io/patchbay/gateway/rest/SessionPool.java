@@ -84,6 +84,9 @@ final class SessionPool implements AutoCloseable {
             inUse.increment();
             return existing;
         }
+        if (existing != null) {
+            existing.retire(); // before the join, so that its place in the session quota is free
+        }
         var created =
                 new PooledSession(
                         poolKey.credentialDigest,

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +38,7 @@ class SessionPoolTest {
             new ConnectionInfo("http", "test", new InetSocketAddress(0), false, List.of());
 
     private final CompletableFuture<LocalSession> joined = new CompletableFuture<>();
+    private final List<String> calls = new ArrayList<>();
     private final AtomicLong now = new AtomicLong();
     private final SessionPool pool =
             new SessionPool(new PendingJoinSessions(), Duration.ofSeconds(30), now::get);
@@ -50,6 +52,7 @@ class SessionPoolTest {
                 String secret,
                 ConnectionInfo connection,
                 Optional<EventLoopExecutor> loop) {
+            calls.add("join");
             return joined;
         }
 
@@ -106,6 +109,23 @@ class SessionPoolTest {
                         type.getClassLoader(),
                         new Class<?>[] {type},
                         (proxy, method, args) -> results.apply(method.getName())));
+    }
+
+    @Test
+    void closesExpiredSessionBeforeItsReplacementJoins() {
+        joined.complete(
+                fake(
+                        LocalSession.class,
+                        method -> {
+                            calls.add(method);
+                            return null;
+                        }));
+        acquire("ticket").release();
+        now.addAndGet(Duration.ofSeconds(2).toNanos());
+
+        acquire("ticket");
+
+        assertThat(calls).containsSubsequence("join", "close", "join");
     }
 
     @Test

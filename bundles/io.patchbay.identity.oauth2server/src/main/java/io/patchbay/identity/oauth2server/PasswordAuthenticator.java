@@ -107,7 +107,9 @@ record PasswordAuthenticator(LocalSessions sessions, AccessTokens tokens) {
 
     private static OAuthException toOAuthException(Throwable failure, OAuthException rejection) {
         Throwable cause = WampException.unwrap(failure);
-        return cause instanceof WampException error && error.error().equals(WampError.UNAVAILABLE)
+        return cause instanceof WampException error
+                        && (error.error().equals(WampError.UNAVAILABLE)
+                                || error.error().equals(WampException.QUOTA_EXCEEDED))
                 ? OAuthException.unavailable()
                 : rejection;
     }

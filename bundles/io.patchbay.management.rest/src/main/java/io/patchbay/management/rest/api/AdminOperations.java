@@ -81,6 +81,10 @@ final class AdminOperations {
                 post("/realms", "bondy.realm.create", "Create a realm").body("Realm").created(),
                 get(REALM, "bondy.realm.get", "Get a realm"),
                 put(REALM, "bondy.realm.update", "Update a realm").body("Realm"),
+                get(
+                        REALM + "/quota_usage",
+                        "bondy.quota.usage",
+                        "Get the quotas of a realm and their usage on this node"),
                 delete(REALM, "bondy.realm.delete", "Delete a realm and all its data")
                         .keyword("force", "boolean"),
                 get(
