@@ -71,6 +71,7 @@
     <logback.version>1.5.38</logback.version>
     <msgpack.version>0.9.12</msgpack.version>
     <netty.version>4.2.18.Final</netty.version>
+    <tcnative.version>2.0.86.Final</tcnative.version>
     <nullaway.version>0.14.0</nullaway.version>
     <osgi.annotation.version>8.1.0</osgi.annotation.version>
     <osgi.converter.version>1.0.9</osgi.converter.version>
@@ -99,6 +100,7 @@
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.security</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.net</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.net.boringssl</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.transport.rawsocket</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.transport.websocket</artifactId><version>${project.version}</version></dependency>
@@ -161,6 +163,7 @@
 
       <!-- libraries -->
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-classes</artifactId><version>${tcnative.version}</version><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>${jackson-annotations.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>

@@ -24,6 +24,7 @@
     <module>io.patchbay.security</module>
     <module>io.patchbay.core</module>
     <module>io.patchbay.net</module>
+    <module>io.patchbay.net.boringssl</module>
     <module>io.patchbay.http</module>
     <module>io.patchbay.transport.rawsocket</module>
     <module>io.patchbay.transport.websocket</module>

@@ -2,11 +2,8 @@ package io.patchbay.net;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.support.crypto.Pem;
-import io.patchbay.support.reload.FileWatch;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.net.Socket;
@@ -31,14 +28,17 @@ import javax.net.ssl.X509ExtendedKeyManager;
 
 /**
  * A key manager that selects the server certificate by SNI (RFC 6066 section 3), defaulting to the
- * first one. Reloaded certificates apply to new connections. Thread-safe.
+ * first one. Immutable.
  */
 final class SniCertificateSelector extends X509ExtendedKeyManager {
-    private static final Logger LOG = LoggerFactory.getLogger(SniCertificateSelector.class);
     private static final int DNS_NAME = 2;
 
     private record Entry(
             String alias, List<String> names, X509Certificate[] chain, PrivateKey key) {
+        String keyType() {
+            return chain[0].getPublicKey().getAlgorithm();
+        }
+
         boolean matchesHost(String host) {
             int dot = host.indexOf('.');
             String wildcard = dot < 0 ? host : "*" + host.substring(dot);
@@ -47,11 +47,7 @@ final class SniCertificateSelector extends X509ExtendedKeyManager {
     }
 
     private final String source;
-    private final List<CertificateKeyFiles> files;
-    private final FileWatch watch;
-    private volatile List<Entry> entries;
-    private volatile List<Entry> previous = List.of();
-    private int generation;
+    private final List<Entry> entries;
 
     /**
      * Loads the certificates and keys.
@@ -61,29 +57,27 @@ final class SniCertificateSelector extends X509ExtendedKeyManager {
      */
     SniCertificateSelector(String source, List<CertificateKeyFiles> files) {
         this.source = source;
-        this.files = files;
-        Stream<Path> paths =
-                files.stream().flatMap(pair -> Stream.of(pair.certificate(), pair.key()));
-        this.watch = new FileWatch(paths.toList());
-        watch.hasChanged();
-        this.entries = read();
+        var loaded = new ArrayList<Entry>();
+        for (CertificateKeyFiles keyFiles : files) {
+            loaded.add(read(keyFiles, String.valueOf(loaded.size())));
+        }
+        this.entries = List.copyOf(loaded);
     }
 
-    /** Reloads the files if they changed, keeping the current certificates on failure. Blocks. */
-    synchronized void refresh() {
-        if (!watch.hasChanged()) {
-            return;
-        }
-        try {
-            List<Entry> next = read();
-            previous = entries;
-            entries = next;
-            LOG.info("{}: reloaded TLS certificates, valid until {}", source, expiry());
-        } catch (ConfigException e) {
-            LOG.error(
-                    "Cannot reload TLS certificates: {}; keeping the previous ones",
-                    e.getMessage());
-        }
+    /** Returns the server certificates without their chains. */
+    List<X509Certificate> certificates() {
+        return entries.stream().map(entry -> entry.chain[0]).toList();
+    }
+
+    /** Returns whether a host name has certificates with different key types. */
+    boolean hasAlternativeKeyTypes() {
+        return entries.stream()
+                .flatMap(entry -> entry.names.stream())
+                .anyMatch(host -> matching(host).map(Entry::keyType).distinct().count() > 1);
+    }
+
+    private Stream<Entry> matching(String host) {
+        return entries.stream().filter(entry -> entry.matchesHost(host));
     }
 
     /** Returns the earliest certificate expiry. */
@@ -92,15 +86,6 @@ final class SniCertificateSelector extends X509ExtendedKeyManager {
                 .map(entry -> entry.chain[0].getNotAfter().toInstant())
                 .min(Instant::compareTo)
                 .orElse(Instant.MAX);
-    }
-
-    private List<Entry> read() {
-        generation++;
-        var loaded = new ArrayList<Entry>();
-        for (CertificateKeyFiles keyFiles : files) {
-            loaded.add(read(keyFiles, generation + "." + loaded.size()));
-        }
-        return List.copyOf(loaded);
     }
 
     private Entry read(CertificateKeyFiles keyFiles, String alias) {
@@ -135,18 +120,14 @@ final class SniCertificateSelector extends X509ExtendedKeyManager {
     }
 
     private Optional<Entry> entry(@Nullable String alias) {
-        return Stream.concat(entries.stream(), previous.stream())
-                .filter(entry -> entry.alias.equals(alias))
-                .findFirst();
+        return entries.stream().filter(entry -> entry.alias.equals(alias)).findFirst();
     }
 
     @Override
     public @Nullable String chooseEngineServerAlias(
             String keyType, Principal @Nullable [] issuers, SSLEngine engine) {
-        List<Entry> loaded = entries;
-        String host = host(engine);
-        List<Entry> matching = loaded.stream().filter(entry -> entry.matchesHost(host)).toList();
-        return (matching.isEmpty() ? loaded.subList(0, 1) : matching)
+        List<Entry> matching = matching(host(engine)).toList();
+        return (matching.isEmpty() ? entries.subList(0, 1) : matching)
                 .stream()
                         .filter(entry -> hasKeyType(keyType, entry))
                         .map(Entry::alias)
@@ -155,7 +136,7 @@ final class SniCertificateSelector extends X509ExtendedKeyManager {
     }
 
     private static boolean hasKeyType(String keyType, Entry entry) {
-        String algorithm = entry.chain[0].getPublicKey().getAlgorithm();
+        String algorithm = entry.keyType();
         return keyType.equals(algorithm) || keyType.startsWith(algorithm + "_");
     }
 

@@ -50,7 +50,8 @@ public final class SocketListener {
     private final EventLoops loops;
     private volatile ListenerSettings settings;
     private final TransportInitializer initializer;
-    private final @Nullable TlsContext tls;
+    private final @Nullable ServerTlsContext tls;
+    private final HandshakePacer pacer = new HandshakePacer(this::updateAccepting);
     private final ChannelTracker connections = new ChannelTracker();
     private final PerAddressLimiter addressLimiter;
     private final List<Channel> servers = new CopyOnWriteArrayList<>();
@@ -69,7 +70,7 @@ public final class SocketListener {
         this.addressLimiter = new PerAddressLimiter(settings.connectionsPerAddress());
         TlsSettings tlsSettings = settings.tls().orElse(null);
         this.tls =
-                tlsSettings == null ? null : TlsContext.forServer(settings.source(), tlsSettings);
+                tlsSettings == null ? null : new ServerTlsContext(settings.source(), tlsSettings);
     }
 
     /**
@@ -80,7 +81,12 @@ public final class SocketListener {
     public static SocketListener open(
             EventLoops loops, ListenerSettings settings, TransportInitializer initializer) {
         var listener = new SocketListener(loops, settings, initializer);
-        listener.startAccepting();
+        try {
+            listener.startAccepting();
+        } catch (RuntimeException e) {
+            listener.closeTls();
+            throw e;
+        }
         return listener;
     }
 
@@ -191,7 +197,7 @@ public final class SocketListener {
 
     /** Returns the earliest certificate expiry; empty without TLS. */
     public Optional<Instant> certificateExpiry() {
-        return Optional.ofNullable(tls).map(TlsContext::expiry);
+        return Optional.ofNullable(tls).map(ServerTlsContext::expiry);
     }
 
     /**
@@ -241,12 +247,27 @@ public final class SocketListener {
     public void close(Uri reason, Duration gracePeriod) {
         stopAccepting();
         connections.shutDown(reason, gracePeriod);
+        closeTls();
         if (isReplaced) {
             LOG.info(
                     "Listener {} closed its previous sockets; the new ones stay open",
                     settings.name());
         } else {
             LOG.info("Listener {} is closed", settings.name());
+        }
+    }
+
+    private void closeTls() {
+        if (tls != null) {
+            tls.close();
+        }
+    }
+
+    /** Leaves new connections in the accept queue while too many TLS handshakes are waiting. */
+    private void updateAccepting() {
+        for (Channel server : servers) {
+            NettyChannels.runOnEventLoop(
+                    server, () -> server.config().setAutoRead(!pacer.isCongested()));
         }
     }
 
@@ -349,7 +370,11 @@ public final class SocketListener {
             ProxyProtocolHandler.install(channel, untrusted::increment);
         }
         if (tls != null) {
-            tls.install(channel);
+            if (!tls.install(channel)) {
+                NettyChannels.closeNow(channel);
+                return;
+            }
+            pacer.install(channel);
         }
         initializer.initChannel(this, channel, excess > 0);
     }

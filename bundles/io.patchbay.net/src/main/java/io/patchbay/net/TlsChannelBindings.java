@@ -1,7 +1,9 @@
 package io.patchbay.net;
 
 import io.netty.channel.Channel;
+import io.netty.handler.ssl.OpenSslSession;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.AttributeKey;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,10 +25,14 @@ import javax.net.ssl.SSLSession;
 /** Computes the TLS channel bindings of a connection. */
 final class TlsChannelBindings {
     private static final Logger LOG = LoggerFactory.getLogger(TlsChannelBindings.class);
-    private static final String LABEL = "EXPORTER-Channel-Binding"; // RFC 9266, section 3
-    private static final int LENGTH = 32;
+    static final String LABEL = "EXPORTER-Channel-Binding"; // RFC 9266, section 3
+    static final int LENGTH = 32;
 
-    /** The keying material exporter; empty before Java 25. */
+    /** The {@code tls-exporter} value of a BoringSSL connection; see {@link BoringSslExporter}. */
+    static final AttributeKey<byte[]> EXPORTER =
+            AttributeKey.valueOf(TlsChannelBindings.class, "exporter");
+
+    /** The JDK provider's keying material exporter; empty before Java 25. */
     private static final Optional<Method> EXPORT_METHOD = findExportMethod();
 
     private TlsChannelBindings() {}
@@ -50,7 +56,11 @@ final class TlsChannelBindings {
         SSLSession session = handler.engine().getSession();
         var bindings = new HashMap<String, byte[]>();
         endPoint(session).ifPresent(hash -> bindings.put("tls-server-end-point", hash));
-        exporter(session).ifPresent(key -> bindings.put("tls-exporter", key));
+        Optional<byte[]> exported =
+                session instanceof OpenSslSession
+                        ? Optional.ofNullable(channel.attr(EXPORTER).get())
+                        : exporter(session);
+        exported.ifPresent(key -> bindings.put("tls-exporter", key));
         return Map.copyOf(bindings);
     }
 

@@ -4,7 +4,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -20,46 +19,24 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
-/** A server or client TLS context that uses the JDK provider. Thread-safe. */
+/** The TLS context of outbound connections, which use the JDK provider. Thread-safe. */
 public final class TlsContext {
     private static final CloseNotifyHandler CLOSE_NOTIFY_HANDLER = new CloseNotifyHandler();
 
     private final SslContext context;
-    private final @Nullable SniCertificateSelector keys;
 
     /** The destination for SNI and host name verification, or null if there is none. */
     private final @Nullable ConnectOptions server;
 
-    private TlsContext(
-            SslContext context,
-            @Nullable SniCertificateSelector keys,
-            @Nullable ConnectOptions server) {
+    private TlsContext(SslContext context, @Nullable ConnectOptions server) {
         this.context = context;
-        this.keys = keys;
         this.server = server;
-    }
-
-    /**
-     * Creates a server context. Blocks while reading the PEM files.
-     *
-     * @param source the configuration file name, for error messages
-     * @throws ConfigException if a file is unreadable or invalid
-     */
-    public static TlsContext forServer(String source, TlsSettings settings) {
-        checkFiles(source, settings);
-        var keys = new SniCertificateSelector(source, settings.keys());
-        SslContextBuilder builder = SslContextBuilder.forServer(keys);
-        if (!settings.applicationProtocols().isEmpty()) {
-            builder.applicationProtocolConfig(alpnConfig(settings.applicationProtocols()));
-        }
-        return new TlsContext(build(builder, source, settings), keys, null);
     }
 
     /**
@@ -79,7 +56,7 @@ public final class TlsContext {
             throw invalid(source, "tls.key.file", settings.key(), e);
         }
         builder.endpointIdentificationAlgorithm(null);
-        return new TlsContext(build(builder, source, settings), null, null);
+        return new TlsContext(build(builder, source, settings), null);
     }
 
     /**
@@ -108,10 +85,10 @@ public final class TlsContext {
             builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
             builder.endpointIdentificationAlgorithm(null);
         }
-        return new TlsContext(builder.build(), null, server);
+        return new TlsContext(builder.build(), server);
     }
 
-    private static void checkFiles(String source, TlsSettings settings) {
+    static void checkFiles(String source, TlsSettings settings) {
         for (CertificateKeyFiles files : settings.keys()) {
             requireReadable(source, "tls.certificate.file", files.certificate());
             requireReadable(source, "tls.key.file", files.key());
@@ -127,36 +104,19 @@ public final class TlsContext {
             throw invalid(source, "tls.client.ca.file", settings.clientCa().orElseThrow(), e);
         }
         try {
-            return builder.sslProvider(SslProvider.JDK)
-                    .clientAuth(settings.clientAuth())
-                    .protocols(settings.protocols())
-                    .build();
+            return builder.sslProvider(SslProvider.JDK).protocols(settings.protocols()).build();
         } catch (SSLException | IllegalArgumentException e) {
             throw invalid(source, "tls.certificate.file", settings.certificate(), e);
         }
     }
 
-    /**
-     * Configures ALPN so that a client without a matching protocol falls back to the default one.
-     */
-    private static ApplicationProtocolConfig alpnConfig(List<String> protocols) {
-        return new ApplicationProtocolConfig(
-                ApplicationProtocolConfig.Protocol.ALPN,
-                ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
-                ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
-                protocols);
-    }
-
-    /** Reloads changed certificate files for new connections. Blocks. */
-    void refresh() {
-        if (keys != null) {
-            keys.refresh();
-        }
-    }
-
-    /** Returns the earliest expiry of the server certificates. */
-    Instant expiry() {
-        return keys == null ? Instant.MAX : keys.expiry();
+    /** Adds TLS to a new outbound channel. */
+    void install(Channel channel) {
+        install(
+                channel,
+                server == null
+                        ? context.newHandler(channel.alloc())
+                        : context.newHandler(channel.alloc(), server.host(), server.port()));
     }
 
     /**
@@ -164,11 +124,7 @@ public final class TlsContext {
      * timeout. A {@code close_notify} closes the channel like a TCP half-close, because the peer
      * may be waiting for ours.
      */
-    void install(Channel channel) {
-        SslHandler handler =
-                server == null
-                        ? context.newHandler(channel.alloc())
-                        : context.newHandler(channel.alloc(), server.host(), server.port());
+    static void install(Channel channel, SslHandler handler) {
         channel.pipeline().addLast(handler, CLOSE_NOTIFY_HANDLER);
     }
 
@@ -204,7 +160,7 @@ public final class TlsContext {
         }
     }
 
-    private static ConfigException invalid(String source, String key, Path file, Exception error) {
+    static ConfigException invalid(String source, String key, Path file, Exception error) {
         Throwable cause = error.getCause() == null ? error : error.getCause();
         return new ConfigException(source, key, file, "valid PEM (" + cause.getMessage() + ")");
     }

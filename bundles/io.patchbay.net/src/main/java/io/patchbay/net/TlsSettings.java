@@ -6,6 +6,7 @@ import io.patchbay.api.config.ConfigReader;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -17,13 +18,15 @@ import java.util.stream.IntStream;
  * @param clientCa the PEM file with the CAs trusted for client certificates
  * @param protocols the enabled TLS versions
  * @param applicationProtocols the ALPN protocol names (RFC 7301); empty to disable ALPN
+ * @param provider the TLS implementation of the listener
  */
 public record TlsSettings(
         List<CertificateKeyFiles> keys,
         Optional<Path> clientCa,
         ClientAuth clientAuth,
         List<String> protocols,
-        List<String> applicationProtocols) {
+        List<String> applicationProtocols,
+        TlsProvider provider) {
 
     private static final String CERTIFICATE = "tls.certificate.file";
     private static final String KEY = "tls.key.file";
@@ -31,7 +34,7 @@ public record TlsSettings(
     private static final String CLIENT_AUTH = "tls.client.auth";
     private static final String PROTOCOLS = "tls.protocols";
 
-    /** Creates settings with one certificate and no ALPN. */
+    /** Creates settings with one certificate, no ALPN and automatic provider selection. */
     public TlsSettings(
             Path certificate,
             Path key,
@@ -43,7 +46,8 @@ public record TlsSettings(
                 clientCa,
                 clientAuth,
                 protocols,
-                List.of());
+                List.of(),
+                TlsProvider.AUTO);
     }
 
     /** Returns the path of the first certificate. */
@@ -58,7 +62,7 @@ public record TlsSettings(
 
     /** Returns a copy that offers the given protocols through ALPN (RFC 7301). */
     TlsSettings withAlpnProtocols(List<String> names) {
-        return new TlsSettings(keys, clientCa, clientAuth, protocols, names);
+        return new TlsSettings(keys, clientCa, clientAuth, protocols, names, provider);
     }
 
     /** Parses the settings. Returns empty if neither a certificate nor a key is configured. */
@@ -80,7 +84,11 @@ public record TlsSettings(
                         .mapToObj(i -> new CertificateKeyFiles(certificates.get(i), keys.get(i)))
                         .toList();
         Optional<Path> ca = settings.getPath(CLIENT_CA);
-        var tls = new TlsSettings(pairs, ca, clientAuth(settings), protocols(settings), List.of());
+        String name = settings.getChoice("tls.provider", "auto", "boringssl", "jdk");
+        TlsProvider provider = TlsProvider.valueOf(name.toUpperCase(Locale.ROOT));
+        var tls =
+                new TlsSettings(
+                        pairs, ca, clientAuth(settings), protocols(settings), List.of(), provider);
         return Optional.of(tls);
     }
 

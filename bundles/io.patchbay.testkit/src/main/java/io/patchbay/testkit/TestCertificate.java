@@ -9,6 +9,7 @@ import java.security.KeyStore;
 import java.util.Base64;
 import java.util.concurrent.TimeUnit;
 
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -42,9 +43,19 @@ public record TestCertificate(Path certificate, Path key, KeyStore store) {
      */
     public static TestCertificate create(Path directory, String name, String host)
             throws Exception {
+        return create(directory, name, host, "EC");
+    }
+
+    /**
+     * Generates a certificate with the given type of key.
+     *
+     * @param algorithm a {@code keytool} key algorithm, such as {@code RSA} or {@code Ed25519}
+     */
+    public static TestCertificate create(Path directory, String name, String host, String algorithm)
+            throws Exception {
         Path file = directory.resolve(name + ".p12");
         Files.deleteIfExists(file);
-        generate(file, name, host);
+        generate(file, name, host, algorithm);
         KeyStore store = KeyStore.getInstance("PKCS12");
         try (InputStream in = Files.newInputStream(file)) {
             store.load(in, PASSWORD.toCharArray());
@@ -62,8 +73,6 @@ public record TestCertificate(Path certificate, Path key, KeyStore store) {
      * certificate.
      */
     public SSLContext trusting(TestCertificate server) throws GeneralSecurityException {
-        var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        keys.init(store, PASSWORD.toCharArray());
         var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         KeyStore trusted = KeyStore.getInstance("PKCS12");
         try {
@@ -75,11 +84,19 @@ public record TestCertificate(Path certificate, Path key, KeyStore store) {
                 "server", server.store.getCertificate(server.store.aliases().nextElement()));
         trust.init(trusted);
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+        context.init(keyManagers(), trust.getTrustManagers(), null);
         return context;
     }
 
-    private static void generate(Path file, String name, String host) throws Exception {
+    /** Returns key managers that present this certificate. */
+    public KeyManager[] keyManagers() throws GeneralSecurityException {
+        var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        keys.init(store, PASSWORD.toCharArray());
+        return keys.getKeyManagers();
+    }
+
+    private static void generate(Path file, String name, String host, String algorithm)
+            throws Exception {
         Path keytool = Path.of(System.getProperty("java.home"), "bin", "keytool");
         Process process =
                 new ProcessBuilder(
@@ -89,7 +106,7 @@ public record TestCertificate(Path certificate, Path key, KeyStore store) {
                                 "-alias",
                                 name,
                                 "-keyalg",
-                                "EC",
+                                algorithm,
                                 "-dname",
                                 "CN=" + name,
                                 "-ext",

@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.jar.JarFile;
 import java.util.stream.Stream;
 
 /**
@@ -131,7 +132,7 @@ final class ExamFramework implements AutoCloseable {
         for (Feature.Entry entry : catalog.bundles(catalog.withDependencies(List.of("platform")))) {
             UrlProvisionOption option = bundle(entry.jar().toUri().toString());
             option.startLevel(Math.min(entry.startLevel(), LAST_LEVEL - 1));
-            options.add(entry.artifact().endsWith("native-epoll") ? option.noStart() : option);
+            options.add(isFragment(entry.jar()) ? option.noStart() : option);
         }
         for (String type :
                 List.of(
@@ -170,6 +171,12 @@ final class ExamFramework implements AutoCloseable {
                 .filter(option -> !option.isEmpty())
                 .forEach(option -> options.add(vmOption(option)));
         return options;
+    }
+
+    private static boolean isFragment(Path jar) throws IOException {
+        try (var file = new JarFile(jar.toFile())) {
+            return file.getManifest().getMainAttributes().getValue("Fragment-Host") != null;
+        }
     }
 
     private String logback() throws IOException {

@@ -167,6 +167,15 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
 
         @AttributeDefinition(description = "Enabled TLS versions")
         String tls_protocols() default "TLSv1.3,TLSv1.2";
+
+        @AttributeDefinition(
+                description = "TLS implementation; auto = boringssl if usable, otherwise jdk",
+                options = {
+                    @Option(label = "auto", value = "auto"),
+                    @Option(label = "boringssl", value = "boringssl"),
+                    @Option(label = "jdk", value = "jdk")
+                })
+        String tls_provider() default "auto";
     }
 
     private final EventLoops loops;

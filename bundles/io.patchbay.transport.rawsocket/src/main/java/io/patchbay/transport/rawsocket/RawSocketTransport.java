@@ -117,6 +117,15 @@ public final class RawSocketTransport implements Transport, MetricSource, ReadyC
         @AttributeDefinition(description = "Enabled TLS versions")
         String tls_protocols() default "TLSv1.3,TLSv1.2";
 
+        @AttributeDefinition(
+                description = "TLS implementation; auto = boringssl if usable, otherwise jdk",
+                options = {
+                    @Option(label = "auto", value = "auto"),
+                    @Option(label = "boringssl", value = "boringssl"),
+                    @Option(label = "jdk", value = "jdk")
+                })
+        String tls_provider() default "auto";
+
         @AttributeDefinition(description = "Addresses or CIDR ranges of trusted proxies")
         String proxy_trusted() default "";
 

@@ -164,6 +164,7 @@ class OverTlsTest extends RawSocketTransportTest {
         "tls.key.file, /none, a readable PEM file",
         "tls.key.file, '', a PEM file",
         "tls.client.auth, maybe, 'one of none, want, need'",
+        "tls.provider, openssl, 'one of auto, boringssl, jdk'",
         "tls.protocols, SSLv3, 'TLSv1.3, TLSv1.2 or both'"
     })
     void reportsInvalidTlsSettings(String key, String value, String expectation) {
@@ -200,14 +201,20 @@ class OverTlsTest extends RawSocketTransportTest {
         }
     }
 
-    private static String[] mutual(String auth) {
+    private String[] mutual(String auth) {
         return tls("tls.client.auth", auth, "tls.client.ca.file", alice.certificate().toString());
     }
 
-    private static String[] tls(String... extraSettings) {
+    String provider() {
+        return "auto";
+    }
+
+    private String[] tls(String... extraSettings) {
         var settings =
                 new ArrayList<>(
                         List.of(
+                                "tls.provider",
+                                provider(),
                                 "tls.certificate.file",
                                 server.certificate().toString(),
                                 "tls.key.file",
