@@ -14,9 +14,10 @@ import picocli.CommandLine.Command;
             IdleHttpCommand.class,
             SlowHttpCommand.class,
             LoginsCommand.class,
+            StormCommand.class,
             ScaleCommand.class,
             MqttCommand.class
         },
         synopsisSubcommandLabel =
-                "(rpc | relay | pubsub | publish | idle | idle-http | slow-http | logins | scale | mqtt)")
+                "(rpc | relay | pubsub | publish | idle | idle-http | slow-http | logins | storm | scale | mqtt)")
 public final class LoadCommand {}

@@ -35,8 +35,8 @@ final class LoadOptions {
             names = "--url",
             required = true,
             description =
-                    "rs://host:port, ws://host:port/path, relay://host:port (rpc only), or"
-                            + " mqtt://host:port (mqtt only)")
+                    "rs://host:port, ws://host:port/path, the same over TLS as rss:// and wss://,"
+                            + " relay://host:port (rpc only), or mqtt://host:port (mqtt only)")
     private String url = "";
 
     @Option(
@@ -48,6 +48,9 @@ final class LoadOptions {
 
     @Option(names = "--allow-remote", description = "permit a host other than loopback")
     private boolean allowRemote;
+
+    @Option(names = "--deflate", description = "use permessage-deflate (WebSocket only)")
+    private boolean deflate;
 
     @Option(names = "--realm", defaultValue = "realm1", description = "default: ${DEFAULT-VALUE}")
     private String realm = "";
@@ -107,6 +110,9 @@ final class LoadOptions {
         Report report = new Report();
         report.put("workload", name).put("url", url).put("serializer", lowerCaseName(format));
         report.putAll(tags);
+        if (deflate) {
+            report.put("extension", "permessage-deflate");
+        }
         if (receiverUrl != null) {
             report.put("far_url", receiverUrl);
         }
@@ -129,7 +135,7 @@ final class LoadOptions {
                             + " s");
         }
         try {
-            Target target = Target.of(url);
+            Target target = deflate ? Target.of(url).withDeflate() : Target.of(url);
             if (!target.isLoopback() && !allowRemote) {
                 throw usageError("--allow-remote is required for non-loopback URL " + url);
             }

@@ -60,9 +60,22 @@ final class LoadSession implements NioConnectionHandler {
             Listener listener)
             throws IOException {
         LoadSession session = new LoadSession(index, format, realm, credentials, listener);
-        session.connection =
-                loop.connect(target.address(), source, target.wampFraming(format), session);
+        session.connection = loop.connect(target, source, target.wampFraming(format), session);
         return session;
+    }
+
+    /** Starts connecting a single session with the target and options of the run. */
+    static void open(LoadRun run, Listener listener) throws IOException {
+        LoadOptions options = run.options();
+        open(
+                run.loop(),
+                run.target(),
+                null,
+                0,
+                options.format(),
+                options.realm(),
+                options.credentials(),
+                listener);
     }
 
     int index() {

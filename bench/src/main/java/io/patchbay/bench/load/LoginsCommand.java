@@ -38,7 +38,7 @@ final class LoginsCommand implements Callable<Integer> {
         void measure(int concurrency) {
             run.report().put("at_once", concurrency);
             for (int i = 0; i < concurrency; i++) {
-                startLogin(i);
+                startLogin();
             }
             run.loop().runUntil(System.nanoTime() + run.options().warmupNanos());
             run.measurement().start();
@@ -48,21 +48,11 @@ final class LoginsCommand implements Callable<Integer> {
             run.measurement().report(run.report(), "logins");
         }
 
-        private void startLogin(int index) {
-            LoadOptions options = run.options();
+        private void startLogin() {
             try {
-                LoadSession.open(
-                        run.loop(),
-                        run.target(),
-                        null,
-                        index,
-                        options.format(),
-                        options.realm(),
-                        options.credentials(),
-                        this);
+                LoadSession.open(run, this);
             } catch (IOException e) {
-                throw new LoadRunException(
-                        "failed to connect for login " + index + ": " + e.getMessage());
+                throw new LoadRunException("failed to connect for a login: " + e.getMessage());
             }
         }
 
@@ -71,7 +61,7 @@ final class LoginsCommand implements Callable<Integer> {
             run.measurement().recordCompletion(session.startNanos(), System.nanoTime());
             session.disconnect();
             if (!stopped) {
-                startLogin(session.index());
+                startLogin();
             }
         }
 

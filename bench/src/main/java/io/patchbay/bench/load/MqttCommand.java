@@ -72,8 +72,7 @@ final class MqttCommand implements Callable<Integer> {
 
         void connect(LoadRun run) {
             try {
-                connection =
-                        run.loop().connect(run.target().address(), null, new MqttFraming(), this);
+                connection = run.loop().connect(run.target(), null, new MqttFraming(), this);
             } catch (IOException e) {
                 throw new LoadRunException(String.valueOf(e.getMessage()));
             }

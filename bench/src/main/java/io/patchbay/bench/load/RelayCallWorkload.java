@@ -54,10 +54,7 @@ final class RelayCallWorkload {
 
         void connect(Role role) {
             try {
-                connection =
-                        run.loop()
-                                .connect(
-                                        run.target().address(), null, new RelayFraming(role), this);
+                connection = run.loop().connect(run.target(), null, new RelayFraming(role), this);
             } catch (IOException e) {
                 throw new LoadRunException(String.valueOf(e.getMessage()));
             }

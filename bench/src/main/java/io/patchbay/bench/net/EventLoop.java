@@ -36,6 +36,7 @@ public final class EventLoop implements AutoCloseable {
     private final ByteBuffer incoming = ByteBuffer.allocateDirect(TRANSFER_BYTES);
     private final ByteBuffer outgoing = ByteBuffer.allocateDirect(TRANSFER_BYTES);
     private final byte[] received = new byte[TRANSFER_BYTES];
+    private final ByteArrayBuilder decrypted = new ByteArrayBuilder();
     private final Deque<ByteArrayBuilder> pool = new ArrayDeque<>();
     private List<NioConnection> unflushed = new ArrayList<>();
     private List<NioConnection> flushing = new ArrayList<>();
@@ -55,20 +56,22 @@ public final class EventLoop implements AutoCloseable {
      * @param source the local address, or {@code null} to let the system choose
      */
     public NioConnection connect(
-            InetSocketAddress target,
+            Target target,
             @Nullable InetAddress source,
             Framing framing,
             NioConnectionHandler handler)
             throws IOException {
+        // Before connecting, so that loading the TLS library does not count against a timeout.
+        TlsClient tls = target.tls() ? new TlsClient() : null;
         SocketChannel channel = SocketChannel.open();
         channel.configureBlocking(false);
         channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
         if (source != null) {
             channel.bind(new InetSocketAddress(source, 0));
         }
-        channel.connect(target);
+        channel.connect(target.address());
         SelectionKey key = channel.register(selector, SelectionKey.OP_CONNECT);
-        NioConnection connection = new NioConnection(this, channel, key, framing, handler);
+        NioConnection connection = new NioConnection(this, channel, key, tls, framing, handler);
         key.attach(connection);
         return connection;
     }
@@ -152,6 +155,12 @@ public final class EventLoop implements AutoCloseable {
         return count;
     }
 
+    /** Returns a shared, cleared buffer for the plaintext of one read. */
+    ByteArrayBuilder decryptionBuffer() {
+        decrypted.clear();
+        return decrypted;
+    }
+
     byte[] received() {
         return received;
     }
@@ -192,7 +201,7 @@ public final class EventLoop implements AutoCloseable {
         wakeupTimer.close();
         try {
             for (SelectionKey key : selector.keys()) {
-                key.channel().close();
+                ((NioConnection) key.attachment()).close();
             }
             selector.close();
         } catch (IOException e) {

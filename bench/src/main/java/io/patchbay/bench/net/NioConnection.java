@@ -24,9 +24,11 @@ public final class NioConnection implements Framing.Sink {
     private final EventLoop loop;
     private final SocketChannel channel;
     private final SelectionKey key;
+    private final @Nullable TlsClient tls;
     private final Framing framing;
     private final NioConnectionHandler handler;
 
+    private @Nullable ByteArrayBuilder encrypted;
     private boolean open;
     private boolean closed;
     private boolean flushScheduled;
@@ -40,11 +42,13 @@ public final class NioConnection implements Framing.Sink {
             EventLoop loop,
             SocketChannel channel,
             SelectionKey key,
+            @Nullable TlsClient tls,
             Framing framing,
             NioConnectionHandler handler) {
         this.loop = loop;
         this.channel = channel;
         this.key = key;
+        this.tls = tls;
         this.framing = framing;
         this.handler = handler;
     }
@@ -80,15 +84,22 @@ public final class NioConnection implements Framing.Sink {
             buffer = loop.acquireBuffer();
             out = buffer;
         }
+        scheduleFlush();
+        return buffer;
+    }
+
+    private void scheduleFlush() {
         if (!flushScheduled) {
             flushScheduled = true;
             loop.scheduleFlush(this);
         }
-        return buffer;
     }
 
     /** Closes the socket. The handler receives no further callbacks. */
     public void close() {
+        if (tls != null && !closed) {
+            tls.release();
+        }
         closed = true;
         try {
             channel.close();
@@ -128,10 +139,23 @@ public final class NioConnection implements Framing.Sink {
         int count = loop.read(channel);
         if (count < 0) {
             fail("connection closed by the router");
-        } else if (pendingSize == 0) {
-            bufferRemainder(loop.received(), consume(loop.received(), count), count);
+        } else if (tls == null) {
+            receive(loop.received(), count);
         } else {
-            append(loop.received(), count);
+            if (!tls.isEstablished()) {
+                scheduleFlush();
+            }
+            ByteArrayBuilder plaintext = loop.decryptionBuffer();
+            tls.decrypt(loop.received(), count, plaintext);
+            receive(plaintext.array(), plaintext.size());
+        }
+    }
+
+    private void receive(byte[] data, int count) {
+        if (pendingSize == 0) {
+            bufferRemainder(data, consume(data, count), count);
+        } else {
+            append(data, count);
             discardPending(consume(pending, pendingSize));
         }
     }
@@ -199,11 +223,14 @@ public final class NioConnection implements Framing.Sink {
 
     void flush() {
         flushScheduled = false;
-        ByteArrayBuilder buffer = out;
-        if (closed || buffer == null) {
+        if (closed) {
             return;
         }
         try {
+            ByteArrayBuilder buffer = tls == null ? out : encryptOutput(tls);
+            if (buffer == null) {
+                return;
+            }
             written += loop.write(channel, buffer.array(), written, buffer.size());
             if (written == buffer.size()) {
                 onDrained(buffer);
@@ -215,8 +242,25 @@ public final class NioConnection implements Framing.Sink {
         }
     }
 
+    /** Returns the unsent records. Messages stay buffered until the TLS handshake is complete. */
+    private ByteArrayBuilder encryptOutput(TlsClient client) throws IOException {
+        ByteArrayBuilder records = encrypted == null ? loop.acquireBuffer() : encrypted;
+        encrypted = records;
+        ByteArrayBuilder messages = out;
+        if (client.handshake(records) && messages != null) {
+            client.encrypt(messages, records);
+            loop.releaseBuffer(messages);
+            out = null;
+        }
+        return records;
+    }
+
     private void onDrained(ByteArrayBuilder buffer) {
-        out = null;
+        if (tls != null) {
+            encrypted = null;
+        } else {
+            out = null;
+        }
         written = 0;
         loop.releaseBuffer(buffer);
         if ((key.interestOps() & SelectionKey.OP_WRITE) != 0) {

@@ -7,13 +7,17 @@ import io.patchbay.bench.wire.WebSocketFraming;
 
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.util.Set;
 
 /**
  * The address of the system under test: {@code rs://host:port} or {@code ws://host:port/path} for a
  * router, {@code relay://host:port} for the bare relay, or {@code mqtt://host:port} for an MQTT
- * broker.
+ * broker. The schemes {@code rss} and {@code wss} add TLS.
+ *
+ * @param deflate whether a WebSocket uses permessage-deflate
  */
-public record Target(Scheme scheme, InetSocketAddress address, String path) {
+public record Target(
+        Scheme scheme, InetSocketAddress address, String path, boolean tls, boolean deflate) {
     /** The protocol of the target. */
     public enum Scheme {
         RS,
@@ -38,19 +42,35 @@ public record Target(Scheme scheme, InetSocketAddress address, String path) {
             throw new IllegalArgumentException("unknown host " + uri.getHost());
         }
         return new Target(
-                scheme(uri), address, uri.getRawPath().isEmpty() ? "/" : uri.getRawPath());
+                scheme(uri),
+                address,
+                uri.getRawPath().isEmpty() ? "/" : uri.getRawPath(),
+                Set.of("rss", "wss").contains(uri.getScheme()),
+                false);
     }
 
     private static Scheme scheme(URI uri) {
         return switch (uri.getScheme()) {
-            case "rs" -> Scheme.RS;
-            case "ws" -> Scheme.WS;
+            case "rs", "rss" -> Scheme.RS;
+            case "ws", "wss" -> Scheme.WS;
             case "relay" -> Scheme.RELAY;
             case "mqtt" -> Scheme.MQTT;
             default ->
                     throw new IllegalArgumentException(
-                            "expected rs, ws, relay or mqtt, got " + uri.getScheme());
+                            "expected rs, rss, ws, wss, relay or mqtt, got " + uri.getScheme());
         };
+    }
+
+    /**
+     * Returns a copy that uses permessage-deflate.
+     *
+     * @throws IllegalArgumentException if this is not a WebSocket target
+     */
+    public Target withDeflate() {
+        if (scheme != Scheme.WS) {
+            throw new IllegalArgumentException("permessage-deflate requires ws or wss");
+        }
+        return new Target(scheme, address, path, tls, true);
     }
 
     public boolean isLoopback() {
@@ -63,7 +83,10 @@ public record Target(Scheme scheme, InetSocketAddress address, String path) {
             case RS -> new RawSocketFraming(format);
             case WS ->
                     new WebSocketFraming(
-                            format, address.getHostString() + ":" + address.getPort(), path);
+                            format,
+                            address.getHostString() + ":" + address.getPort(),
+                            path,
+                            deflate);
             case RELAY, MQTT ->
                     throw new IllegalArgumentException(
                             "scheme "

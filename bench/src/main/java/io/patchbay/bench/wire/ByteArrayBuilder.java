@@ -52,6 +52,11 @@ public final class ByteArrayBuilder {
         return size;
     }
 
+    /** Truncates the content, or includes bytes that were written directly to {@link #array()}. */
+    public void setSize(int newSize) {
+        size = newSize;
+    }
+
     public int capacity() {
         return data.length;
     }

@@ -1,5 +1,7 @@
 package io.patchbay.bench.wire;
 
+import org.jspecify.annotations.Nullable;
+
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -7,13 +9,14 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * Client-side WebSocket framing (RFC 6455). Masks outbound frames, reassembles fragments and
- * negotiates no extensions.
+ * optionally uses permessage-deflate.
  */
 public final class WebSocketFraming implements Framing {
     private static final VarHandle LONG =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private static final int FIN = 0x80;
+    private static final int COMPRESSED = 0x40;
     private static final int MASKED = 0x80;
     private static final int CONTINUATION = 0x0;
     private static final int TEXT = 0x1;
@@ -32,15 +35,19 @@ public final class WebSocketFraming implements Framing {
     private final String host;
     private final String path;
     private final ByteArrayBuilder fragments = new ByteArrayBuilder(0);
+    private final @Nullable MessageDeflate deflate;
+    private boolean receivingCompressed;
 
-    public WebSocketFraming(Format format, String host, String path) {
+    public WebSocketFraming(Format format, String host, String path, boolean useDeflate) {
         this.format = format;
         this.host = host;
         this.path = path;
+        this.deflate = useDeflate ? new MessageDeflate() : null;
     }
 
     @Override
     public byte[] handshakeRequest() {
+        String extensions = deflate == null ? "" : "Sec-WebSocket-Extensions: permessage-deflate\n";
         return """
         GET %s HTTP/1.1
         Host: %s
@@ -50,9 +57,9 @@ public final class WebSocketFraming implements Framing {
         Sec-WebSocket-Version: 13
         Sec-WebSocket-Protocol: %s
         Origin: http://%s
-
+        %s
         """
-                .formatted(path, host, format.subprotocol(), host)
+                .formatted(path, host, format.subprotocol(), host, extensions)
                 .replace("\n", "\r\n")
                 .getBytes(StandardCharsets.US_ASCII);
     }
@@ -66,6 +73,9 @@ public final class WebSocketFraming implements Framing {
         String head = new String(data, from, end - from, StandardCharsets.ISO_8859_1);
         if (!head.startsWith("HTTP/1.1 101")) {
             throw new WireProtocolException("WebSocket handshake rejected: " + head.strip());
+        }
+        if (deflate != null && !head.contains("permessage-deflate")) {
+            throw new WireProtocolException("the router declined permessage-deflate");
         }
         return end;
     }
@@ -84,20 +94,35 @@ public final class WebSocketFraming implements Framing {
 
     @Override
     public void beginFrame(ByteArrayBuilder out, int length) {
-        header(out, format.isText() ? TEXT : BINARY, length);
+        if (deflate == null) {
+            header(out, format.isText() ? TEXT : BINARY, length);
+        }
     }
 
     @Override
     public void endFrame(ByteArrayBuilder out, int bodyStart) {
-        mask(out.array(), bodyStart, out.size());
+        if (deflate == null) {
+            mask(out.array(), bodyStart, out.size());
+            return;
+        }
+        ByteArrayBuilder body =
+                MessageDeflate.compress(out.array(), bodyStart, out.size() - bodyStart);
+        out.setSize(bodyStart);
+        writeFrame(
+                out, COMPRESSED | (format.isText() ? TEXT : BINARY), body.array(), 0, body.size());
     }
 
     @Override
     public void writePong(ByteArrayBuilder out, byte[] data, int from, int length) {
-        header(out, PONG, length);
+        writeFrame(out, PONG, data, from, length);
+    }
+
+    private static void writeFrame(
+            ByteArrayBuilder out, int opcode, byte[] data, int from, int length) {
+        header(out, opcode, length);
         int bodyStart = out.size();
         out.put(data, from, length);
-        endFrame(out, bodyStart);
+        mask(out.array(), bodyStart, out.size());
     }
 
     private static void header(ByteArrayBuilder out, int opcode, int length) {
@@ -157,7 +182,8 @@ public final class WebSocketFraming implements Framing {
             case PONG -> {}
             case CONTINUATION -> fragment(firstByte, data, bodyOffset, length, sink);
             default -> {
-                if (firstByte < 0) {
+                receivingCompressed = (firstByte & COMPRESSED) != 0;
+                if (firstByte < 0 && !receivingCompressed) {
                     sink.onMessage(data, bodyOffset, length);
                 } else {
                     fragment(firstByte, data, bodyOffset, length, sink);
@@ -170,7 +196,11 @@ public final class WebSocketFraming implements Framing {
         fragments.put(data, bodyOffset, length);
         boolean last = firstByte < 0;
         if (last) {
-            sink.onMessage(fragments.array(), 0, fragments.size());
+            ByteArrayBuilder message =
+                    deflate != null && receivingCompressed
+                            ? deflate.decompress(fragments)
+                            : fragments;
+            sink.onMessage(message.array(), 0, message.size());
             fragments.clear();
         }
     }

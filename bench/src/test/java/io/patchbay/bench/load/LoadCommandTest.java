@@ -47,6 +47,14 @@ class LoadCommandTest {
     }
 
     @Test
+    void reconnectsAllSessionsOfStorm() throws IOException {
+        JsonNode result = load("storm", "--sessions", "20");
+
+        assertThat(result.get("rejoined").asInt()).isEqualTo(20);
+        assertThat(result.get("failed_attempts").asInt()).isZero();
+    }
+
+    @Test
     void maintainsOpenLoopRate() throws IOException {
         JsonNode result = load("rpc", "--rate", "200");
 

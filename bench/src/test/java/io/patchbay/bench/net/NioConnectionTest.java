@@ -37,7 +37,12 @@ class NioConnectionTest {
         server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         InetSocketAddress address =
                 new InetSocketAddress(server.getInetAddress(), server.getLocalPort());
-        connection = loop.connect(address, null, new RelayFraming(Role.CALLER), handler);
+        connection =
+                loop.connect(
+                        new Target(Target.Scheme.RELAY, address, "/", false, false),
+                        null,
+                        new RelayFraming(Role.CALLER),
+                        handler);
         peer = server.accept();
         loop.runUntil(() -> handler.opened, TIMEOUT_NANOS);
     }

@@ -10,8 +10,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.nio.charset.StandardCharsets;
 
 class WebSocketFramingTest {
-    private final Framing framing = new WebSocketFraming(Format.CBOR, "127.0.0.1:8080", "/ws");
+    private final Framing framing =
+            new WebSocketFraming(Format.CBOR, "127.0.0.1:8080", "/ws", false);
     private final RecordingFrameSink frames = new RecordingFrameSink();
+
+    /** The frames are the examples of RFC 7692 sections 7.2.3.1 and 7.2.3.2. */
+    @Test
+    void inflatesMessagesWithContextTakeover() {
+        var deflating = new WebSocketFraming(Format.JSON, "h", "/", true);
+
+        frames.readAll(deflating, Hex.bytes("4103 f248cd 8004 c9c90700 c105 f200110000"));
+
+        assertThat(frames.messages)
+                .map(message -> new String(message, StandardCharsets.US_ASCII))
+                .containsExactly("Hello", "Hello");
+    }
 
     @Test
     void requestsSubprotocol() {
@@ -60,7 +73,7 @@ class WebSocketFramingTest {
     void sendsJsonAsTextFrame() {
         ByteArrayBuilder out = new ByteArrayBuilder();
 
-        new WebSocketFraming(Format.JSON, "h", "/").beginFrame(out, 2);
+        new WebSocketFraming(Format.JSON, "h", "/", false).beginFrame(out, 2);
 
         assertThat(out.array()[0]).isEqualTo((byte) 0x81);
     }
