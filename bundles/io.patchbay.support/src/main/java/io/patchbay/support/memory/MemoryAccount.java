@@ -1,0 +1,191 @@
+package io.patchbay.support.memory;
+
+import io.patchbay.support.memory.MemoryBudget.Use;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The memory held for one session, connection or request. All sizes are in bytes. Thread-safe.
+ * Changes take the lock of the budget, so an owner on the message path reserves in advance.
+ *
+ * <p>Owners free memory asynchronously, so a shed account is counted until it is closed and no
+ * longer {@linkplain #retain retained}. If that brings its budget above 125% of the limit, only
+ * small accounts may grow; above 200%, none may.
+ */
+public final class MemoryAccount {
+
+    private static final long SMALL_ACCOUNT_BYTES = 64 * 1024;
+
+    private final MemoryBudget budget;
+    private final boolean isSheddable;
+    private volatile Object owner;
+    private @Nullable Runnable onShed;
+    private volatile long bytes;
+    private int references = 1;
+    private boolean closed;
+    private volatile boolean shed;
+
+    MemoryAccount(MemoryBudget budget, Object owner, @Nullable Runnable onShed) {
+        this.budget = budget;
+        this.owner = owner;
+        this.onShed = onShed;
+        this.isSheddable = onShed != null;
+    }
+
+    /** Returns the current size. */
+    public long bytes() {
+        return bytes;
+    }
+
+    /** Returns the size up to which the account may grow: 3/4 of what the other accounts leave. */
+    public long threshold(Use use) {
+        return (budget.available(use) + bytes) / 4 * 3;
+    }
+
+    /**
+     * Returns whether the owner should apply back-pressure: the account has reached half of its
+     * threshold, or its budget three quarters.
+     */
+    public boolean isNearThreshold(Use use) {
+        return bytes > threshold(use) / 2 || budget.available(use) < budget.used() / 3;
+    }
+
+    /**
+     * Adds bytes unless that exceeds the {@link #threshold}. A refusal is counted and logged.
+     *
+     * @return false if nothing was added; the caller must refuse the request
+     */
+    public boolean tryReserve(long more, Use use) {
+        if (bytes + more <= threshold(use)) {
+            return reserve(more);
+        }
+        report(PressureAction.REFUSE);
+        return false;
+    }
+
+    /**
+     * Adds bytes regardless of the threshold, which may shed this or other accounts.
+     *
+     * @return false if this account is shed or closed; the caller must not keep the data
+     */
+    public boolean reserve(long more) {
+        boolean fits;
+        synchronized (budget.lock) {
+            if (!isActive()) {
+                return false;
+            }
+            long size = bytes + more;
+            long limit = budget.limit();
+            long tolerance = size <= SMALL_ACCOUNT_BYTES ? limit : limit / 4;
+            fits = !isSheddable || (size <= limit && budget.overshoot(more) <= tolerance);
+            if (fits) {
+                resize(size);
+            }
+        }
+        if (fits) {
+            budget.shedExcess();
+        } else {
+            shed();
+        }
+        return !shed;
+    }
+
+    /** Adds bytes like {@link #reserve}, or subtracts them if the amount is negative. */
+    public void adjust(long delta) {
+        if (delta > 0) {
+            reserve(delta);
+            return;
+        }
+        synchronized (budget.lock) {
+            resize(Math.max(0, bytes + delta));
+        }
+    }
+
+    /** Reduces the account to at most that many bytes, after its owner has freed memory. */
+    public void shrinkTo(long size) {
+        synchronized (budget.lock) {
+            resize(Math.min(bytes, size));
+        }
+    }
+
+    /**
+     * Keeps the bytes counted after {@link #close}, for asynchronous work that references them.
+     *
+     * @return the task to run exactly once when the work has ended
+     */
+    public Runnable retain() {
+        synchronized (budget.lock) {
+            references++;
+        }
+        return this::dereference;
+    }
+
+    /** Returns whether the budget has asked the owner to free its memory. */
+    public boolean isShed() {
+        return shed;
+    }
+
+    /** Counts and logs an action that the owner takes because of this account. */
+    public void report(PressureAction action) {
+        budget.report(action, owner);
+    }
+
+    /** Releases all bytes as soon as the account is no longer retained. Idempotent. */
+    public void close() {
+        synchronized (budget.lock) {
+            if (!closed) {
+                deactivate();
+                closed = true;
+                // A closed account must not keep its owner reachable.
+                onShed = null;
+                owner = "a closed connection";
+                dereference();
+            }
+        }
+    }
+
+    void shed() {
+        Runnable task;
+        Object shedOwner;
+        synchronized (budget.lock) {
+            task = onShed;
+            shedOwner = owner;
+            if (!isActive() || task == null) {
+                return;
+            }
+            deactivate();
+            shed = true;
+        }
+        budget.report(PressureAction.DISCONNECT, shedOwner);
+        task.run();
+    }
+
+    private void dereference() {
+        synchronized (budget.lock) {
+            if (--references == 0) {
+                resize(0);
+            }
+        }
+    }
+
+    private boolean isActive() {
+        return !shed && !closed;
+    }
+
+    private void resize(long size) {
+        update(size - bytes, size);
+        bytes = size;
+    }
+
+    private void deactivate() {
+        update(0, 0);
+    }
+
+    private void update(long totalDelta, long activeSize) {
+        long activeDelta = isActive() ? activeSize - bytes : 0;
+        if (isSheddable && activeDelta != 0) {
+            budget.reclassify(this, bytes, activeSize);
+        }
+        budget.add(totalDelta, activeDelta, isSheddable ? activeDelta : 0);
+    }
+}

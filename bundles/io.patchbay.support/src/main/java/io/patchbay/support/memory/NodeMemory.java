@@ -1,0 +1,97 @@
+package io.patchbay.support.memory;
+
+import io.patchbay.api.realm.RealmDirectory;
+import io.patchbay.wamp.Uri;
+
+import java.lang.ref.WeakReference;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The root of a node's memory budgets. Heap and direct memory count against the same limit.
+ * Thread-safe.
+ *
+ * <p>This bundle is part of the platform, so the budgets outlive the bundles that charge them. Each
+ * bundle must close its accounts when it stops. The budget of a realm exists for as long as it is
+ * referenced.
+ */
+public final class NodeMemory {
+
+    /** The budgets of this process. */
+    public static final NodeMemory SHARED =
+            new NodeMemory(limitFor(Runtime.getRuntime().maxMemory()));
+
+    /** Strangers are shed before a realm unless they hold less than a quarter of its memory. */
+    private static final int UNAUTHENTICATED_WEIGHT = 4;
+
+    /** The weight of a budget that the node never sheds. */
+    private static final int RESERVE_WEIGHT = 0;
+
+    /** The bytes in all {@linkplain StorageAccount storage accounts}. */
+    final AtomicLong storedBytes = new AtomicLong();
+
+    private final MemoryBudget root = new MemoryBudget("the node", null, this::limit, 1);
+    private final MemoryBudget internal =
+            new MemoryBudget("cluster links and hand-offs", root, this::limit, RESERVE_WEIGHT);
+    private final Map<Uri, WeakReference<RealmMemory>> realms = new ConcurrentHashMap<>();
+    private volatile long limit;
+
+    /** Creates budgets with a total limit in bytes. */
+    public NodeMemory(long limit) {
+        this.limit = limit;
+    }
+
+    /**
+     * Returns the limit for a JVM with that much memory. The rest is left for the router itself,
+     * the copies of the messages that are being routed, and the garbage collector.
+     */
+    public static long limitFor(long availableBytes) {
+        return availableBytes / 5 * 2;
+    }
+
+    /** Returns the limit in bytes. */
+    public long limit() {
+        return limit;
+    }
+
+    /** Changes the limit, which takes effect when an account next grows. */
+    public void setLimit(long bytes) {
+        limit = bytes;
+    }
+
+    /** Returns the budget that contains all others. */
+    public MemoryBudget root() {
+        return root;
+    }
+
+    /** Returns the reserve for cluster links and for tasks queued between event loops. */
+    public MemoryBudget internal() {
+        return internal;
+    }
+
+    /** Creates the budget for peers that have not authenticated. */
+    public MemoryBudget newUnauthenticatedBudget(long limitBytes) {
+        return new MemoryBudget(
+                "unauthenticated peers", root, () -> limitBytes, UNAUTHENTICATED_WEIGHT);
+    }
+
+    /** Returns the budget of a realm. That of the master realm is a reserve. */
+    public RealmMemory realm(Uri uri) {
+        WeakReference<RealmMemory> reference = realms.get(uri);
+        RealmMemory found = reference == null ? null : reference.get();
+        return found == null ? createRealm(uri) : found;
+    }
+
+    private synchronized RealmMemory createRealm(Uri uri) {
+        realms.values().removeIf(reference -> reference.refersTo(null));
+        WeakReference<RealmMemory> reference = realms.get(uri);
+        RealmMemory realm = reference == null ? null : reference.get();
+        if (realm == null) {
+            int weight = uri.equals(RealmDirectory.MASTER) ? RESERVE_WEIGHT : 1;
+            realm = new RealmMemory(this, "realm " + uri, weight);
+            realms.put(uri, new WeakReference<>(realm));
+        }
+        return realm;
+    }
+}

@@ -1,0 +1,27 @@
+package io.patchbay.support.memory;
+
+/** The budget of one realm, which all bundles share. Thread-safe. */
+public final class RealmMemory extends MemoryBudget {
+
+    private final NodeMemory node;
+    private final MemoryBudget input;
+
+    RealmMemory(NodeMemory node, String name, int weight) {
+        super(name, node.root(), () -> node.limit() / 8 * 7, weight);
+        this.node = node;
+        this.input = new MemoryBudget("the input of " + name, this, () -> node.limit() / 2, 1);
+    }
+
+    /**
+     * Returns the nested budget for partially received messages and HTTP requests. Its lower limit
+     * leaves room to deliver them.
+     */
+    public MemoryBudget input() {
+        return input;
+    }
+
+    /** Opens an account for data that outlives sessions. The owner names it in the log. */
+    public StorageAccount openStorage(String owner) {
+        return new StorageAccount(node, openUnsheddable(owner));
+    }
+}
