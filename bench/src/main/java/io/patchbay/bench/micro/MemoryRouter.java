@@ -72,6 +72,7 @@ final class MemoryRouter implements SessionContext {
     private final RouterCounters counters = new RouterCounters();
     private final RealmRegistry realms =
             new RealmRegistry(
+                    memory(),
                     new EventHistoryStore(List::of),
                     new PeerNodes(this::realms),
                     MetaEvents::new,

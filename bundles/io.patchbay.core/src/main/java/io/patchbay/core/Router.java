@@ -79,8 +79,7 @@ public final class Router {
                 description = "Time to wait for in-flight calls during shutdown, in milliseconds")
         int shutdown_grace_ms() default 5_000;
 
-        @AttributeDefinition(
-                description = "Guaranteed outbound queue capacity per client, in bytes")
+        @AttributeDefinition(description = "Outbound queue capacity per client, in bytes")
         int outbound_limit_bytes() default 4 << 20;
 
         @AttributeDefinition(
@@ -143,7 +142,8 @@ public final class Router {
     private final EventHistoryStore historyStore = new EventHistoryStore(context::serializers);
     private final PeerNodes peerNodes = new PeerNodes(this::realms);
     private final RealmRegistry realms =
-            new RealmRegistry(historyStore, peerNodes, MetaEvents::new, MetaApi::new);
+            new RealmRegistry(
+                    context.memory(), historyStore, peerNodes, MetaEvents::new, MetaApi::new);
     private volatile InitialSyncCheck initialSyncCheck = new InitialSyncCheck(peerNodes);
     private final HandshakeService handshakeService;
     private final ClientConnections connections;
@@ -184,6 +184,7 @@ public final class Router {
         realms.close();
         localLoopWatch.close();
         localLoop.stopAndAwait();
+        context.loops().all().forEach(LoopState::releaseMemory);
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)

@@ -5,6 +5,7 @@ import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.core.broker.Broker;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmRegistry;
+import io.patchbay.support.memory.PressureAction;
 
 /** Reports the metrics of the router and its realms. Thread-safe. */
 record RouterMetrics(RouterContext context, ClientConnections connections, RealmRegistry realms)
@@ -21,6 +22,16 @@ record RouterMetrics(RouterContext context, ClientConnections connections, Realm
                 "patchbay_connections_active", "Open WAMP client connections", connections.count());
         for (Realm realm : realms.all()) {
             realm.quotas().collect(sink);
+            for (PressureAction action : PressureAction.values()) {
+                sink.counter(
+                        "patchbay_realm_memory_actions_total",
+                        "Actions taken in the realm because of memory pressure",
+                        (double) realm.policy().memory().count(action),
+                        "realm",
+                        realm.uri().toString(),
+                        "action",
+                        action.label());
+            }
             collect(
                     realm,
                     (name, help, value) ->
@@ -35,6 +46,10 @@ record RouterMetrics(RouterContext context, ClientConnections connections, Realm
 
     private static void collect(Realm realm, RealmSink sink) {
         Broker broker = realm.broker();
+        sink.gauge(
+                "patchbay_realm_memory_bytes",
+                "Estimated memory held for the realm",
+                realm.policy().memory().used());
         sink.gauge("patchbay_realm_sessions", "Open sessions in the realm", realm.sessionCount());
         sink.gauge(
                 "patchbay_realm_subscriptions",

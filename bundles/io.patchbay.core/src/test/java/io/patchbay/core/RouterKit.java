@@ -9,7 +9,6 @@ import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.store.Store;
-import io.patchbay.api.transport.BurstBudget;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.api.transport.ConnectionHandler;
@@ -42,6 +41,7 @@ import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.serializer.json.JsonSerializer;
 import io.patchbay.serializer.msgpack.MsgPackSerializer;
+import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.testkit.InMemoryChannel;
 import io.patchbay.testkit.InMemoryConnection;
 import io.patchbay.testkit.ManualLoop;
@@ -76,6 +76,9 @@ import java.util.stream.IntStream;
  * single-node tests also run across nodes.
  */
 public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoCloseable {
+
+    private final NodeMemory memory = new NodeMemory(1L << 40);
+
     public static final String REALM = "realm1";
     public static final Serializer JSON = new JsonSerializer();
     public static final Serializer MSGPACK = new MsgPackSerializer();
@@ -98,7 +101,7 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
     private final EventHistoryStore historyStore = new EventHistoryStore(this::serializers);
     private final PeerNodes peerNodes = new PeerNodes(this::realms);
     private final RealmRegistry realms =
-            new RealmRegistry(historyStore, peerNodes, MetaEvents::new, MetaApi::new);
+            new RealmRegistry(memory, historyStore, peerNodes, MetaEvents::new, MetaApi::new);
     private final HandshakeService handshakeService = new HandshakeService(realms, "Patchbay-test");
     private final RouterCounters counters = new RouterCounters();
     private final List<Authorizer> authorizers = new ArrayList<>();
@@ -128,7 +131,7 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
                     100_000,
                     1000,
                     true);
-    private BurstBudget burstBudget = new BurstBudget(1L << 30);
+    private long burstBytes = 1L << 30;
     private boolean draining;
     private boolean prefersLocalCallees;
     private int channelBytes = 16 << 20;
@@ -429,15 +432,20 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
         otherNodes.forEach(other -> other.limits(newLimits));
     }
 
-    /** Gives each node a burst budget of this size. */
+    /** Sets how much a session on any node may queue beyond its outbound limit. */
     public void burstBytes(long bytes) {
-        burstBudget = new BurstBudget(bytes);
+        burstBytes = bytes;
         otherNodes.forEach(other -> other.burstBytes(bytes));
     }
 
     @Override
-    public BurstBudget burstBudget() {
-        return burstBudget;
+    public long maxBurstBytes() {
+        return burstBytes;
+    }
+
+    @Override
+    public NodeMemory memory() {
+        return memory;
     }
 
     public void authorizer(Authorizer authorizer) {

@@ -6,12 +6,16 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.util.AttributeKey;
+import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.MemoryBudget;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * Charges an accepted channel to the budget for unauthenticated peers, and closes the channel when
- * the budget sheds it. Must be used on the channel's event loop.
+ * Charges an accepted channel to a memory budget, and closes the channel when the budget sheds it.
+ * The budget is that for unauthenticated peers, or that of the realm in which an HTTP client has
+ * authenticated. The core takes over once a WAMP session is established. Must be used on the
+ * channel's event loop.
  *
  * <p>The estimate covers a fixed overhead, unsent output and all input. Input counts as retained
  * unless the protocol reports otherwise, so a handler that does no accounting is still bounded.
@@ -21,7 +25,7 @@ public final class ChannelMemoryAccount {
     private static final AttributeKey<ChannelMemoryAccount> KEY =
             AttributeKey.valueOf(ChannelMemoryAccount.class, "memory");
     private static final int CHANNEL_BYTES = 5 * 1024;
-    private static final int TLS_BYTES = 24 * 1024;
+    static final int TLS_BYTES = 24 * 1024;
 
     /** Estimates are rounded up to this, so that most reads do not take the budget's lock. */
     private static final int STEP_BYTES = 4096;
@@ -56,32 +60,55 @@ public final class ChannelMemoryAccount {
                 : of(channel.parent());
     }
 
-    /** Stops charging the channel because its peer has authenticated. */
+    /** Stops charging the channel, because a session or a cluster link now accounts for it. */
     public void markAuthenticated() {
         if (meter != null) {
             channel.pipeline().remove(meter);
         }
     }
 
-    /** Starts charging the channel, unless it is charged already. */
+    /** Charges the channel to the budget for unauthenticated peers. */
     public void markUnauthenticated() {
-        if (meter == null && loops != null && channel.isOpen()) {
-            var added = new Meter(loops.unauthenticatedBudget().open(closeLater(loops)));
-            meter = added;
-            channel.pipeline().addFirst(added);
-            added.update();
+        if (loops != null) {
+            chargeTo(loops.unauthenticatedBudget());
+        }
+    }
+
+    /** Charges the channel to a budget instead of the current one, if any. */
+    public void chargeTo(MemoryBudget budget) {
+        if (loops == null
+                || !channel.isOpen()
+                || isShed()
+                || (meter != null && meter.budget == budget)) {
+            return;
+        }
+        MemoryAccount account = budget.open(new Peer(channel), closeLater(loops));
+        Meter current = meter;
+        if (current == null) {
+            current = new Meter(budget, account);
+            meter = current;
+            channel.pipeline().addFirst(current);
+        } else {
+            current.moveTo(budget, account);
+        }
+        current.update();
+    }
+
+    /** Names a channel in the log. */
+    private record Peer(Channel channel) {
+        @Override
+        public String toString() {
+            return "the connection from " + channel.remoteAddress();
         }
     }
 
     /**
      * Opens an account for partially received messages that closes the channel when it is shed.
-     * Returns null if the channel is unauthenticated, and so charged already, or was not accepted
-     * by a {@link SocketListener}.
+     * Returns null if the whole channel is charged already, or was not accepted by a {@link
+     * SocketListener}.
      */
-    MemoryBudget.@Nullable Account openInboundAccount() {
-        return loops == null || meter != null
-                ? null
-                : loops.inboundBudget().open(closeLater(loops));
+    @Nullable MemoryAccount openInputAccount(MemoryBudget budget, Object owner) {
+        return loops == null || meter != null ? null : budget.open(owner, closeLater(loops));
     }
 
     private Runnable closeLater(EventLoops eventLoops) {
@@ -137,21 +164,30 @@ public final class ChannelMemoryAccount {
         return !isShed();
     }
 
-    /** See {@link MemoryBudget.Account#retain}. */
+    /** See {@link MemoryAccount#retain}. */
     public Runnable retain() {
         return meter == null ? () -> {} : meter.account.retain();
     }
 
-    /** The first handler of the pipeline while the peer is unauthenticated. */
+    /** The first handler of the pipeline while the channel is charged. */
     private final class Meter extends ChannelDuplexHandler {
-        private final MemoryBudget.Account account;
+        private MemoryBudget budget;
+        private MemoryAccount account;
         private long input;
         private long lastRead;
         private long output;
         private long charged;
 
-        Meter(MemoryBudget.Account account) {
+        Meter(MemoryBudget budget, MemoryAccount account) {
+            this.budget = budget;
             this.account = account;
+        }
+
+        void moveTo(MemoryBudget newBudget, MemoryAccount newAccount) {
+            account.close();
+            budget = newBudget;
+            account = newAccount;
+            charged = 0;
         }
 
         @Override

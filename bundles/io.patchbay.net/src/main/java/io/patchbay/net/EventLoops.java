@@ -16,6 +16,9 @@ import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.support.concurrent.LoopWatchdog;
+import io.patchbay.support.memory.MemoryBudget;
+import io.patchbay.support.memory.NodeMemory;
+import io.patchbay.support.memory.PressureAction;
 
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -92,9 +95,6 @@ public final class EventLoops implements MetricSource {
     private final List<ListenerRegistration> watches;
     private final Settings settings;
     private final MemoryBudget unauthenticatedBudget;
-    private final MemoryBudget inboundBudget =
-            new MemoryBudget(
-                    "for partially received messages", Runtime.getRuntime().maxMemory() / 3);
 
     @Activate
     public EventLoops(Map<String, Object> properties) {
@@ -113,7 +113,8 @@ public final class EventLoops implements MetricSource {
             executor.execute(() -> {});
         }
         unauthenticatedBudget =
-                new MemoryBudget(UNAUTHENTICATED_LIMIT, settings.unauthenticatedLimit);
+                NodeMemory.SHARED.newUnauthenticatedBudget(settings.unauthenticatedLimit);
+        NodeMemory.SHARED.setLimit(NodeMemory.limitFor(availableMemory()));
         watches = loops.values().stream().map(LoopWatchdog::watch).toList();
         LOG.info("Started {} event loops using {}", loops.size(), transport.name());
     }
@@ -147,11 +148,6 @@ public final class EventLoops implements MetricSource {
         return unauthenticatedBudget;
     }
 
-    /** Returns the budget for the partially received messages of all established sessions. */
-    MemoryBudget inboundBudget() {
-        return inboundBudget;
-    }
-
     @Override
     public void collect(Sink sink) {
         sink.counter(
@@ -169,15 +165,20 @@ public final class EventLoops implements MetricSource {
         sink.counter(
                 "patchbay_unauthenticated_shed_total",
                 "Unauthenticated connections and requests shed because the budget was exhausted",
-                (double) unauthenticatedBudget.shedCount());
+                (double) unauthenticatedBudget.count(PressureAction.DISCONNECT));
+        MemoryBudget node = NodeMemory.SHARED.root();
         sink.gauge(
-                "patchbay_inbound_buffer_bytes",
-                "Memory held for partially received messages of established sessions",
-                (double) inboundBudget.used());
-        sink.counter(
-                "patchbay_inbound_buffer_shed_total",
-                "Connections closed because partially received messages exhausted their budget",
-                (double) inboundBudget.shedCount());
+                "patchbay_memory_bytes", "Estimated memory held for peers", (double) node.used());
+        sink.gauge(
+                "patchbay_memory_limit_bytes", "Memory budget of the node", (double) node.limit());
+        for (PressureAction action : PressureAction.values()) {
+            sink.counter(
+                    "patchbay_memory_actions_total",
+                    "Actions taken because of memory pressure",
+                    (double) node.count(action),
+                    "action",
+                    action.label());
+        }
     }
 
     /** Returns the group for server and connection channels. */
@@ -234,9 +235,13 @@ public final class EventLoops implements MetricSource {
         if (config.getLong(UNAUTHENTICATED_LIMIT, 0, Long.MAX_VALUE) != 0) {
             return config.getLong(UNAUTHENTICATED_LIMIT, MIN_UNAUTHENTICATED_LIMIT, Long.MAX_VALUE);
         }
+        return availableMemory() / DEFAULT_MEMORY_DIVISOR;
+    }
+
+    private static long availableMemory() {
         long heap = Runtime.getRuntime().maxMemory();
         long direct = PlatformDependent.maxDirectMemory();
-        return (direct > 0 ? Math.min(heap, direct) : heap) / DEFAULT_MEMORY_DIVISOR;
+        return direct > 0 ? Math.min(heap, direct) : heap;
     }
 
     private static IoTransport selectTransport(String choice, ConfigReader config) {

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.patchbay.api.transport.EventLoopExecutor.Timer;
+import io.patchbay.support.memory.MemoryAccount;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +21,8 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
     /** An authenticated peer that sends this much per frame timeout may continue its message. */
     private static final int MIN_PROGRESS_BYTES = 16 * 1024;
 
-    /** Input buffers up to this size are not charged, which avoids the lock of the budget. */
-    private static final int UNCHARGED_BYTES = 8 * 1024;
+    /** Input buffers up to this size are part of the fixed charge for a session. */
+    private static final int UNCHARGED_BYTES = 4 * 1024;
 
     final NettyConnection connection;
     private final @Nullable Duration frameTimeout;
@@ -30,7 +31,7 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
     private long bytesSinceCheck;
     private @Nullable Timer frameTimer;
     private @Nullable Heartbeat heartbeat;
-    private MemoryBudget.@Nullable Account inboundAccount;
+    private @Nullable MemoryAccount inboundAccount;
     private long chargedBytes;
 
     protected byte[] buffer = EMPTY;
@@ -146,7 +147,7 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         if (inboundAccount == null) {
-            inboundAccount = ChannelMemoryAccount.of(connection.channel()).openInboundAccount();
+            inboundAccount = connection.openInputAccount();
         }
         if (inboundAccount == null) {
             return;

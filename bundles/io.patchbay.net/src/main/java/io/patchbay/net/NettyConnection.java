@@ -11,6 +11,9 @@ import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor.Timer;
+import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.NodeMemory;
+import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +41,9 @@ public abstract class NettyConnection implements Connection {
     /** The maximum number of bytes that {@link #writeHeader} may write. */
     protected static final int MAX_HEADER_BYTES = 16;
 
+    /** Is charged for connections that carry no session of this router, such as relay links. */
+    private static final Uri NO_REALM = Uri.of("(none)");
+
     private static final int MIN_BATCH_BYTES = 512;
 
     /**
@@ -64,6 +70,8 @@ public abstract class NettyConnection implements Connection {
     private boolean resumeScheduled;
     private boolean closing;
     private boolean authenticated;
+    private Uri realm = NO_REALM;
+    private long session;
 
     /** Stays set after GOODBYE, so that a slow reader still receives its backlog. */
     private boolean hasAuthenticated;
@@ -148,6 +156,25 @@ public abstract class NettyConnection implements Connection {
         authenticated = true;
         hasAuthenticated = true;
         ChannelMemoryAccount.of(channel).markAuthenticated();
+    }
+
+    @Override
+    public final void chargeTo(Uri newRealm, long newSession) {
+        realm = newRealm;
+        session = newSession;
+    }
+
+    @Override
+    public long overheadBytes() {
+        return channel.pipeline().get(SslHandler.class) == null
+                ? 0
+                : ChannelMemoryAccount.TLS_BYTES;
+    }
+
+    /** See {@link ChannelMemoryAccount#openInputAccount}. */
+    final @Nullable MemoryAccount openInputAccount() {
+        return ChannelMemoryAccount.of(channel)
+                .openInputAccount(NodeMemory.SHARED.realm(realm).input(), "session " + session);
     }
 
     @Override
@@ -320,6 +347,7 @@ public abstract class NettyConnection implements Connection {
     }
 
     /** Closes immediately, discarding pending output. No further messages are delivered. */
+    @Override
     public final void abort() {
         closing = true;
         NettyChannels.closeNow(channel);

@@ -59,13 +59,13 @@ class AnonymousSessionMemoryIT {
                     List.of("x".repeat(MESSAGE_BYTES)));
 
             subscriber.expect(Wamp.EVENT);
-            assertThat(router.metric("patchbay_inbound_buffer_shed_total")).isPositive();
+            assertThat(router.metric("patchbay_memory_actions_total")).isPositive();
         } finally {
             for (Socket socket : sockets) {
                 socket.close();
             }
         }
-        RouterProcess.eventually().until(() -> router.metric("patchbay_inbound_buffer_bytes") == 0);
+        RouterProcess.eventually().until(() -> router.metric("patchbay_memory_bytes") < 1_000_000);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.patchbay.api.http;
 
 import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.wamp.Uri;
 
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -54,14 +55,13 @@ public interface HttpExchange {
     }
 
     /**
-     * Reports that the client has authenticated. The request and its connection no longer count
-     * against the memory budget for unauthenticated peers.
+     * Reports that the client has authenticated. From now on, the request and its connection are
+     * charged to the memory budget of the realm instead of that for unauthenticated peers.
      */
-    default void markAuthenticated() {}
+    default void markAuthenticated(Uri realm) {}
 
     /**
-     * Charges memory to the budget for unauthenticated peers until the request ends. Does nothing
-     * after {@link #markAuthenticated}.
+     * Charges memory to the request until it ends.
      *
      * @return false if the handler must drop the data and complete; the listener then replaces its
      *     response with 413 or 503

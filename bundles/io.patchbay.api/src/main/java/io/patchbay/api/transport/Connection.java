@@ -1,5 +1,7 @@
 package io.patchbay.api.transport;
 
+import io.patchbay.wamp.Uri;
+
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
@@ -54,6 +56,18 @@ public interface Connection {
     default void markAuthenticated() {}
 
     /**
+     * Names the session whose realm is charged for the transport's input buffers from the next
+     * {@link #markAuthenticated} on. The router charges {@link #pendingBytes} and {@link
+     * #overheadBytes}.
+     */
+    default void chargeTo(Uri realm, long session) {}
+
+    /** Returns the estimated memory that the connection holds for TLS, compression and the like. */
+    default long overheadBytes() {
+        return 0;
+    }
+
+    /**
      * Reverts {@link #markAuthenticated}: the session has ended and the peer has to authenticate
      * again.
      */
@@ -85,4 +99,9 @@ public interface Connection {
 
     /** Closes the connection once pending output is flushed, or when the peer stops reading. */
     void close(CloseReason reason);
+
+    /** Closes the connection and discards pending output, to free its memory. */
+    default void abort() {
+        close(CloseReason.TOO_SLOW);
+    }
 }

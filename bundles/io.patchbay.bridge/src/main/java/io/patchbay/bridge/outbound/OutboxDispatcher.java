@@ -10,6 +10,7 @@ import io.patchbay.bridge.queue.Outbox;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.InvalidOptionException;
 
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,8 @@ final class OutboxDispatcher {
     /** Maximum number of records read from the outbox and not yet completed. */
     private static final int MAX_BUFFERED_RECORDS = 10_000;
 
-    private static final long MAX_BUFFERED_BYTES = 32L << 20;
+    private static final long MAX_BUFFERED_BYTES =
+            Math.min(32L << 20, NodeMemory.SHARED.limit() / 8);
 
     /**
      * With this many records in flight, the dispatcher lingers to batch events and completions.

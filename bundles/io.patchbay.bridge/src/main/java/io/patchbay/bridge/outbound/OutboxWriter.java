@@ -6,6 +6,7 @@ import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.spec.MappingSpec.OverflowPolicy;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 
@@ -32,7 +33,8 @@ public final class OutboxWriter implements EventTaps.TapHandler {
      * Maximum size of the unwritten batch. Back-pressure slows network publishers before this limit
      * is reached.
      */
-    private static final long MAX_PENDING_BYTES = 64L << 20;
+    private static final long MAX_PENDING_BYTES =
+            Math.min(64L << 20, NodeMemory.SHARED.limit() / 8);
 
     private static final int EVENT_OVERHEAD_BYTES = 128;
     private static final long CAPACITY_POLL_MILLIS = 5;

@@ -19,6 +19,7 @@ import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RealmPolicy;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.SessionMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.InvalidOptionException;
@@ -51,13 +52,14 @@ import java.util.function.Supplier;
  */
 public final class Broker {
     private static final int MAX_SHARD_KEY_LENGTH = 255;
+    private static final int SHARD_KEY_BYTES = 256;
 
     private static final String NOT_STORED =
             "the event was dispatched to subscribers but could not be stored in the event history"
                     + " or a bridge queue; publishing it again may cause duplicates";
 
     private final RouteRegistry<Subscription> subscriptions;
-    private final RetainedEvents retained = new RetainedEvents();
+    private final RetainedEvents retained;
     private final PublishTapRegistry taps;
     private final EventHistory history;
     private final RealmPolicy policy;
@@ -76,9 +78,17 @@ public final class Broker {
         this.policy = policy;
         this.peers = peers;
         this.listener = listener;
-        this.subscriptions = new RouteRegistry<>(realm);
+        this.subscriptions = new RouteRegistry<>(realm, policy.memory());
+        this.retained = new RetainedEvents(policy.memory().openStorage("the retained events"));
         this.taps = new PublishTapRegistry(realm);
-        this.history = new EventHistory(realm, historyStore);
+        this.history = new EventHistory(realm, historyStore, policy.memory());
+    }
+
+    /** Stops charging the data that belongs to no session, because the realm is closing. */
+    public void releaseMemory() {
+        subscriptions.releaseMemory();
+        retained.releaseMemory();
+        history.releaseMemory();
     }
 
     public UriRegistry<Subscription> registry() {
@@ -153,8 +163,14 @@ public final class Broker {
                             .formatted(topic, SubscriptionShardKeys.MAX_KEYS));
             return;
         }
+        long bytes = sizeOf(topic, key) - (existing == null ? 0 : sizeOf(topic, existing.shardKey));
+        if (!session.tryChargeState(bytes)) {
+            validator.reject(WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
+            return;
+        }
         if (existing == null
                 && !validator.checkQuotaOrReject(session.quota().acquireSubscription())) {
+            session.memory().release(bytes);
             return;
         }
         Subscriber subscriber = existing == null ? join(state, topic, match) : existing;
@@ -165,6 +181,11 @@ public final class Broker {
         if (getsRetained && policy.isEnabled(Feature.EVENT_RETENTION)) {
             replayRetained(subscriber);
         }
+    }
+
+    private static long sizeOf(Uri topic, @Nullable String shardKey) {
+        return RouteRegistry.sizeOf(topic)
+                + (shardKey == null ? 0 : SHARD_KEY_BYTES + 2L * shardKey.length());
     }
 
     private static @Nullable String shardKey(Dict options) {
@@ -269,6 +290,7 @@ public final class Broker {
         subscriber.isRemoved = true;
         subscriber.session.quota().releaseSubscription();
         Subscription subscription = subscriber.subscription;
+        subscriber.session.memory().release(sizeOf(subscription.uri(), subscriber.shardKey));
         if (subscriber.shardKey != null) {
             setShardKey(subscriber, null);
         }

@@ -2,6 +2,7 @@ package io.patchbay.core.broker;
 
 import io.patchbay.api.realm.HistoryRule;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.support.memory.RealmMemory;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.codec.CodecCache;
 
@@ -28,13 +29,19 @@ public final class EventHistory {
     static final CompletableFuture<Void> COMPLETED = CompletableFuture.completedFuture(null);
 
     private final Uri realm;
+    private final RealmMemory memory;
     private final EventHistoryStore historyStore;
     private volatile HistoryLog[] logs = {};
     private List<HistoryRule> rules = List.of();
 
-    EventHistory(Uri realm, EventHistoryStore historyStore) {
+    EventHistory(Uri realm, EventHistoryStore historyStore, RealmMemory memory) {
+        this.memory = memory;
         this.realm = realm;
         this.historyStore = historyStore;
+    }
+
+    void releaseMemory() {
+        Arrays.stream(logs).forEach(HistoryLog::releaseMemory);
     }
 
     boolean isEmpty() {
@@ -62,8 +69,11 @@ public final class EventHistory {
         logs = newRules.stream().map(this::logFor).toArray(HistoryLog[]::new);
         rules = newRules;
         for (HistoryLog log : previousLogs) {
-            if (log.isDurable() && !Arrays.asList(logs).contains(log)) {
-                historyStore.remove(realm, log.all());
+            if (!Arrays.asList(logs).contains(log)) {
+                log.releaseMemory();
+                if (log.isDurable()) {
+                    historyStore.remove(realm, log.all());
+                }
             }
         }
         return previousRules;
@@ -97,7 +107,7 @@ public final class EventHistory {
                 return log;
             }
         }
-        return new HistoryLog(rule);
+        return new HistoryLog(rule, memory.openStorage("the event history of " + rule.uri()));
     }
 
     /**

@@ -1,14 +1,17 @@
 package io.patchbay.core.broker;
 
 import io.patchbay.core.runtime.SizeEstimator;
+import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message.Publish;
 import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.format.DecodeBudget;
 
 /**
  * Estimates the size in bytes of a retained or history event, with an encoded or a decoded payload.
  */
 final class EventSizeEstimator {
     private static final int EVENT_OVERHEAD_BYTES = 256;
+    private static final int INDEX_BYTES = 256;
 
     private EventSizeEstimator() {}
 
@@ -22,5 +25,17 @@ final class EventSizeEstimator {
                 + message.topic().toString().length()
                 + SizeEstimator.of(message.options().asMap())
                 + payloadBytes;
+    }
+
+    /**
+     * Returns the heap size of a stored event, whose details and filter are decoded.
+     *
+     * @param bytes the result of {@link #of}
+     */
+    static long heapSize(long bytes, Dict details, SubscriberFilter filter) {
+        return bytes
+                + INDEX_BYTES
+                + (details.isEmpty() ? 0 : DecodeBudget.sizeOf(details.asMap()))
+                + (filter.lists().isEmpty() ? 0 : DecodeBudget.sizeOf(filter.options()));
     }
 }

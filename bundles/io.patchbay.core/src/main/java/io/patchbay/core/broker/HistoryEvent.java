@@ -25,4 +25,9 @@ public record HistoryEvent(
     public Dict details(MatchPolicy match) {
         return match == MatchPolicy.EXACT ? details : details.with("topic", topic.toString());
     }
+
+    /** Returns the size that is charged to the memory budget. */
+    long heapSize() {
+        return EventSizeEstimator.heapSize(bytes, details, filter);
+    }
 }

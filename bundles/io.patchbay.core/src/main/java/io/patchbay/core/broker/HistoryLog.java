@@ -3,6 +3,7 @@ package io.patchbay.core.broker;
 import io.patchbay.api.realm.HistoryRule;
 import io.patchbay.core.registry.LongMap;
 import io.patchbay.core.runtime.WallClock;
+import io.patchbay.support.memory.StorageAccount;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
@@ -18,6 +19,7 @@ import java.util.stream.IntStream;
 final class HistoryLog {
     private final MatchPolicy match;
     private final Uri uri;
+    private final StorageAccount memory;
     private HistoryRule rule;
     private final EventRingBuffer events = new EventRingBuffer();
     private final Map<Uri, EventRingBuffer> topics = new HashMap<>();
@@ -27,7 +29,8 @@ final class HistoryLog {
     /** Events evicted from memory but not yet deleted from the store. */
     private List<HistoryEvent> evicted = new ArrayList<>();
 
-    HistoryLog(HistoryRule rule) {
+    HistoryLog(HistoryRule rule, StorageAccount memory) {
+        this.memory = memory;
         this.match = rule.match();
         this.uri = rule.uri();
         this.rule = rule;
@@ -71,12 +74,20 @@ final class HistoryLog {
     }
 
     /**
-     * Adds an event unless it alone exceeds the rule's size limit.
+     * Adds an event unless it alone exceeds the rule's size limit or the memory budget. Evicts the
+     * oldest events to make room.
      *
      * @return whether the event was added
      */
     synchronized boolean add(HistoryEvent event) {
         if (event.bytes() > rule.bytes()) {
+            return false;
+        }
+        long size = event.heapSize();
+        while (events.size() > 0 && !memory.hasRoomFor(size)) {
+            evict(events.removeFirst());
+        }
+        if (!memory.tryReserve(size)) {
             return false;
         }
         events.add(event);
@@ -111,6 +122,7 @@ final class HistoryLog {
         }
         publications.remove(event.position().publication());
         bytes -= event.bytes();
+        memory.release(event.heapSize());
         if (rule.isDurable()) {
             evicted.add(event);
         }
@@ -146,5 +158,9 @@ final class HistoryLog {
             destination[i] = buffer.get(isReverse ? end - 1 - i : first + i);
         }
         return count;
+    }
+
+    void releaseMemory() {
+        memory.close();
     }
 }

@@ -12,6 +12,7 @@ import io.patchbay.wamp.Message.Event;
 import io.patchbay.wamp.Message.Publish;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -83,12 +84,17 @@ final class Publication implements Consumer<Subscription> {
         var message = new Event(subscription.id(), id, details(subscription.match()), eventPayload);
         String shardKey = resourceKey == null ? null : subscription.shardOf(resourceKey);
         var event = new EncodedEvent(message, shardKey);
+        int bytes =
+                eventPayload.length()
+                        + (isSameLoop || details.isEmpty()
+                                ? 0
+                                : (int) DecodeBudget.sizeOf(details.asMap()));
         for (PerLoopSubscribers target : targets) {
             Runnable delivery = () -> target.deliver(event, this);
             if (isQueued) {
-                target.loopState.enqueue(publisher, eventPayload.length(), delivery);
+                target.loopState.enqueue(publisher, bytes, delivery);
             } else {
-                target.loopState.run(publisher, eventPayload.length(), delivery);
+                target.loopState.run(publisher, bytes, delivery);
             }
         }
     }

@@ -75,4 +75,9 @@ record RetainedEvent(
         }
         return new Event(subscription.id(), publication, eventDetails, payload);
     }
+
+    /** Returns the size that is charged to the memory budget. */
+    long heapSize() {
+        return EventSizeEstimator.heapSize(bytes, details, filter);
+    }
 }

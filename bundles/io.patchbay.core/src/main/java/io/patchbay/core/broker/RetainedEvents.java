@@ -2,6 +2,7 @@ package io.patchbay.core.broker;
 
 import io.patchbay.api.realm.RetentionLimits;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.support.memory.StorageAccount;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,15 @@ final class RetainedEvents {
             new ConcurrentSkipListSet<>(RetainedEvents::compareDeadlines);
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
+    private final StorageAccount memory;
+
+    RetainedEvents(StorageAccount memory) {
+        this.memory = memory;
+    }
+
+    void releaseMemory() {
+        memory.close();
+    }
 
     private static int compareDeadlines(RetainedEvent first, RetainedEvent other) {
         int order = Long.signum(first.deadline() - other.deadline());
@@ -108,7 +118,7 @@ final class RetainedEvents {
     }
 
     private boolean reserve(RetainedEvent event, RetentionLimits limits) {
-        if (event.bytes() > limits.eventBytes()) {
+        if (event.bytes() > limits.eventBytes() || !memory.tryReserve(event.heapSize())) {
             return false;
         }
         int events = count.incrementAndGet();
@@ -123,6 +133,7 @@ final class RetainedEvents {
     }
 
     private void release(RetainedEvent event) {
+        memory.release(event.heapSize());
         count.decrementAndGet();
         bytes.addAndGet(-event.bytes());
         if (!event.neverExpires()) {

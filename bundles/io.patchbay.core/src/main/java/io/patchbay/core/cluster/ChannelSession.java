@@ -4,6 +4,7 @@ import io.patchbay.core.dealer.DealerSession;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.SessionMemory;
 import io.patchbay.core.session.SessionOutput;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
@@ -53,5 +54,10 @@ abstract class ChannelSession implements SessionOutput {
     @Override
     public void closeSlowConsumer() {
         channel.closeSlowConsumer();
+    }
+
+    @Override
+    public SessionMemory sharedQueueMemory() {
+        return channel.queueMemory;
     }
 }

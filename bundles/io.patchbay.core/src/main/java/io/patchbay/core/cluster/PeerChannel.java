@@ -9,6 +9,7 @@ import io.patchbay.core.registry.LongMap;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.SessionMemory;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.Format;
@@ -36,6 +37,7 @@ final class PeerChannel implements ConnectionHandler {
     final LoopState loopState;
     final ChannelWriter writer;
     final ChannelFlowControl flow;
+    final SessionMemory queueMemory;
     final PendingNodeQueries pendingQueries;
 
     // Used only on the control channel, which has index 0.
@@ -67,6 +69,12 @@ final class PeerChannel implements ConnectionHandler {
         this.index = index;
         this.connection = connection;
         this.loopState = loopState;
+        var account =
+                protocol.context
+                        .memory()
+                        .internal()
+                        .openUnsheddable("the channel to node " + peerNode.node());
+        this.queueMemory = new SessionMemory(account, loopState.loop(), connection::pendingBytes);
         var symbols = new SymbolTable();
         this.reader = new ChannelReader(this, symbols);
         this.writer = new ChannelWriter(connection, loopState, symbols);
@@ -202,6 +210,7 @@ final class PeerChannel implements ConnectionHandler {
         reader.close();
         announcedCallers.drain(AnnouncedCaller::removeListener);
         flow.close();
+        queueMemory.account().close();
         pendingQueries.close();
         protocol.onChannelClosed(peerNode, loopState.loop());
     }

@@ -1,11 +1,11 @@
 package io.patchbay.core.cluster;
 
 import io.patchbay.api.access.Authorizer;
-import io.patchbay.api.transport.BurstBudget;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.core.session.RouterHost;
 import io.patchbay.core.session.SessionContext;
+import io.patchbay.support.memory.NodeMemory;
 
 import java.util.List;
 
@@ -35,8 +35,13 @@ record ProxySessionContext(RouterHost host) implements SessionContext {
     }
 
     @Override
-    public BurstBudget burstBudget() {
-        return host.burstBudget();
+    public NodeMemory memory() {
+        return host.memory();
+    }
+
+    @Override
+    public long maxBurstBytes() {
+        return host.maxBurstBytes();
     }
 
     @Override

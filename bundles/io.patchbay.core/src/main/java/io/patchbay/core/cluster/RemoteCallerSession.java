@@ -15,6 +15,7 @@ import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.ToClient;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import java.net.SocketAddress;
 import java.util.LinkedHashMap;
@@ -34,6 +35,8 @@ final class RemoteCallerSession extends ChannelSession implements RemoteCallerNo
                     Feature.PROGRESSIVE_CALL_RESULTS,
                     Feature.PROGRESSIVE_CALL_INVOCATIONS);
 
+    private static final int PROXY_BYTES = 3 * 1024;
+
     private int pauseCount;
 
     /**
@@ -41,6 +44,7 @@ final class RemoteCallerSession extends ChannelSession implements RemoteCallerNo
      */
     RemoteCallerSession(PeerChannel channel, Realm realm, long id, Dict details) {
         super(channel, realm, client(id, details));
+        session.memory().charge(PROXY_BYTES + DecodeBudget.sizeOf(details.asMap()));
     }
 
     private static ClientInfo client(long id, Dict details) {

@@ -121,4 +121,14 @@ final class ConnectionOutput implements SessionOutput {
     public void closeSlowConsumer() {
         handler.closeSlowConsumer();
     }
+
+    @Override
+    public void shed() {
+        handler.shed();
+    }
+
+    @Override
+    public boolean outlivesSession() {
+        return true;
+    }
 }

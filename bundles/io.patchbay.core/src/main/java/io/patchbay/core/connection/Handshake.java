@@ -19,6 +19,7 @@ import io.patchbay.core.runtime.ErrorTextLimit;
 import io.patchbay.core.session.ClientFeatures;
 import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.ClientRole;
+import io.patchbay.core.session.SessionMemory;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
@@ -322,6 +323,10 @@ public final class Handshake {
 
     private void admit(Identity identity) {
         Realm joinedRealm = Objects.requireNonNull(realm);
+        if (!SessionMemory.admitsSession(joinedRealm.policy().memory(), id)) {
+            client.abort(WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
+            return;
+        }
         if (!admitOrAbort(joinedRealm, identity)) {
             return;
         }

@@ -15,6 +15,7 @@ import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionContext;
+import io.patchbay.core.session.SessionMemory;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
@@ -229,11 +230,17 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
         member = new RealmSession(realm, joined);
         member.join();
         quota.throttleJoin(joined);
+        joined.memory().account().reserve(connection.overheadBytes() + cookieBytes());
+    }
+
+    private long cookieBytes() {
+        return info().cookies().isEmpty() ? 0 : DecodeBudget.sizeOf(info().cookies());
     }
 
     @Override
     public void welcome() {
         RouterSession joined = Objects.requireNonNull(member).session();
+        connection.chargeTo(joined.realm(), joined.id());
         connection.markAuthenticated();
         if (output.send(new Welcome(joined.id(), handshakeService.welcomeDetails(joined)))) {
             cancelDeadline();
@@ -298,6 +305,16 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
                 null,
                 cause);
         finish(CloseReason.INTERNAL_ERROR);
+    }
+
+    /** Frees the connection's memory. A client that has read its messages is told the reason. */
+    void shed() {
+        if (connection.pendingBytes() == 0) {
+            shutDown(WampError.UNAVAILABLE, Dict.of("message", SessionMemory.EXHAUSTED));
+        } else {
+            finish(CloseReason.TOO_SLOW);
+            connection.abort();
+        }
     }
 
     void closeSlowConsumer() {

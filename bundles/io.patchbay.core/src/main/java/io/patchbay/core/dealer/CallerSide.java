@@ -5,6 +5,7 @@ import io.patchbay.core.runtime.ErrorTextLimit;
 import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.SessionMemory;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.Result;
 import io.patchbay.wamp.Message.ToClient;
@@ -135,6 +136,8 @@ final class CallerSide {
     private static void enqueue(PendingCall call, LimitedCallee busy, Payload payload) {
         if (!call.canBeQueued()) {
             reject(call, payload, WampError.UNAVAILABLE, CANNOT_QUEUE);
+        } else if (!call.tryCharge(payload)) {
+            reject(call, payload, WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
         } else if (!busy.queue().add(call, payload.detach())) {
             reject(call, payload, WampError.UNAVAILABLE, QUEUE_FULL);
         } else {
@@ -231,6 +234,9 @@ final class CallerSide {
                 && call.callerState.calls().isOpen(call)
                 && !caller.admitResult(call.callee.resultFlowControl(caller), payload)) {
             fail(call, WampError.UNAVAILABLE, SLOW);
+        } else if (call.callerState.calls().isOpen(call)
+                && !caller.hasMemoryFor(payload.length())) {
+            fail(call, WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
         } else {
             complete(call, response.create(payload));
         }

@@ -11,8 +11,11 @@ import io.patchbay.core.remote.RouteRegistry;
 import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.Passthru;
+import io.patchbay.core.session.RealmPolicy;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.SessionMemory;
+import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
@@ -36,6 +39,9 @@ public final class Dealer {
     /** Inter-node option that carries the registration pattern matched by a forwarded call. */
     static final String PATTERN = "pattern";
 
+    /** The room that a meta call needs, because its result cannot be refused afterwards. */
+    private static final int META_RESULT_BYTES = 4096;
+
     private static final String SHUTTING_DOWN = "the router is shutting down";
 
     private final RouteRegistry<Registration> registry;
@@ -43,17 +49,22 @@ public final class Dealer {
     private final BuiltInProcedures builtIns;
 
     public Dealer(
-            Uri realm,
+            RealmPolicy policy,
             RealmPeers peers,
             RegistrationListener listener,
             BuiltInProcedures builtIns) {
-        this.registry = new RouteRegistry<>(realm);
+        this.registry = new RouteRegistry<>(policy.uri(), policy.memory());
         this.registrations = new RegistrationTable(registry, peers, listener);
         this.builtIns = builtIns;
     }
 
     public UriRegistry<Registration> registry() {
         return registry;
+    }
+
+    /** Stops charging the routes of other nodes, because the realm is closing. */
+    public void releaseMemory() {
+        registry.releaseMemory();
     }
 
     public int registrationCount() {
@@ -93,6 +104,10 @@ public final class Dealer {
             return;
         }
 
+        if (procedure.isReserved() && !caller.hasMemoryFor(META_RESULT_BYTES)) {
+            validator.reject(WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
+            return;
+        }
         if (builtIns.tryHandle(caller, message)) {
             return;
         }
@@ -117,7 +132,13 @@ public final class Dealer {
                     .reject(WampError.FEATURE_NOT_SUPPORTED, text);
             return;
         }
-        CallerSide.start(new PendingCall(state, message, options, callee), message.payload());
+        var call = new PendingCall(state, message, options, callee);
+        if (state.session().memory().tryCharge(call.chargedBytes, Use.TRAFFIC)) {
+            CallerSide.start(call, message.payload());
+        } else {
+            RequestValidator.of(state.session(), message)
+                    .reject(WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
+        }
     }
 
     private static void requireAnnouncedFeatures(

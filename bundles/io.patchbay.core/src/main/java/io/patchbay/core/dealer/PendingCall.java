@@ -2,10 +2,12 @@ package io.patchbay.core.dealer;
 
 import io.patchbay.api.realm.Feature;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,9 @@ import java.util.List;
  * loop, except for {@link #invocation}, which is confined to the callee's.
  */
 public final class PendingCall {
+    /** The estimated size of a call with its table slots, timeout and invocation details. */
+    private static final int CALL_BYTES = 384;
+
     final RouterSession caller;
     final DealerSession callerState;
     final Uri procedure;
@@ -50,6 +55,9 @@ public final class PendingCall {
      */
     boolean isPinned;
 
+    /** The memory charged to the caller until the call is closed. */
+    long chargedBytes;
+
     @Nullable CallTimeout timeout;
 
     /** The {@code INVOCATION.Request} ID, or 0 before the invocation is sent. */
@@ -73,6 +81,13 @@ public final class PendingCall {
         this.options = options;
         this.callee = callee;
         this.expectsMore = options.progress();
+        this.chargedBytes =
+                CALL_BYTES
+                        + 2L * procedure.toString().length()
+                        + (options.key() == null ? 0 : 2L * options.key().length())
+                        + (options.customBytes() == 0
+                                ? 0
+                                : 2 * DecodeBudget.sizeOf(options.custom().asMap()));
         this.trustLevel =
                 caller.isRemote()
                         ? (int) message.options().integer(CallOptions.TRUST_LEVEL, -1)
@@ -82,6 +97,15 @@ public final class PendingCall {
     /** Returns the effective timeout, or 0 for none. */
     long timeoutMillis() {
         return caller.limits().timeoutMillis(options.timeout());
+    }
+
+    /** Charges a payload that the call keeps until it is closed; returns false if it is refused. */
+    boolean tryCharge(Payload kept) {
+        boolean fits = caller.memory().tryCharge(kept.length(), Use.TRAFFIC);
+        if (fits) {
+            chargedBytes += kept.length();
+        }
+        return fits;
     }
 
     /** Records that a callee declined the call. */

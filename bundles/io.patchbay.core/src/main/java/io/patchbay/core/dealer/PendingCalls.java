@@ -94,14 +94,17 @@ public final class PendingCalls {
      * @param payload a detached payload
      */
     void savePayload(PendingCall call, Payload payload) {
-        if (call.payload == null && savedPayloadBytes <= call.caller.limits().outboundBytes()) {
+        if (call.payload == null
+                && savedPayloadBytes <= call.caller.limits().outboundBytes()
+                && call.tryCharge(payload)) {
             call.payload = payload;
             savedPayloadBytes += payload.length();
         }
     }
 
-    /** Dequeues a closed call and releases its saved payload. */
+    /** Dequeues a closed call and releases its memory. */
     void cleanUp(PendingCall call) {
+        call.caller.memory().release(call.chargedBytes);
         dequeue(call);
         if (call.payload != null) {
             savedPayloadBytes -= call.payload.length();

@@ -2,6 +2,7 @@ package io.patchbay.core.dealer;
 
 import io.patchbay.core.registry.LongMap;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.codec.ProtocolViolationException;
 
@@ -14,6 +15,8 @@ import java.util.function.Consumer;
  * Confined to the session's event loop.
  */
 public final class PendingInvocations {
+    private static final int ABANDONED_BYTES = 64;
+
     private final RouterSession callee;
     private final LongMap<PendingCall> pending = new LongMap<>();
 
@@ -74,6 +77,7 @@ public final class PendingInvocations {
         callee.onInvocationRemoved();
         Runnable onEnd = call == null ? abandoned.remove(id) : null;
         if (onEnd != null) {
+            callee.memory().release(ABANDONED_BYTES);
             onEnd.run();
         }
         return call;
@@ -99,7 +103,8 @@ public final class PendingInvocations {
      */
     void abandon(PendingCall call, Runnable onEnd) {
         abandon(call);
-        if (abandoned.size() < callee.limits().maxPendingCalls()) {
+        if (abandoned.size() < callee.limits().maxPendingCalls()
+                && callee.memory().tryCharge(ABANDONED_BYTES, Use.STATE)) {
             abandoned.put(call.invocation, onEnd);
         } else {
             onEnd.run();

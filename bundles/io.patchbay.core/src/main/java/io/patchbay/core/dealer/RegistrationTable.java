@@ -10,6 +10,7 @@ import io.patchbay.core.remote.RouteRegistry;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.SessionMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message.Register;
@@ -67,7 +68,12 @@ public final class RegistrationTable {
             validator.reject(WampError.UNAVAILABLE, UriRegistry.PATTERN_LIMIT_MESSAGE);
             return;
         }
+        if (!session.tryChargeState(RouteRegistry.sizeOf(procedure))) {
+            validator.reject(WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
+            return;
+        }
         if (!validator.checkQuotaOrReject(session.quota().acquireRegistration())) {
+            session.memory().release(RouteRegistry.sizeOf(procedure));
             return;
         }
         var operation = new RegisterOperation(state, procedure, options);
@@ -75,6 +81,7 @@ public final class RegistrationTable {
         Callee callee = operation.callee;
         if (callee == null) {
             session.quota().releaseRegistration();
+            session.memory().release(RouteRegistry.sizeOf(procedure));
             rejectConflict(validator, Objects.requireNonNull(entry), options.policy());
         } else {
             state.registrations().put(callee.registration().id(), callee);
@@ -121,7 +128,7 @@ public final class RegistrationTable {
             }
             if (entry != null) {
                 entry.discardRemoteRoutes();
-                ids.release(entry.id());
+                registry.release(entry, ids);
             }
             Registration created = ids.create(this::registration);
             onJoined(created.join(state, options), true);
@@ -268,6 +275,7 @@ public final class RegistrationTable {
      */
     void leave(Callee callee) {
         callee.session().quota().releaseRegistration();
+        callee.session().memory().release(RouteRegistry.sizeOf(callee.registration().uri()));
         registry.update(callee.registration(), () -> removeCallee(callee, callee.session()));
     }
 

@@ -1,6 +1,7 @@
 package io.patchbay.core.meta;
 
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import java.util.Map;
 
@@ -11,6 +12,13 @@ import java.util.Map;
  */
 record ReflectionEntry(
         RouterSession author, ReflectionKind kind, String uri, Map<String, Object> content) {
+    private static final int INDEX_BYTES = 256;
+
     static final String TYPE = "type";
     static final String URI = "uri";
+
+    /** Returns the estimated heap size in bytes, including the indexes. */
+    long heapSize() {
+        return INDEX_BYTES + DecodeBudget.sizeOf(content);
+    }
 }

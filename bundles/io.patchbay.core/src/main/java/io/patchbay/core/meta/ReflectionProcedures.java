@@ -83,7 +83,8 @@ final class ReflectionProcedures {
             call.respond();
         } else {
             call.reject(
-                    WampError.UNAVAILABLE, "the limit of reflection definitions has been reached");
+                    WampError.UNAVAILABLE,
+                    "the limit of reflection definitions or the memory budget has been reached");
         }
     }
 

@@ -40,6 +40,9 @@ final class ReflectionRegistry {
                 && (authorUris.size() >= MAX_ENTRIES_PER_SESSION || count >= MAX_ENTRIES)) {
             return false;
         }
+        if (!author.tryChargeState(entry.heapSize())) {
+            return false;
+        }
         if (!byAuthor.containsKey(author)) {
             author.addCloseListener(() -> removeAll(author));
         }
@@ -87,6 +90,9 @@ final class ReflectionRegistry {
             return false;
         }
         List<ReflectionEntry> entries = byUri.getOrDefault(uri, List.of());
+        entries.stream()
+                .filter(entry -> entry.author() == author)
+                .forEach(entry -> author.memory().release(entry.heapSize()));
         entries.removeIf(entry -> entry.author() == author);
         if (entries.isEmpty()) {
             byUri.remove(uri);

@@ -15,6 +15,7 @@ import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message.Publish;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
 /** All testaments of one session. Confined to the session's event loop. */
 final class SessionTestaments {
     private static final int MAX_TOTAL_BYTES = 64 << 10;
+    private static final int TESTAMENT_BYTES = 128;
 
     /**
      * The testament scope. Session resumption is not supported, so both scopes are published when
@@ -49,7 +51,7 @@ final class SessionTestaments {
         }
     }
 
-    private record Testament(Publish message, long bytes) {}
+    private record Testament(Publish message, long bytes, long heapBytes) {}
 
     final RouterSession session;
     private final Broker broker;
@@ -63,24 +65,38 @@ final class SessionTestaments {
         this.session = session;
     }
 
-    /** Adds a testament, or returns {@code false} if it would exceed the size limit. */
+    /**
+     * Adds a testament, or returns {@code false} if it would exceed the size limit or the memory
+     * budget.
+     */
     boolean add(Scope scope, Publish message) {
         long bytes =
                 SizeEstimator.of(message.topic().toString())
                         + SizeEstimator.of(message.options().asMap())
                         + SizeEstimator.of(message.payload().args())
                         + SizeEstimator.of(message.payload().kwargs());
-        boolean fits = bytes + all().mapToLong(Testament::bytes).sum() <= MAX_TOTAL_BYTES;
+        long heapBytes = TESTAMENT_BYTES + DecodeBudget.sizeOf(encode(message));
+        boolean fits =
+                bytes + all().mapToLong(Testament::bytes).sum() <= MAX_TOTAL_BYTES
+                        && tryCharge(heapBytes);
         if (fits) {
             testaments
                     .computeIfAbsent(scope, key -> new ArrayList<>())
-                    .add(new Testament(message, bytes));
+                    .add(new Testament(message, bytes, heapBytes));
         }
         return fits;
     }
 
+    /** A replica is not charged: the node of its session has admitted it. */
+    private boolean tryCharge(long bytes) {
+        return session.output() instanceof SurrogateSession || session.tryChargeState(bytes);
+    }
+
     void flush(Scope scope) {
-        testaments.remove(scope);
+        List<Testament> removed = testaments.remove(scope);
+        if (removed != null) {
+            session.memory().release(removed.stream().mapToLong(Testament::heapBytes).sum());
+        }
     }
 
     private Stream<Testament> all() {

@@ -83,7 +83,7 @@ final class Testaments {
             } else {
                 call.reject(
                         WampError.UNAVAILABLE,
-                        "the testaments of this session exceed the size limit");
+                        "the testaments of this session exceed the size limit or its memory budget");
             }
         }
     }

@@ -38,29 +38,38 @@ final class AuthorizationQueue {
      * Suspends the queue until the stage completes, normally or exceptionally, then runs the task
      * ahead of all others.
      */
-    void await(CompletionStage<?> stage, Runnable task) {
+    void await(CompletionStage<?> stage, long size, Runnable task) {
+
         isWaiting = true;
-        tasks.addFirst(task);
+        tasks.addFirst(charged(size, task));
         stage.whenComplete((result, failure) -> session.loop().execute(this::drain));
     }
 
     /**
      * Appends a task.
      *
-     * @param size the payload size in bytes
+     * @param size the size of its message in bytes
      */
-    void add(int size, Runnable task) {
+    void add(long size, Runnable task) {
         if (tasks.size() >= session.limits().maxPendingCalls()) {
             session.closeSlowConsumer();
             return;
         }
-        tasks.addLast(task);
+        tasks.addLast(charged(size, task));
         bytes += size;
         if (!isPaused
                 && (tasks.size() >= PAUSE_THRESHOLD || bytes > session.limits().throttleBytes())) {
             isPaused = true;
             output.pause();
         }
+    }
+
+    private Runnable charged(long size, Runnable task) {
+        session.memory().charge(size);
+        return () -> {
+            session.memory().release(size);
+            task.run();
+        };
     }
 
     private void drain() {
@@ -76,11 +85,17 @@ final class AuthorizationQueue {
             tasks.clear();
         }
         if (tasks.isEmpty()) {
+
             bytes = 0;
             if (isPaused) {
                 isPaused = false;
                 output.resume();
             }
         }
+    }
+
+    /** Discards the tasks of a session that has ended, without waiting for the authorizer. */
+    void clear() {
+        tasks.clear();
     }
 }

@@ -13,6 +13,9 @@ import java.util.LinkedHashMap;
  * the tracker is full. Confined to the session's event loop.
  */
 final class ProgressiveCallTracker {
+
+    static final long ENTRY_BYTES = 96;
+
     /** Hash code of the procedure URI by request ID. The hash keeps the entry size constant. */
     private final LinkedHashMap<Long, Integer> unfinished = new LinkedHashMap<>();
 
@@ -38,5 +41,9 @@ final class ProgressiveCallTracker {
     static boolean hasMoreParts(Message.Call message) {
         Object progress = message.options().get("progress");
         return progress != null && !progress.equals(false);
+    }
+
+    int size() {
+        return unfinished.size();
     }
 }

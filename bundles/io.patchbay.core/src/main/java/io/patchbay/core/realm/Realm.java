@@ -14,6 +14,7 @@ import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.remote.RouteDigest;
 import io.patchbay.core.session.RealmPolicy;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.support.memory.RealmMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
@@ -50,18 +51,19 @@ public final class Realm implements RealmPeers {
 
     Realm(
             RealmSecurity security,
+            RealmMemory memory,
             ClusterPeerView peers,
             EventHistoryStore historyStore,
             Function<Realm, RealmEventListener> listenerFactory,
             Function<Realm, RealmMetaApi> metaFactory) {
         this.peers = peers;
-        this.policy = new RealmPolicy(security);
+        this.policy = new RealmPolicy(security, memory);
         this.quotas = new QuotaTracker(security.uri());
         quotas.update(security.rules().quotas());
         this.listener = listenerFactory.apply(this);
         this.broker = new Broker(policy, historyStore, this, listener);
         BuiltInProcedures builtIns = (caller, call) -> meta().tryHandle(caller, call);
-        this.dealer = new Dealer(security.uri(), this, listener, builtIns);
+        this.dealer = new Dealer(policy, this, listener, builtIns);
         this.meta = metaFactory.apply(this);
         broker.setHistoryRules(policy.historyRules());
         broker.history().restore();
@@ -188,9 +190,15 @@ public final class Realm implements RealmPeers {
         }
     }
 
-    /** Closes all sessions, including those that are joining concurrently. */
+    /**
+     * Closes all sessions, including those that are joining concurrently. Their memory is released
+     * at once, because the event loop of a session may stop together with the core.
+     */
     void close() {
         closed = true;
+        broker.releaseMemory();
+        dealer.releaseMemory();
+        sessions.values().forEach(member -> member.session().memory().account().close());
         sessions.values()
                 .forEach(member -> member.session().shutDown(WampError.CLOSE_REALM, Dict.EMPTY));
     }
@@ -222,6 +230,7 @@ public final class Realm implements RealmPeers {
         }
         session.refreshPermissions();
         if (closed) {
+            session.memory().account().close();
             session.shutDown(WampError.CLOSE_REALM, Dict.EMPTY);
         }
     }

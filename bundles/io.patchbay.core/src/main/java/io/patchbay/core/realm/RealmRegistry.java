@@ -7,6 +7,7 @@ import io.patchbay.api.session.LocalSessions.RealmListener;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.session.SessionTerminator;
 import io.patchbay.core.broker.EventHistoryStore;
+import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 
@@ -38,13 +39,21 @@ public final class RealmRegistry implements SessionTerminator {
      * @param metaFactory creates a realm's meta API, after its broker and dealer exist
      */
     public RealmRegistry(
+            NodeMemory memory,
             EventHistoryStore historyStore,
             ClusterPeerView peers,
             Function<Realm, RealmEventListener> listenerFactory,
             Function<Realm, RealmMetaApi> metaFactory) {
         this.peers = peers;
         this.realmFactory =
-                security -> new Realm(security, peers, historyStore, listenerFactory, metaFactory);
+                security ->
+                        new Realm(
+                                security,
+                                memory.realm(security.uri()),
+                                peers,
+                                historyStore,
+                                listenerFactory,
+                                metaFactory);
     }
 
     /** Loads durable event history after a store or serializer has become available. */

@@ -20,6 +20,7 @@ import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.codec.ProtocolViolationException;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +67,7 @@ public final class RealmSession {
 
     /** Joins the realm. Must be called before any message is handled. */
     public void join() {
+        session.chargeSession();
         realm.add(this);
         if (!session.isTrusted()) {
             session.counters().sessionsOpened.increment();
@@ -79,6 +81,7 @@ public final class RealmSession {
             return;
         }
         realm.remove(this);
+        authorizationQueue.clear();
         session.close(
                 () -> {
                     realm.broker().leave(brokerSession);
@@ -110,9 +113,7 @@ public final class RealmSession {
     public void handle(Message message) {
         if (authorizationQueue.isWaiting() && !isResponse(message)) {
             Message detached = message.detach();
-            int bytes =
-                    message instanceof Message.WithPayload carrier ? carrier.payload().length() : 0;
-            authorizationQueue.add(bytes, () -> handle(detached));
+            authorizationQueue.add(sizeOf(message), () -> handle(detached));
             return;
         }
         SessionPermissions permissions = session.permissions();
@@ -127,7 +128,7 @@ public final class RealmSession {
         if (permissions instanceof SuspendedSecurity.Permissions suspended
                 && !isResponse(message)) {
             Message detached = message.detach();
-            authorizationQueue.await(suspended.resumed(), () -> handle(detached));
+            authorizationQueue.await(suspended.resumed(), sizeOf(message), () -> handle(detached));
             return;
         }
         CompletionStage<?> decision = prepareAuthorization(message, permissions);
@@ -135,8 +136,32 @@ public final class RealmSession {
             process(message);
         } else {
             Message detached = message.detach();
-            authorizationQueue.await(decision, () -> process(detached));
+            authorizationQueue.await(decision, sizeOf(message), () -> process(detached));
         }
+    }
+
+    /** Returns the estimated size in bytes of a deferred message. */
+    private static long sizeOf(Message message) {
+        Dict options =
+                switch (message) {
+                    case Message.Call m -> m.options();
+                    case Message.Publish m -> m.options();
+                    case Message.Subscribe m -> m.options();
+                    case Message.Register m -> m.options();
+                    case Message.Cancel m -> m.options();
+                    default -> Dict.EMPTY;
+                };
+        long uri =
+                switch (message) {
+                    case Message.Call m -> m.procedure().toString().length();
+                    case Message.Publish m -> m.topic().toString().length();
+                    case Message.Subscribe m -> m.topic().toString().length();
+                    case Message.Register m -> m.procedure().toString().length();
+                    default -> 0;
+                };
+        int payload =
+                message instanceof Message.WithPayload carrier ? carrier.payload().length() : 0;
+        return DecodeBudget.sizeOf(options.asMap()) + 2 * uri + payload;
     }
 
     /**
@@ -257,8 +282,13 @@ public final class RealmSession {
             }
             progressiveCalls = new ProgressiveCallTracker();
         }
-        return progressiveCalls.record(
-                message, (long) dealerSession.calls().size() + MAX_ENDED_PROGRESSIVE_CALLS);
+        int before = progressiveCalls.size();
+        boolean continues =
+                progressiveCalls.record(
+                        message, (long) dealerSession.calls().size() + MAX_ENDED_PROGRESSIVE_CALLS);
+        session.memory()
+                .charge((progressiveCalls.size() - before) * ProgressiveCallTracker.ENTRY_BYTES);
+        return continues;
     }
 
     /**

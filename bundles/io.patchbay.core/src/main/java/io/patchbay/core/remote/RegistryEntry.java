@@ -15,6 +15,9 @@ public abstract class RegistryEntry {
     private final MatchPolicy match;
     private final long createdMillis;
 
+    /** Whether the realm is charged for this entry because another node has advertised it. */
+    boolean isChargedAsRoute;
+
     protected RegistryEntry(long id, MatchPolicy match, long createdMillis) {
         this.id = id;
         this.match = match;

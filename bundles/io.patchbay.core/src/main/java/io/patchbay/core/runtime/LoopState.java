@@ -1,6 +1,8 @@
 package io.patchbay.core.runtime;
 
 import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.codec.CodecCache;
 
 import java.util.concurrent.atomic.AtomicLong;
@@ -10,7 +12,12 @@ import java.util.concurrent.atomic.AtomicLong;
  * counts may be read from any thread.
  */
 public final class LoopState {
-    private static final long MAX_BACKLOG_BYTES = 16L << 20;
+    /** Senders are paused above this. All loops together get an eighth of the node's budget. */
+    private static final long MAX_BACKLOG_BYTES =
+            Math.min(
+                    16L << 20,
+                    NodeMemory.SHARED.limit() / 8 / Runtime.getRuntime().availableProcessors());
+
     private static final int TASK_OVERHEAD_BYTES = 128;
 
     private final EventLoopExecutor loop;
@@ -19,6 +26,8 @@ public final class LoopState {
     private final TimerWheel deadlines;
     private final IncrementalTaskQueue incrementalTasks;
     private final AtomicLong backlog = new AtomicLong();
+    private final MemoryAccount excess =
+            NodeMemory.SHARED.internal().openUnsheddable("an event loop's queue");
 
     public LoopState(EventLoopExecutor loop) {
         this.loop = loop;
@@ -66,8 +75,13 @@ public final class LoopState {
     public void enqueue(FlowControlled sender, int bytes, Runnable task) {
         int weight = bytes + TASK_OVERHEAD_BYTES;
         if (backlog.addAndGet(weight) > MAX_BACKLOG_BYTES) {
+            excess.reserve(weight);
             sender.pause();
-            loop.execute(sender::resumeLater);
+            loop.execute(
+                    () -> {
+                        excess.adjust(-weight);
+                        sender.resumeLater();
+                    });
         }
         loop.execute(
                 () -> {
@@ -82,5 +96,10 @@ public final class LoopState {
 
     public void sent(int type) {
         counts.sent(type);
+    }
+
+    /** Stops charging queued tasks, because the event loop may stop without running them. */
+    public void releaseMemory() {
+        excess.close();
     }
 }

@@ -7,8 +7,7 @@ import java.time.Duration;
  *
  * @param helloTimeout the handshake timeout, from the first byte to WELCOME
  * @param goodbyeTimeout the timeout for the client's GOODBYE
- * @param outboundBytes the guaranteed outbound queue capacity per client, excluding its largest
- *     message
+ * @param outboundBytes the outbound queue capacity per client, excluding its largest message
  * @param slowConsumerTimeout the time a client may exceed that capacity without reading before its
  *     session is closed
  * @param maxPendingCalls the maximum number of pending calls per caller and per callee

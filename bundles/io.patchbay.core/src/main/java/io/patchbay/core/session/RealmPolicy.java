@@ -6,6 +6,7 @@ import io.patchbay.api.realm.HistoryRule;
 import io.patchbay.api.realm.RealmRules;
 import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.api.realm.RetentionLimits;
+import io.patchbay.support.memory.RealmMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
@@ -18,13 +19,20 @@ import java.util.Set;
 
 /** The current security policy, rules and features of a realm. Thread-safe. */
 public final class RealmPolicy {
+    private final RealmMemory memory;
     private volatile RealmSecurity security;
     private volatile RealmRules rules;
     private volatile Set<Feature> disabledFeatures;
     private volatile Map<String, Object> announcedRoles;
 
-    public RealmPolicy(RealmSecurity security) {
+    public RealmPolicy(RealmSecurity security, RealmMemory memory) {
+        this.memory = memory;
         update(security);
+    }
+
+    /** Returns the realm's memory budget. */
+    public RealmMemory memory() {
+        return memory;
     }
 
     /** Applies a security policy and its current rules. Must not be called concurrently. */

@@ -14,12 +14,16 @@ import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.runtime.SessionLimits;
+import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.MemoryBudget;
+import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message.ToClient;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,6 +54,10 @@ public final class RouterSession implements Session, FlowControlled {
     private final SessionContext context;
     private final LoopState loopState;
     private final SessionOutput output;
+    private final SessionMemory memory;
+
+    /** The same as {@link #memory} unless the outbound queue is shared. */
+    private final SessionMemory queueMemory;
 
     private volatile SessionPermissions permissions;
     private volatile Dict attributes;
@@ -77,6 +85,66 @@ public final class RouterSession implements Session, FlowControlled {
         this.loopState = loopState;
         this.output = output;
         this.permissions = policy.security().permissions(identity);
+        SessionMemory shared = output.sharedQueueMemory();
+        this.memory =
+                new SessionMemory(
+                        openAccount(shared == null), loopState.loop(), this::ownPendingBytes);
+        this.queueMemory = shared == null ? memory : shared;
+    }
+
+    /** Router components and proxies for other nodes are refused memory, but never disconnected. */
+    private MemoryAccount openAccount(boolean hasOwnQueue) {
+        MemoryBudget realm = policy.memory();
+        return hasOwnQueue && !isInProcess()
+                ? realm.open(this, () -> loopState.loop().execute(output::shed))
+                : realm.openUnsheddable(this);
+    }
+
+    private long ownPendingBytes() {
+        return queueMemory == memory && (open || output.outlivesSession())
+                ? output.pendingBytes()
+                : 0;
+    }
+
+    /** Returns the accounting of the session's memory. */
+    public SessionMemory memory() {
+        return memory;
+    }
+
+    /** Charges the session itself; {@link #close} releases it. */
+    public void chargeSession() {
+        memory.account()
+                .reserve(
+                        SessionMemory.SESSION_BYTES
+                                + DecodeBudget.sizeOf(identity.authextra().asMap()));
+    }
+
+    /**
+     * Charges a subscription or other lasting state. Router components are not refused, so that a
+     * full realm remains manageable.
+     *
+     * @return false if the request must be rejected with {@link SessionMemory#EXHAUSTED}
+     */
+    public boolean tryChargeState(long bytes) {
+        if (isTrusted()) {
+            memory.charge(bytes);
+            return true;
+        }
+        return memory.tryCharge(bytes, Use.STATE);
+    }
+
+    /** Returns whether the memory budget has room to queue that many more bytes for the client. */
+    public boolean hasMemoryFor(int bytes) {
+        return queueMemory.admits(bytes, Use.TRAFFIC);
+    }
+
+    SessionMemory queueMemory() {
+        return queueMemory;
+    }
+
+    @Override
+    public String toString() {
+        return "session " + id;
     }
 
     @Override
@@ -142,7 +210,12 @@ public final class RouterSession implements Session, FlowControlled {
 
     /** Atomically updates the {@link #attributes}. Thread-safe. */
     public synchronized void modifyAttributes(UnaryOperator<Dict> change) {
-        attributes = change.apply(attributes);
+        Dict before = attributes;
+        attributes = change.apply(before);
+        memory.account()
+                .adjust(
+                        DecodeBudget.sizeOf(attributes.asMap())
+                                - DecodeBudget.sizeOf(before.asMap()));
     }
 
     public SessionContext context() {
@@ -251,6 +324,7 @@ public final class RouterSession implements Session, FlowControlled {
             return true;
         }
         boolean sent = output.send(message);
+        queueMemory.onQueued();
         if (isCongested()) {
             slowConsumerHandler().queued(message);
         }
@@ -262,20 +336,33 @@ public final class RouterSession implements Session, FlowControlled {
         if (!open) {
             return;
         }
-        if (isUnderPressure()
-                && !slowConsumerHandler().admit(publisher, event.event().payload().length())) {
+        int bytes = event.event().payload().length();
+        if ((isUnderPressure() && !slowConsumerHandler().admit(publisher, bytes))
+                || !admitsToMemory(publisher, bytes)
+                || !output.send(event)) {
             counters().eventsDropped.increment();
             return;
         }
-        if (!output.send(event)) {
-            counters().eventsDropped.increment();
-        } else if (isCongested()) {
-            slowConsumerHandler().queued(event.event().payload().length(), publisher == this);
+        queueMemory.onQueued();
+        if (isCongested()) {
+            slowConsumerHandler().queued(bytes, publisher == this);
         }
+    }
+
+    /**
+     * Like {@link #hasMemoryFor}, but a refusal also pauses the sender if the queue is congested.
+     */
+    private boolean admitsToMemory(FlowControlled sender, int bytes) {
+        boolean fits = hasMemoryFor(bytes);
+        if (!fits && isCongested()) {
+            slowConsumerHandler().admit(sender, 0);
+        }
+        return fits;
     }
 
     /** Accounts for a message that was written directly to this session's output. */
     public void queued(Payload payload) {
+        queueMemory.onQueued();
         if (open && isCongested()) {
             slowConsumerHandler().queued(payload.length(), false);
         }
@@ -308,9 +395,11 @@ public final class RouterSession implements Session, FlowControlled {
      */
     public boolean tryAdmit(FlowControlled sender, Payload payload) {
         if (!isCongested()) {
-            return true;
+            return admitsToMemory(sender, payload.length());
         }
-        boolean admitted = slowConsumerHandler().admit(sender, payload.length());
+        boolean admitted =
+                slowConsumerHandler().admit(sender, payload.length())
+                        && hasMemoryFor(payload.length());
         if (!admitted || isOverOutboundLimit()) {
             overloaded = true;
         }
@@ -338,9 +427,13 @@ public final class RouterSession implements Session, FlowControlled {
         return open && !overloaded;
     }
 
-    /** Returns whether the pending outbound bytes exceed the throttle threshold. */
+    /**
+     * Returns whether the pending outbound bytes exceed the throttle threshold, which is lower when
+     * memory is short.
+     */
     public boolean isCongested() {
-        return output.pendingBytes() > context.limits().throttleBytes();
+        long pending = output.pendingBytes();
+        return pending > context.limits().throttleBytes() || isShortOfMemory(pending);
     }
 
     /** Runs a task once the outbound queue is no longer congested or the session has ended. */
@@ -348,8 +441,13 @@ public final class RouterSession implements Session, FlowControlled {
         slowConsumerHandler().whenDrained(task);
     }
 
+    private boolean isShortOfMemory(long pending) {
+        return queueMemory == memory && memory.isCongested(pending);
+    }
+
     boolean isOverOutboundLimit() {
-        return output.pendingBytes() > context.limits().outboundBytes();
+        long pending = output.pendingBytes();
+        return pending > context.limits().outboundBytes() || isShortOfMemory(pending);
     }
 
     /** Stops reading from a client that is not consuming its responses. */
@@ -360,6 +458,7 @@ public final class RouterSession implements Session, FlowControlled {
     }
 
     public void drained() {
+        queueMemory.onFreed();
         if (overloaded) { // avoids an unnecessary volatile write
             overloaded = false;
         }
@@ -468,6 +567,7 @@ public final class RouterSession implements Session, FlowControlled {
         }
         closeListeners.forEach(this::runCloseListener);
         closeListeners = List.of();
+        memory.close();
     }
 
     /** Releases the entries, in batches if there are enough to block the event loop. */

@@ -1,9 +1,9 @@
 package io.patchbay.core.session;
 
 import io.patchbay.api.access.Authorizer;
-import io.patchbay.api.transport.BurstBudget;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.runtime.SessionLimits;
+import io.patchbay.support.memory.NodeMemory;
 
 import java.util.List;
 
@@ -23,9 +23,14 @@ public interface SessionContext {
         return false;
     }
 
-    /** Returns the budget for what sessions queue beyond their outbound limit. */
-    default BurstBudget burstBudget() {
-        return BurstBudget.SHARED;
+    /** Returns the memory budgets of the node. */
+    default NodeMemory memory() {
+        return NodeMemory.SHARED;
+    }
+
+    /** Returns the most that one session may queue beyond its outbound limit, in bytes. */
+    default long maxBurstBytes() {
+        return memory().limit() / 2;
     }
 
     /** Returns whether the sessions share one outbound queue, as on a cluster channel. */

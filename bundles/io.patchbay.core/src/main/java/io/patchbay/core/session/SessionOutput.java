@@ -4,6 +4,8 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message.ToClient;
 import io.patchbay.wamp.Uri;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -60,6 +62,21 @@ public interface SessionOutput {
 
     /** Closes the session immediately because the client is not reading fast enough. */
     void closeSlowConsumer();
+
+    /** Closes the session and discards its queue, because the memory budget has shed it. */
+    default void shed() {
+        closeSlowConsumer();
+    }
+
+    /** Returns whether queued output can remain after the session has ended. */
+    default boolean outlivesSession() {
+        return false;
+    }
+
+    /** Returns the accounting of a queue that several sessions share, or null for an own queue. */
+    default @Nullable SessionMemory sharedQueueMemory() {
+        return null;
+    }
 
     /**
      * Returns whether the transport preserves the order of the client's messages. The result never

@@ -20,8 +20,8 @@ import java.util.Set;
  *       io.patchbay.core.runtime.SessionLimits#throttleBytes} per {@link #MAX_THROTTLE_TIME}. A
  *       large message earns the time to read it at that rate. A slower client is left behind, so
  *       that it cannot set the pace for everyone else.
- *   <li>Admission: the outbound limit plus the largest message always fits. Any excess is capped
- *       and charged to the burst budget; messages that do not fit are refused.
+ *   <li>Admission: the outbound limit plus the largest message fits, and a capped excess. Messages
+ *       that do not fit are refused, as are those that {@link SessionMemory} has no room for.
  *   <li>Liveness: a client over the limit is closed once it has read nothing for {@link
  *       io.patchbay.core.runtime.SessionLimits#slowConsumerTimeout}.
  * </ul>
@@ -40,7 +40,7 @@ final class SlowConsumerHandler {
     /** Above this, results pause their callee and the caller's further requests. */
     private static final long RESULTS_FACTOR = 8;
 
-    /** Caps replies that cannot be refused and that the burst budget does not cover. */
+    /** Caps how far replies that cannot be refused may exceed the admitted excess. */
     private static final long UNRESERVED_FACTOR = 4;
 
     /** Multiplies the stall timeout while only the last queued message exceeds the limit. */
@@ -70,6 +70,8 @@ final class SlowConsumerHandler {
     private long lastWritten;
     private long lastProgressNanos;
     private long largest;
+
+    /** The part of the excess that has been admitted. */
     private long reserved;
 
     // Upper estimates of what is queued: in all by this session, as results, as other replies.
@@ -149,7 +151,8 @@ final class SlowConsumerHandler {
         }
         long missing = charge(bytes) - reserved;
         if (missing > 0) {
-            if (!session.context().burstBudget().tryReserve(missing, throttleExpired)) {
+            if (reserved + missing
+                    > session.context().maxBurstBytes() / (throttleExpired ? 2 : 1)) {
                 return false;
             }
             reserved += missing;
@@ -157,7 +160,7 @@ final class SlowConsumerHandler {
         return true;
     }
 
-    /** Returns how far the queue would exceed its guaranteed size with one more payload. */
+    /** Returns how far the queue would exceed the outbound limit with one more payload. */
     private long excess(int bytes) {
         return Math.max(
                 0, sessionOutput.pendingBytes() + bytes - Math.max(largest, bytes) - times(1));
@@ -180,6 +183,7 @@ final class SlowConsumerHandler {
                 && (!throttleExpired || sessionOutput.isThrottledRemotely())
                 && pausedSenders.add(sender)) {
             sender.pause();
+            session.queueMemory().onSenderPaused();
         }
     }
 
@@ -245,7 +249,7 @@ final class SlowConsumerHandler {
         if (heldBytes <= 0) {
             resumeInput();
         }
-        releaseBudget();
+        reserved = Math.min(reserved, charge(0));
         updateCredit(read, pending);
         if (!session.isCongested()) {
             session.drained();
@@ -279,24 +283,10 @@ final class SlowConsumerHandler {
             throttleTimer.cancel();
             throttleTimer = null;
         }
-        releaseBudget();
-        if (reserved > 0 && !session.isOpen()) {
-            scheduleCheck(); // the queue of a connection can outlive its session
-        } else if (reserved > 0) {
-            session.context().burstBudget().release(reserved);
-            reserved = 0;
-        }
+        reserved = 0;
         List<Runnable> ready = List.copyOf(drainTasks);
         drainTasks.clear();
         ready.forEach(Runnable::run);
-    }
-
-    private void releaseBudget() {
-        long surplus = reserved - charge(0);
-        if (surplus > 0) {
-            session.context().burstBudget().release(surplus);
-            reserved -= surplus;
-        }
     }
 
     private void resumeSenders() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.realm.HistoryRule;
 import io.patchbay.api.session.Identity;
+import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
@@ -37,7 +38,8 @@ class HistoryScaleTest {
                             EVENTS,
                             Integer.MAX_VALUE,
                             Duration.ZERO,
-                            false));
+                            false),
+                    new NodeMemory(1L << 40).realm(Uri.of("realm1")).openStorage("test"));
 
     @BeforeAll
     static void publish() {

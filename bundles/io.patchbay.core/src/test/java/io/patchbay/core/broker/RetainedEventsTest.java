@@ -3,6 +3,7 @@ package io.patchbay.core.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.realm.RetentionLimits;
+import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -16,7 +17,9 @@ import java.util.stream.LongStream;
 class RetainedEventsTest {
     private static final Uri TOPIC = Uri.of("com.example.state");
 
-    private final RetainedEvents events = new RetainedEvents();
+    private final RetainedEvents events =
+            new RetainedEvents(
+                    new NodeMemory(1L << 40).realm(Uri.of("realm1")).openStorage("test"));
 
     private void retain(long time, SubscriberFilter filter) {
         var event =

@@ -40,7 +40,7 @@ class FlowControlTest {
     void budgetIsReturned() {
         reader.disconnect();
         kit.advance(Duration.ofSeconds(1));
-        assertThat(kit.burstBudget().usedBytes()).isZero();
+        assertThat(kit.memory().root().used()).isLessThan(20L * SessionMemory.SESSION_BYTES);
         kit.close();
     }
 
@@ -147,7 +147,7 @@ class FlowControlTest {
         reader.send(new Message.Goodbye(Dict.EMPTY, WampError.NORMAL));
         read(0, 1);
         assertThat(reader.received().getLast()).isInstanceOf(Message.Goodbye.class);
-        assertThat(kit.burstBudget().usedBytes()).isBetween(4L * LIMIT, 5L * LIMIT);
+        assertThat(kit.memory().root().used()).isBetween(5L * LIMIT, 8L * LIMIT);
     }
 
     @Test

@@ -101,7 +101,7 @@ final class GatewayExchange {
         this.language =
                 MediaType.negotiate(http.header("accept-language"), languages)
                         .orElse(languages.isEmpty() ? "en" : languages.getFirst());
-        this.stream = ProgressiveResponse.ifRequested(http, services.bodyCodec());
+        this.stream = ProgressiveResponse.ifRequested(http, services.bodyCodec(), version.realm());
     }
 
     CompletionStage<HttpResponse> execute() {
@@ -145,7 +145,7 @@ final class GatewayExchange {
     private CompletionStage<LocalSession> readBody(LocalSession session) {
         if (policy.security().isRequired()
                 && !session.identity().authmethod().equals("anonymous")) {
-            http.exchange().markAuthenticated();
+            http.exchange().markAuthenticated(version.realm());
         }
         if (!isBodyDeferred) {
             decodeBody();

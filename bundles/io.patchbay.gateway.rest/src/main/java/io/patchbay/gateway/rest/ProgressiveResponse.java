@@ -3,7 +3,8 @@ package io.patchbay.gateway.rest;
 import io.patchbay.api.http.BodyWriter;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
-import io.patchbay.api.transport.BurstBudget;
+import io.patchbay.support.memory.NodeMemory;
+import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
@@ -25,12 +26,14 @@ final class ProgressiveResponse {
 
     private final BodyCodec bodyCodec;
     private final String type;
-    private final ResponsePartQueue buffer =
-            new ResponsePartQueue(MAX_BUFFERED_BYTES, BurstBudget.SHARED);
-    private final BodyWriter body = buffer.body();
+    private final ResponsePartQueue buffer;
+    private final BodyWriter body;
     private final CompletableFuture<HttpResponse> response = new CompletableFuture<>();
 
-    private ProgressiveResponse(BodyCodec bodyCodec, String type) {
+    private ProgressiveResponse(BodyCodec bodyCodec, String type, Uri realm) {
+        var account = NodeMemory.SHARED.realm(realm).openUnsheddable("a streamed HTTP response");
+        this.buffer = new ResponsePartQueue(MAX_BUFFERED_BYTES, account);
+        this.body = buffer.body();
         this.bodyCodec = bodyCodec;
         this.type = type;
     }
@@ -39,10 +42,11 @@ final class ProgressiveResponse {
      * Returns a response if the {@code Accept} header lists a streaming media type itself rather
      * than a wildcard, and null otherwise.
      */
-    static @Nullable ProgressiveResponse ifRequested(HttpRequest request, BodyCodec bodyCodec) {
+    static @Nullable ProgressiveResponse ifRequested(
+            HttpRequest request, BodyCodec bodyCodec, Uri realm) {
         String accept = String.join(",", request.header("accept"));
         String type = accept.contains(EVENT_STREAM) ? EVENT_STREAM : NDJSON;
-        return accept.contains(type) ? new ProgressiveResponse(bodyCodec, type) : null;
+        return accept.contains(type) ? new ProgressiveResponse(bodyCodec, type, realm) : null;
     }
 
     /** Returns a future that completes on the first write. */

@@ -1,7 +1,8 @@
 package io.patchbay.gateway.rest;
 
 import io.patchbay.api.http.BodyWriter;
-import io.patchbay.api.transport.BurstBudget;
+import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.MemoryBudget.Use;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Queues the parts of a streamed response, with the policy that the router applies to sessions: the
- * producer is paused for a bounded time, and a backlog is charged to the burst budget. Thread-safe.
+ * producer is paused for a bounded time, and the queue is charged to the realm's memory budget.
+ * Thread-safe.
  */
 final class ResponsePartQueue {
     private static final int MAX_BACKLOG_BYTES = 64 << 20;
@@ -29,7 +31,7 @@ final class ResponsePartQueue {
 
     private final BodyWriter body = new BodyWriter(Integer.MAX_VALUE);
     private final int limitBytes;
-    private final BurstBudget budget;
+    private final MemoryAccount account;
     private @Nullable CompletableFuture<Boolean> pause;
     private int largest;
     private long reserved;
@@ -42,17 +44,16 @@ final class ResponsePartQueue {
     private long credit;
 
     /**
-     * @param limitBytes the bytes that may be queued without using the budget, excluding the
-     *     largest part
+     * @param limitBytes the bytes that may be queued without pausing the producer
      */
-    ResponsePartQueue(int limitBytes, BurstBudget budget) {
-        this(limitBytes, budget, NEXT_INTERVAL);
+    ResponsePartQueue(int limitBytes, MemoryAccount account) {
+        this(limitBytes, account, NEXT_INTERVAL);
     }
 
-    ResponsePartQueue(int limitBytes, BurstBudget budget, Executor nextInterval) {
+    ResponsePartQueue(int limitBytes, MemoryAccount account, Executor nextInterval) {
         this.nextInterval = nextInterval;
         this.limitBytes = limitBytes;
-        this.budget = budget;
+        this.account = account;
     }
 
     BodyWriter body() {
@@ -62,11 +63,15 @@ final class ResponsePartQueue {
     /** Queues a part; returns false if it does not fit or the response has ended. */
     synchronized boolean write(byte[] part) {
         largest = Math.max(largest, part.length);
-        long excess = (long) body.waitingBytes() + part.length - largest - limitBytes;
+        long waiting = (long) body.waitingBytes() + part.length;
+        boolean lagging = pause != null && pause.isDone();
+        if (waiting - largest - limitBytes > (lagging ? MAX_BACKLOG_BYTES : MAX_BURST_BYTES)) {
+            return false;
+        }
+        // The listener charges a backlog of up to the limit to the request.
+        long excess = waiting - limitBytes;
         if (excess > reserved) {
-            boolean lagging = pause != null && pause.isDone();
-            if (excess > (lagging ? MAX_BACKLOG_BYTES : MAX_BURST_BYTES)
-                    || !budget.tryReserve(excess - reserved, lagging)) {
+            if (!account.tryReserve(excess - reserved, lagging ? Use.STATE : Use.TRAFFIC)) {
                 return false;
             }
             reserved = excess;
@@ -99,8 +104,8 @@ final class ResponsePartQueue {
             readAtCheck = queuedBytes - waiting;
             scheduleCheck();
             body.whenDrained().thenRun(this::update);
-        } else {
-            budget.release(reserved);
+        } else if (reserved > 0) {
+            account.shrinkTo(0);
             reserved = 0;
         }
     }

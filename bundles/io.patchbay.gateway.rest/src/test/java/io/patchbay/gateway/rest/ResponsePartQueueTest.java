@@ -2,7 +2,8 @@ package io.patchbay.gateway.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.transport.BurstBudget;
+import io.patchbay.support.memory.MemoryBudget;
+import io.patchbay.support.memory.NodeMemory;
 
 import org.junit.jupiter.api.Test;
 
@@ -12,16 +13,17 @@ import java.util.Queue;
 import java.util.concurrent.Flow;
 
 class ResponsePartQueueTest {
-    private final BurstBudget budget = new BurstBudget(10_000);
+    private final MemoryBudget budget = new NodeMemory(100_000).root();
     private final Queue<Runnable> checks = new ArrayDeque<>();
-    private final ResponsePartQueue buffer = new ResponsePartQueue(1000, budget, checks::add);
+    private final ResponsePartQueue buffer =
+            new ResponsePartQueue(1000, budget.openUnsheddable("test"), checks::add);
     private Flow.Subscription reader;
 
     @Test
-    void largePartAndItsSuccessorNeedNoBudget() {
+    void largePartAndItsSuccessorAreCharged() {
         assertThat(buffer.write(new byte[50_000])).isTrue();
         assertThat(buffer.write(new byte[10])).isTrue();
-        assertThat(budget.usedBytes()).isZero();
+        assertThat(budget.used()).isEqualTo(49_010);
     }
 
     @Test
@@ -29,12 +31,12 @@ class ResponsePartQueueTest {
         assertThat(buffer.write(new byte[50_000])).isTrue();
         assertThat(buffer.write(new byte[4000])).isTrue();
         assertThat(buffer.write(new byte[50_000])).isFalse();
-        assertThat(budget.usedBytes()).isEqualTo(3000);
+        assertThat(budget.used()).isEqualTo(53_000);
 
         subscribe();
         reader.request(2);
 
-        assertThat(budget.usedBytes()).isZero();
+        assertThat(budget.used()).isZero();
         assertThat(buffer.backPressure()).isEmpty();
     }
 
@@ -59,7 +61,7 @@ class ResponsePartQueueTest {
 
         reader.cancel();
         assertThat(buffer.backPressure()).isEmpty();
-        assertThat(budget.usedBytes()).isZero();
+        assertThat(budget.used()).isZero();
     }
 
     private void subscribe() {

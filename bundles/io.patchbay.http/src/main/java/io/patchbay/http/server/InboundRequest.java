@@ -18,7 +18,7 @@ import io.patchbay.http.stream.IncomingBody;
 import io.patchbay.http.stream.RequestBodyAggregator;
 import io.patchbay.http.stream.RequestMemoryAccount;
 import io.patchbay.net.ChannelMemoryAccount;
-import io.patchbay.net.MemoryBudget;
+import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.support.plugin.PluginGuard;
 
 import org.jspecify.annotations.Nullable;

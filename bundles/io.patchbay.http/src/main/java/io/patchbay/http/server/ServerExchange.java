@@ -6,7 +6,10 @@ import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.http.stream.IncomingBody;
 import io.patchbay.http.stream.RequestMemoryAccount;
 import io.patchbay.net.ChannelMemoryAccount;
+import io.patchbay.support.memory.NodeMemory;
+import io.patchbay.support.memory.RealmMemory;
 import io.patchbay.support.plugin.PluginGuard;
+import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -88,19 +91,20 @@ final class ServerExchange implements HttpExchange {
     }
 
     @Override
-    public void markAuthenticated() {
-        memory.markAuthenticated();
+    public void markAuthenticated(Uri realm) {
+        RealmMemory budget = NodeMemory.SHARED.realm(realm);
+        memory.markAuthenticated(budget.input());
         if (loop.inLoop()) {
-            markChannelAuthenticated();
+            chargeChannelTo(budget);
         } else {
-            loop.execute(this::markChannelAuthenticated);
+            loop.execute(() -> chargeChannelTo(budget));
         }
     }
 
     /** After the request has ended, the channel may belong to another protocol. */
-    private void markChannelAuthenticated() {
+    private void chargeChannelTo(RealmMemory budget) {
         if (isOpen()) {
-            channelMemory.markAuthenticated();
+            channelMemory.chargeTo(budget);
         }
     }
 

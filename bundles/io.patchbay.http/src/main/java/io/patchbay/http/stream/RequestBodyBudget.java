@@ -3,9 +3,9 @@ package io.patchbay.http.stream;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The memory budget for request bodies, shared by all connections of a listener. Authenticated and
- * unauthenticated requests are limited separately, so that the latter cannot starve the former.
- * Thread-safe.
+ * A listener's configured cap on its request bodies, which {@link RequestMemoryAccount} charges to
+ * the node's memory budgets as well. Authenticated and unauthenticated requests are limited
+ * separately, so that the latter cannot starve the former. Thread-safe.
  */
 public final class RequestBodyBudget {
     private static final int SMALL_BODY_DIVISOR = 1024;

@@ -7,14 +7,18 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.patchbay.http.message.RequestHead;
 import io.patchbay.http.message.RequestTarget;
-import io.patchbay.net.MemoryBudget;
+import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.wamp.format.DecodeBudget;
 
 import java.util.Iterator;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Charges one request to the budget for unauthenticated peers until it is trusted. Thread-safe. */
+/**
+ * Charges one request to the budget for unauthenticated peers, and to the budget of its realm once
+ * the client has authenticated. Thread-safe.
+ */
 public final class RequestMemoryAccount {
     /** The objects that represent one header field or one part of a message. */
     public static final int OBJECT_BYTES = 192;
@@ -22,8 +26,12 @@ public final class RequestMemoryAccount {
     private static final int REQUEST_BYTES = 2048;
     private static final int BODY_TO_HEAD_RATIO = 16;
 
-    private final MemoryBudget budget;
-    private final MemoryBudget.Account account;
+    private static final String OWNER = "an HTTP request";
+
+    private final Runnable onShed;
+    private volatile MemoryBudget budget;
+    private volatile MemoryAccount account;
+    private boolean closed;
     private final long headBytes;
     private final AtomicLong requested = new AtomicLong();
     private volatile boolean trusted;
@@ -31,7 +39,8 @@ public final class RequestMemoryAccount {
 
     public RequestMemoryAccount(MemoryBudget budget, RequestHead head, Runnable onShed) {
         this.budget = budget;
-        this.account = budget.open(onShed);
+        this.onShed = onShed;
+        this.account = budget.open(OWNER, onShed);
         // Routes get a copy of the head.
         this.headBytes =
                 REQUEST_BYTES
@@ -68,13 +77,9 @@ public final class RequestMemoryAccount {
         return bytes;
     }
 
-    public boolean reserve(long bytes) {
-        if (trusted) {
-            return true;
-        }
+    public synchronized boolean reserve(long bytes) {
         requested.addAndGet(bytes);
-        // A concurrent trust() closes the account.
-        if (account.reserve(bytes) || trusted) {
+        if (account.reserve(bytes)) {
             return true;
         }
         denied = true;
@@ -83,19 +88,25 @@ public final class RequestMemoryAccount {
 
     /** Releases everything but the head. */
     public void releaseBody() {
-        if (!trusted) {
-            account.shrinkTo(headBytes);
-        }
+        account.shrinkTo(headBytes);
     }
 
     public Runnable retain() {
         return account.retain();
     }
 
-    public void markAuthenticated() {
+    /** Moves the charge to the budget of a realm, unless the request has been shed or has ended. */
+    public synchronized void markAuthenticated(MemoryBudget realmBudget) {
+        if (trusted || closed || account.isShed()) {
+            return;
+        }
         trusted = true;
+        long bytes = account.bytes();
         account.shrinkTo(0);
         account.close();
+        budget = realmBudget;
+        account = realmBudget.open(OWNER, onShed);
+        denied |= !account.reserve(bytes);
     }
 
     boolean isTrusted() {
@@ -103,7 +114,7 @@ public final class RequestMemoryAccount {
     }
 
     public boolean isShed() {
-        return account.isShed() && !trusted;
+        return account.isShed();
     }
 
     /** Returns whether a reservation has failed. */
@@ -123,7 +134,8 @@ public final class RequestMemoryAccount {
                 : HttpResponseStatus.SERVICE_UNAVAILABLE;
     }
 
-    public void close() {
+    public synchronized void close() {
+        closed = true;
         account.close();
     }
 }

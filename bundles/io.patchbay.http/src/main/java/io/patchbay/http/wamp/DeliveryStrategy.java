@@ -76,4 +76,9 @@ public interface DeliveryStrategy {
             }
         }
     }
+
+    /** Returns the most memory that sent messages occupy in the replay buffer. */
+    default int replayBytes() {
+        return 0;
+    }
 }

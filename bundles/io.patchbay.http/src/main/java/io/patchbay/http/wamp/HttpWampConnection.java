@@ -12,9 +12,11 @@ import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.http.stream.Deadline;
 import io.patchbay.net.EventLoops;
-import io.patchbay.net.MemoryBudget;
 import io.patchbay.net.NettyLoop;
 import io.patchbay.net.TrafficCounters;
+import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.MemoryBudget;
+import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.MalformedDocumentException;
@@ -72,7 +74,8 @@ final class HttpWampConnection implements Connection {
     private boolean flushScheduled;
     private boolean closed;
     private volatile boolean trusted;
-    private MemoryBudget.@Nullable Account account;
+    private @Nullable MemoryAccount account;
+    private volatile Uri realm = Uri.of("(none)");
 
     /**
      * Creates a connection.
@@ -113,18 +116,41 @@ final class HttpWampConnection implements Connection {
         return trusted;
     }
 
+    /** Returns the realm of the most recent session. Thread-safe. */
+    Uri realm() {
+        return realm;
+    }
+
+    @Override
+    public void chargeTo(Uri newRealm, long session) {
+        realm = newRealm;
+    }
+
+    @Override
+    public long overheadBytes() {
+        return deliveryMode.replayBytes();
+    }
+
+    @Override
+    public void abort() {
+        loop.execute(this::closeNow);
+    }
+
     @Override
     public void markAuthenticated() {
         trusted = true;
         closeAccount();
-        download.markAuthenticated();
+        download.markAuthenticated(realm);
     }
 
     @Override
     public void markUnauthenticated() {
         trusted = false;
         if (account == null && !closed) {
-            account = budget.open(() -> loop.execute(this::closeNow));
+            account =
+                    budget.open(
+                            "the connection from " + info.remote(),
+                            () -> loop.execute(this::closeNow));
             long buffered = outbox.pendingBytes() + queuedBytes;
             reserveMemory(CONNECTION_BYTES + DecodeBudget.sizeOf(info.cookies()) + buffered);
         }
@@ -311,7 +337,7 @@ final class HttpWampConnection implements Connection {
         download = request.exchange();
 
         if (trusted) {
-            download.markAuthenticated();
+            download.markAuthenticated(realm);
         }
         request.exchange().onAbort(() -> loop.execute(() -> onReceiveAborted(opened.get())));
         if (closeReason == null) {

@@ -101,7 +101,7 @@ final class HttpWampEndpoint implements HttpRoute {
         HttpWampConnection connection = connections.get(operation.id());
         int limit = settings.messageLimitBytes();
         if (connection != null && connection.isTrusted()) {
-            head.exchange().markAuthenticated();
+            head.exchange().markAuthenticated(connection.realm());
         } else if (connection != null) {
             limit = Math.min(limit, Connection.MAX_PRE_AUTH_MESSAGE_BYTES);
         }

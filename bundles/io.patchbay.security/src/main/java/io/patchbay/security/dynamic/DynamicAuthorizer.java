@@ -5,6 +5,7 @@ import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.WampException;
 import io.patchbay.security.cache.LruMap;
+import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
@@ -36,6 +37,12 @@ public final class DynamicAuthorizer {
 
     /** Longer URIs are denied without calling the authorizer. */
     private static final int MAX_URI_LENGTH = 1024;
+
+    /**
+     * Keeps the cache, at about 1.5 KiB per entry with a long URI, within a twentieth of the heap.
+     */
+    private static final int MAX_ENTRIES_IN_HEAP =
+            Math.clamp(NodeMemory.SHARED.limit() / 8 / 1536, 2000, Integer.MAX_VALUE);
 
     /** How long the denial after a failed call is cached. */
     private static final long FAILURE_TTL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -84,7 +91,12 @@ public final class DynamicAuthorizer {
         this.nanoTime = nanoTime;
         // A new decision must survive from prepare() to allows(), or the action is denied.
         this.cache =
-                Collections.synchronizedMap(new LruMap<>(() -> this.cacheSettings.maxEntries()));
+                Collections.synchronizedMap(
+                        new LruMap<>(
+                                () ->
+                                        Math.min(
+                                                this.cacheSettings.maxEntries(),
+                                                MAX_ENTRIES_IN_HEAP)));
     }
 
     public void setCacheSettings(CacheSettings newSettings) {

@@ -8,7 +8,7 @@ import java.util.zip.Deflater;
  */
 final class MessageDeflater implements AutoCloseable {
     private static final int MIN_BUFFER_BYTES = 4 * 1024;
-    private static final int MAX_RETAINED_BYTES = 256 * 1024;
+    static final int MAX_RETAINED_BYTES = 256 * 1024;
 
     /** The length of the sync flush trailer, which is omitted on the wire. */
     private static final int TAIL_BYTES = 4;

@@ -13,7 +13,7 @@ final class MessageInflater implements AutoCloseable {
     static final int TOO_BIG = -1;
 
     private static final int MIN_BUFFER_BYTES = 4 * 1024;
-    private static final int MAX_RETAINED_BYTES = 256 * 1024;
+    static final int MAX_RETAINED_BYTES = 256 * 1024;
 
     /** The sync flush trailer, which the sender omits. */
     private static final byte[] TAIL = {0, 0, (byte) 0xff, (byte) 0xff};

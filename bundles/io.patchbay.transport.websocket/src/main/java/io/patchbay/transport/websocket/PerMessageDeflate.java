@@ -16,6 +16,18 @@ record PerMessageDeflate(
         boolean contextTakeover)
         implements AutoCloseable {
 
+    /** The native zlib state of a connection with context takeover. */
+    static final int CONTEXT_BYTES = 300 * 1024;
+
+    /** Returns the most memory that the connection holds between messages. */
+    long retainedBytes() {
+        return contextTakeover
+                ? CONTEXT_BYTES
+                        + MessageDeflater.MAX_RETAINED_BYTES
+                        + MessageInflater.MAX_RETAINED_BYTES
+                : 0;
+    }
+
     /**
      * Compresses a message given as a head and a tail.
      *

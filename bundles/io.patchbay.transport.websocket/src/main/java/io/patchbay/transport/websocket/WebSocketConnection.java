@@ -81,6 +81,11 @@ final class WebSocketConnection extends NettyConnection {
         }
     }
 
+    @Override
+    public long overheadBytes() {
+        return super.overheadBytes() + (compression == null ? 0 : compression.retainedBytes());
+    }
+
     /** Sends the messages batched during this event loop iteration. */
     private void sendBatch() {
         if (batch != null && batch.length() > 0) {

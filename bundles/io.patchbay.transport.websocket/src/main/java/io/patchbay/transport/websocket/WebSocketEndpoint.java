@@ -26,9 +26,6 @@ final class WebSocketEndpoint implements HttpUpgrade, AutoCloseable {
     /** The time allowed for sessions to end when the endpoint closes. */
     private static final Duration SHUTDOWN_GRACE_PERIOD = Duration.ofSeconds(2);
 
-    /** The native memory of a zlib deflater and inflater that serve one connection. */
-    private static final int COMPRESSION_CONTEXT_BYTES = 320 * 1024;
-
     private final EventLoops loops;
     private final ConnectionAcceptor acceptor;
     private final TransportCounters counters;
@@ -106,7 +103,8 @@ final class WebSocketEndpoint implements HttpUpgrade, AutoCloseable {
         connection.markUnauthenticated();
         boolean hasContext = compression != null && compression.contextTakeover();
         connection.reserveMemory(
-                DecodeBudget.sizeOf(info.cookies()) + (hasContext ? COMPRESSION_CONTEXT_BYTES : 0));
+                DecodeBudget.sizeOf(info.cookies())
+                        + (hasContext ? PerMessageDeflate.CONTEXT_BYTES : 0));
         Optional<ConnectionHandler> handler = acceptor.open(connection, subprotocol.serializer());
         if (handler.isPresent()) {
             connection.attach(handler.get());

@@ -4,6 +4,7 @@ import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.http.RequestHandling;
+import io.patchbay.api.realm.RealmDirectory;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.WampException;
@@ -177,7 +178,7 @@ public final class AdminApi implements HttpRoute {
                         request.exchange().loop())
                 .thenCompose(
                         session -> {
-                            request.exchange().markAuthenticated();
+                            request.exchange().markAuthenticated(RealmDirectory.MASTER);
                             return CompletableFuture.completedStage(session)
                                     .thenCompose(task)
                                     .whenComplete((response, failure) -> session.close());

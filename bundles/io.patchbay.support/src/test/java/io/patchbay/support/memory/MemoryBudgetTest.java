@@ -1,4 +1,4 @@
-package io.patchbay.net;
+package io.patchbay.support.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,11 +10,11 @@ import java.util.List;
 class MemoryBudgetTest {
     private static final int LIMIT = 1 << 20;
 
-    private final MemoryBudget budget = new MemoryBudget("test", LIMIT);
+    private final MemoryBudget budget = new NodeMemory(1L << 40).newUnauthenticatedBudget(LIMIT);
     private final List<String> shed = new ArrayList<>();
 
-    private MemoryBudget.Account open(String name, int bytes) {
-        MemoryBudget.Account account = budget.open(() -> shed.add(name));
+    private MemoryAccount open(String name, int bytes) {
+        MemoryAccount account = budget.open(name, () -> shed.add(name));
         account.reserve(bytes);
         return account;
     }
@@ -25,7 +25,7 @@ class MemoryBudgetTest {
         open("large", LIMIT - 1000);
         open("new", 1000);
         assertThat(shed).containsExactly("large");
-        assertThat(budget.shedCount()).isOne();
+        assertThat(budget.count(PressureAction.DISCONNECT)).isOne();
     }
 
     @Test
@@ -59,7 +59,7 @@ class MemoryBudgetTest {
 
     @Test
     void countsAClosedAccountWhileItIsRetained() {
-        MemoryBudget.Account account = open("login", 1000);
+        MemoryAccount account = open("login", 1000);
         Runnable release = account.retain();
         account.close();
         account.close();

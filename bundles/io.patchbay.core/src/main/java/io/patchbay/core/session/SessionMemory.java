@@ -1,0 +1,196 @@
+package io.patchbay.core.session;
+
+import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.MemoryBudget;
+import io.patchbay.support.memory.MemoryBudget.Use;
+import io.patchbay.support.memory.PressureAction;
+
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/**
+ * Charges the state and the outbound queue of a session, or the queue of a cluster channel, to a
+ * memory account. All sizes are in bytes. Confined to the event loop.
+ *
+ * <p>The account is grown in steps and trimmed by a timer, so that routing a message normally only
+ * updates fields of this object.
+ */
+public final class SessionMemory {
+
+    /** The error text for a request that the budget refuses. */
+    public static final String EXHAUSTED =
+            "memory limit reached: the session or its realm has exhausted its share of the router's memory";
+
+    /** The estimated size of a session with its connection, small buffers and a few calls. */
+    public static final int SESSION_BYTES = 8 * 1024;
+
+    /** The part of {@link #SESSION_BYTES} that state and output may use. */
+    private static final int ALLOWANCE_BYTES = 2 * 1024;
+
+    private static final int STEP_BYTES = 4 * 1024;
+
+    /** A larger surplus is returned at once, because other sessions may need it. */
+    private static final int MAX_SURPLUS_BYTES = 512 * 1024;
+
+    /** A shorter queue does not count as congested, even under memory pressure. */
+    private static final int MIN_CONGESTED_BYTES = 16 * 1024;
+
+    private static final Duration TRIM_INTERVAL = Duration.ofMillis(250);
+
+    private final MemoryAccount account;
+    private final EventLoopExecutor loop;
+    private final LongSupplier pendingBytes;
+
+    /** The bytes held apart from the outbound queue. Starts below zero by the allowance. */
+    private long held = -ALLOWANCE_BYTES;
+
+    private long reserved;
+    private boolean isTrimScheduled;
+    private boolean isConstrained;
+    private boolean isClosed;
+
+    /**
+     * @param pendingBytes supplies the size of the outbound queue
+     */
+    public SessionMemory(MemoryAccount account, EventLoopExecutor loop, LongSupplier pendingBytes) {
+        this.account = account;
+        this.loop = loop;
+        this.pendingBytes = pendingBytes;
+    }
+
+    /** Returns whether a realm has room for another session. Counts and logs a refusal. */
+    public static boolean admitsSession(MemoryBudget realm, long session) {
+        boolean fits = realm.available(Use.STATE) >= SESSION_BYTES;
+        if (!fits) {
+            realm.report(PressureAction.REFUSE, "new session " + session);
+        }
+        return fits;
+    }
+
+    /** Returns the account, which is thread-safe. */
+    public MemoryAccount account() {
+        return account;
+    }
+
+    /** Charges memory until {@link #release}; returns false, charging nothing, if it is refused. */
+    public boolean tryCharge(long bytes, Use use) {
+        boolean fits = admits(bytes, use);
+        if (fits) {
+            held += bytes;
+        }
+        return fits;
+    }
+
+    /** Charges memory that cannot be refused, which may disconnect this or another session. */
+    public void charge(long bytes) {
+        held += bytes;
+        onQueued();
+    }
+
+    public void release(long bytes) {
+        held -= bytes;
+        onFreed();
+    }
+
+    /** Makes room for bytes that are about to be queued or charged; returns false if refused. */
+    public boolean admits(long bytes, Use use) {
+        long missing = needed() + bytes - reserved;
+        if (missing <= 0) {
+            return true;
+        }
+        long more = roundUp(missing);
+        boolean fits = account.tryReserve(more, use);
+        onGrown(fits ? more : 0);
+        return fits;
+    }
+
+    /** Charges the output that was queued without {@link #admits}, or that exceeds the estimate. */
+    public void onQueued() {
+        long missing = needed() - reserved;
+        if (missing > 0) {
+            long more = roundUp(missing);
+            account.reserve(more);
+            onGrown(more);
+        }
+    }
+
+    /** Returns a large surplus at once and a small one later. */
+    void onFreed() {
+        if (reserved == 0) {
+            return;
+        }
+        long surplus = reserved - needed();
+        if (surplus > MAX_SURPLUS_BYTES) {
+            trim();
+        } else if (surplus >= STEP_BYTES) {
+            scheduleTrim();
+        }
+    }
+
+    /** Returns whether a queue of that size calls for back-pressure because memory is short. */
+    boolean isCongested(long pending) {
+        return isConstrained && pending > MIN_CONGESTED_BYTES;
+    }
+
+    /** Counts and logs that a sender was paused, if memory is the reason. */
+    void onSenderPaused() {
+        if (isConstrained) {
+            account.report(PressureAction.BACK_PRESSURE);
+        }
+    }
+
+    /** Releases the state, and closes the account once the queue has been written or discarded. */
+    public void close() {
+        isClosed = true;
+        trim();
+    }
+
+    private long needed() {
+        return (isClosed ? 0 : held) + pendingBytes.getAsLong();
+    }
+
+    private static long roundUp(long bytes) {
+        return Math.ceilDiv(bytes, STEP_BYTES) * STEP_BYTES;
+    }
+
+    private void onGrown(long more) {
+        reserved += more;
+        updateConstrained();
+        scheduleTrim();
+    }
+
+    private void updateConstrained() {
+
+        isConstrained = account.isNearThreshold(Use.TRAFFIC);
+    }
+
+    private void scheduleTrim() {
+        if (!isTrimScheduled) {
+            isTrimScheduled = true;
+            loop.schedule(this::onTrimTimer, TRIM_INTERVAL);
+        }
+    }
+
+    private void onTrimTimer() {
+        isTrimScheduled = false;
+        trim();
+    }
+
+    private void trim() {
+        long needed = roundUp(Math.max(0, needed()));
+        if (isClosed && needed == 0) {
+            account.close();
+            reserved = 0;
+            return;
+        }
+        if (needed < reserved) {
+            account.adjust(needed - reserved);
+            reserved = needed;
+        }
+        updateConstrained();
+        if (pendingBytes.getAsLong() > 0) {
+            scheduleTrim();
+        }
+    }
+}

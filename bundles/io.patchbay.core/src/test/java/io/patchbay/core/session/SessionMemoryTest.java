@@ -1,0 +1,108 @@
+package io.patchbay.core.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.patchbay.core.RouterKit;
+import io.patchbay.support.memory.PressureAction;
+import io.patchbay.testkit.TestClient;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Message;
+import io.patchbay.wamp.WampError;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The escalation under memory pressure, on a node whose budget is below the session limits. */
+class SessionMemoryTest {
+    private static final int LIMIT = 1 << 20;
+    private static final String TEXT = "x".repeat(10_000);
+
+    private final RouterKit kit = new RouterKit(2);
+    private long baseline;
+    private TestClient reader;
+    private TestClient sender;
+
+    @BeforeEach
+    void connect() {
+        kit.memory().setLimit(LIMIT);
+        baseline = used();
+        reader = kit.join(0);
+        sender = kit.join(0);
+    }
+
+    @AfterEach
+    void everythingIsReleased() {
+        reader.disconnect();
+        sender.disconnect();
+        kit.advance(Duration.ofSeconds(1));
+        assertThat(used()).isEqualTo(baseline);
+        kit.close();
+    }
+
+    private long used() {
+        return kit.memory().root().used();
+    }
+
+    @Test
+    void pausesThenRefusesThenDisconnects() {
+        reader.subscribe("topic");
+        reader.connection().stall();
+        for (int i = 0; i < 40; i++) {
+            sender.publish("topic", TEXT);
+            kit.settle();
+        }
+        assertThat(sender.connection().isReading()).isFalse();
+        assertThat(kit.memory().root().count(PressureAction.BACK_PRESSURE)).isPositive();
+        assertThat(kit.counters().eventsDropped.sum()).isZero();
+
+        for (int i = 0; i < 100; i++) {
+            sender.publish("topic", TEXT);
+            kit.advance(Duration.ofMillis(50));
+        }
+        assertThat(kit.counters().eventsDropped.sum()).isPositive();
+        assertThat(used()).isLessThan(LIMIT);
+        assertThat(reader.connection().closeReason()).isNull();
+
+        for (int i = 0; i < 44; i++) {
+            kit.advance(Duration.ofMillis(250));
+        }
+        assertThat(reader.connection().closeReason()).isNotNull();
+        assertThat(sender.connection().closeReason()).isNull();
+    }
+
+    @Test
+    void refusesPendingCallsAndAcceptsThemAgainOnceAnswered() {
+        reader.register("procedure", Dict.EMPTY);
+        for (int i = 0; i < 2000; i++) {
+            sender.call("procedure");
+        }
+        Message.Error refusal = sender.received(Message.Error.class).getFirst();
+        assertThat(refusal.error()).isEqualTo(WampError.UNAVAILABLE);
+        assertThat(refusal.payload().decoded().args()).containsExactly(SessionMemory.EXHAUSTED);
+
+        reader.received(Message.Invocation.class).forEach(call -> reader.yield(call.request()));
+        kit.advance(Duration.ofSeconds(1));
+        assertThat(used() - baseline).isLessThan(3L * SessionMemory.SESSION_BYTES);
+    }
+
+    @Test
+    void unsubscribingAndUnregisteringReleaseTheirCharges() {
+        List<Runnable> undo = new ArrayList<>();
+        for (int i = 0; i < 200; i++) {
+            long subscription = reader.subscribe("topic" + i);
+            long registration = reader.register("procedure" + i);
+            undo.add(
+                    () -> reader.send(new Message.Unsubscribe(reader.nextRequest(), subscription)));
+            undo.add(() -> reader.send(new Message.Unregister(reader.nextRequest(), registration)));
+        }
+        assertThat(used() - baseline).isGreaterThan(400 * 300);
+        undo.forEach(Runnable::run);
+        kit.advance(Duration.ofSeconds(1));
+        assertThat(used() - baseline).isLessThan(3L * SessionMemory.SESSION_BYTES);
+    }
+}
