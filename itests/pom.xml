@@ -136,4 +136,27 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Adds a ten-minute mix of all scenarios to OverloadIT. -->
+      <id>overload</id>
+      <properties>
+        <overload.mix.seconds>600</overload.mix.seconds>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <overload.mix.seconds>${overload.mix.seconds}</overload.mix.seconds>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
