@@ -580,5 +580,7 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
         }
         assertThat(counters.timeoutsPending.sum()).as("call timeouts").isZero();
         loops.forEach(this::checkTimers);
+        realms.close();
+        assertThat(memory.root().used()).as("charged memory").isZero();
     }
 }

@@ -210,7 +210,7 @@ final class PeerChannel implements ConnectionHandler {
         reader.close();
         announcedCallers.drain(AnnouncedCaller::removeListener);
         flow.close();
-        queueMemory.account().close();
+        queueMemory.discard();
         pendingQueries.close();
         protocol.onChannelClosed(peerNode, loopState.loop());
     }

@@ -465,6 +465,7 @@ public final class RouterSession implements Session, FlowControlled {
         if (slowConsumerHandler != null && !output.isThrottledRemotely()) {
             slowConsumerHandler.reset();
             slowConsumerHandler = null;
+            queueMemory.trim();
         }
     }
 

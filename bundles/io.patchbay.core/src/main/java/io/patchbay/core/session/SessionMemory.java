@@ -6,6 +6,8 @@ import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.support.memory.PressureAction;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
@@ -46,7 +48,7 @@ public final class SessionMemory {
     private long held = -ALLOWANCE_BYTES;
 
     private long reserved;
-    private boolean isTrimScheduled;
+    private EventLoopExecutor.@Nullable Timer trimTimer;
     private boolean isConstrained;
     private boolean isClosed;
 
@@ -146,8 +148,15 @@ public final class SessionMemory {
         trim();
     }
 
+    /** Closes the account at once, because the queue has been discarded. */
+    public void discard() {
+        isClosed = true;
+        cancelTrim();
+        account.close();
+    }
+
     private long needed() {
-        return (isClosed ? 0 : held) + pendingBytes.getAsLong();
+        return (isClosed ? -ALLOWANCE_BYTES : held) + pendingBytes.getAsLong();
     }
 
     private static long roundUp(long bytes) {
@@ -157,7 +166,9 @@ public final class SessionMemory {
     private void onGrown(long more) {
         reserved += more;
         updateConstrained();
-        scheduleTrim();
+        if (!isClosed) {
+            scheduleTrim();
+        }
     }
 
     private void updateConstrained() {
@@ -166,18 +177,21 @@ public final class SessionMemory {
     }
 
     private void scheduleTrim() {
-        if (!isTrimScheduled) {
-            isTrimScheduled = true;
-            loop.schedule(this::onTrimTimer, TRIM_INTERVAL);
+        if (trimTimer == null) {
+            trimTimer = loop.schedule(this::trim, TRIM_INTERVAL);
         }
     }
 
-    private void onTrimTimer() {
-        isTrimScheduled = false;
-        trim();
+    private void cancelTrim() {
+        if (trimTimer != null) {
+            trimTimer.cancel();
+            trimTimer = null;
+        }
     }
 
-    private void trim() {
+    /** Returns all surplus to the account. */
+    void trim() {
+        cancelTrim();
         long needed = roundUp(Math.max(0, needed()));
         if (isClosed && needed == 0) {
             account.close();
