@@ -7,6 +7,7 @@ import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.SessionTerminator;
 import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.security.operation.SessionCloser;
+import io.patchbay.security.realm.TokenSessionCloser;
 
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -25,6 +26,7 @@ import java.util.Collection;
 public final class RouterServiceInjector implements RealmDirectory.Listener {
     private final AuthProcedureClient procedureClient;
     private final SessionCloser closer;
+    private final TokenSessionCloser tokenCloser;
     private final ListenerRegistration registration;
 
     @Activate
@@ -34,9 +36,11 @@ public final class RouterServiceInjector implements RealmDirectory.Listener {
             @Reference SessionTerminator terminator) {
         this.procedureClient = security.procedureClient();
         this.closer = security.sessionCloser();
+        this.tokenCloser = security.tokenSessionCloser();
         this.registration = security.watch(this);
         procedureClient.connect(localSessions);
         closer.setTerminator(terminator);
+        tokenCloser.setTerminator(terminator);
         closer.closeStaleSessions();
     }
 
@@ -56,5 +60,6 @@ public final class RouterServiceInjector implements RealmDirectory.Listener {
         registration.close();
         procedureClient.disconnect();
         closer.setTerminator(null);
+        tokenCloser.setTerminator(null);
     }
 }

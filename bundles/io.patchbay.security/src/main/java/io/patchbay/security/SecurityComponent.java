@@ -38,6 +38,7 @@ import io.patchbay.security.password.VerifiedPasswordCache;
 import io.patchbay.security.procedure.SecurityProcedures;
 import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.realm.StoredRealmSecurity;
+import io.patchbay.security.realm.TokenSessionCloser;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.security.ticket.TicketIssuer;
@@ -205,6 +206,12 @@ public final class SecurityComponent
     private final ScheduledExecutorService worker =
             Executors.newSingleThreadScheduledExecutor(
                     task -> Thread.ofPlatform().name("patchbay-security").daemon().unstarted(task));
+
+    /** Separate from the worker, which hashes passwords while it loads the realm file. */
+    private final ScheduledExecutorService tokenSweeper =
+            Executors.newSingleThreadScheduledExecutor(
+                    Thread.ofPlatform().name("patchbay-security-tokens").daemon().factory());
+
     private volatile SecuritySettings settings;
     private volatile LoginService loginService;
     private final RealmPasswordHasher passwordHasher =
@@ -215,6 +222,7 @@ public final class SecurityComponent
     private final RealmAutoCreateLimiter autoCreateLimiter;
     private final List<ManagementProcedure> procedures;
     private final SessionCloser sessionCloser;
+    private final TokenSessionCloser tokenSessionCloser;
     private final ListenerRegistration storeRegistration;
     private final AdminBootstrap adminBootstrap;
     private final TicketIssuer tickets;
@@ -265,8 +273,14 @@ public final class SecurityComponent
         this.sessionCloser = new SessionCloser(directory, repository);
         executor.addListener(sessionCloser);
         watcher.setCredentialsListener(sessionCloser::credentialsChanged);
+        this.tokenSessionCloser = new TokenSessionCloser(directory, repository, clock);
         this.storeRegistration = repository.listen(this::onCommit);
         this.adminBootstrap = new AdminBootstrap(new MasterRealmCreator(executor), System::getenv);
+        tokenSweeper.scheduleWithFixedDelay(
+                tokenSessionCloser::sweep,
+                0,
+                TokenSessionCloser.INTERVAL.toMillis(),
+                TimeUnit.MILLISECONDS);
         worker.scheduleWithFixedDelay(this::poll, 0, POLL_INTERVAL_S, TimeUnit.SECONDS);
         worker.scheduleWithFixedDelay(
                 signingKeys::generateMissing,
@@ -313,6 +327,7 @@ public final class SecurityComponent
     }
 
     private void onCommit(List<Change> changes) {
+        tokenSessionCloser.onCommit(changes);
         executor.remoteCredentialChanges(changes)
                 .forEach(user -> sessionCloser.credentialsChanged(user.realm(), user.name()));
     }
@@ -408,6 +423,7 @@ public final class SecurityComponent
     @Deactivate
     void deactivate() {
         worker.shutdown();
+        tokenSweeper.shutdown();
         storeRegistration.close();
         loginService.hashExecutor().close();
         tickets.close();
@@ -418,6 +434,10 @@ public final class SecurityComponent
     @Override
     public Optional<String> unmetCondition() {
         return watcher.unmetCondition().or(adminBootstrap::unmetCondition);
+    }
+
+    TokenSessionCloser tokenSessionCloser() {
+        return tokenSessionCloser;
     }
 
     SessionCloser sessionCloser() {
@@ -460,5 +480,6 @@ public final class SecurityComponent
     public void collect(Sink sink) {
         loginService.collect(sink);
         procedureClient.collect(sink);
+        tokenSessionCloser.collect(sink);
     }
 }

@@ -70,7 +70,7 @@ class TokensIT {
                 {"usernames": "all", "authmethod": "oauth2", "cidr": "127.0.0.0/8"}],
               "grants": [{"roles": ["app"], "permissions": ["wamp.call"],
                 "uri": "bondy.oauth2.token.", "match": "prefix"}]},
-             {"uri": "com.shop", "authmethods": ["ticket"], "sso_realm_uri": "com.sso",
+             {"uri": "com.shop", "authmethods": ["ticket"], "close_on_token_expiry": false, "sso_realm_uri": "com.sso",
               "users": [{"username": "jane", "sso_realm_uri": "com.sso"}],
               "sources": [{"usernames": "all", "authmethod": "ticket", "cidr": "127.0.0.0/8"}]}]
             """;
@@ -390,9 +390,10 @@ class TokensIT {
             assertRejected("com.api", "oauth2", "owner", phone);
             assertThat(error(app, "bondy.oauth2.token.refresh", second, Map.of()))
                     .isEqualTo("bondy.error.not_found");
-            join("com.api", "oauth2", "owner", tablet).close();
-
-            result(app, "bondy.oauth2.token.revoke_all", List.of("app", "owner"), Map.of());
+            try (Client session = join("com.api", "oauth2", "owner", tablet)) {
+                result(app, "bondy.oauth2.token.revoke_all", List.of("app", "owner"), Map.of());
+                assertKilled(session, "was revoked");
+            }
             assertRejected("com.api", "oauth2", "owner", tablet);
         }
     }
@@ -448,6 +449,26 @@ class TokensIT {
             String signature = ticket(joe, Map.of("device_id", "log")).split("\\.")[2];
 
             assertThat(router.log()).doesNotContain(signature);
+        }
+    }
+
+    private static void assertKilled(Client client, String message) throws IOException {
+        List<Object> goodbye = client.expect(Wamp.GOODBYE);
+        assertThat(goodbye.get(2)).isEqualTo("wamp.close.killed");
+        assertThat(goodbye.get(1).toString()).contains(message);
+    }
+
+    @Test
+    void expiryEndsSessionsUnlessRealmOptsOutAndRevocationAlwaysDoes() throws IOException {
+        try (Client jane = join("com.acme", "password", "jane", "correct horse")) {
+            String ticket = ticket(jane, Map.of("expiry_time_secs", 5, "device_id", "short"));
+            try (Client expiring = join("com.acme", "ticket", "jane", ticket);
+                    Client optedOut = join("com.shop", "ticket", "jane", ticket)) {
+                assertKilled(expiring, "has expired");
+
+                result(jane, "bondy.ticket.revoke_all", List.of("jane"), Map.of());
+                assertKilled(optedOut, "was revoked");
+            }
         }
     }
 }

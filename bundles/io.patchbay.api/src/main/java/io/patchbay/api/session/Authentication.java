@@ -18,15 +18,18 @@ import java.util.List;
  *     not a realm user
  * @param roleLimit the only roles that the presented credential permits, possibly none; null if it
  *     permits all groups of the user
- * @param expiresAt the latest expiry of a ticket issued by the session, in seconds since the epoch,
- *     or {@link #NO_EXPIRY}
+ * @param expiresAt the expiry of the presented ticket or token, in seconds since the epoch, or
+ *     {@link #NO_EXPIRY}. It limits the session and the tickets that the session issues
+ * @param token the stored record of the presented ticket or token; null if the realm did not issue
+ *     the credential, and in copies on other nodes
  */
 public record Authentication(
         Uri realm,
         String account,
         String credentials,
         @Nullable List<String> roleLimit,
-        long expiresAt) {
+        long expiresAt,
+        @Nullable TokenRecord token) {
     /** The value of {@code expiresAt} that sets no limit. Exact in every serializer. */
     public static final long NO_EXPIRY = 1L << 53;
 
@@ -34,9 +37,33 @@ public record Authentication(
         roleLimit = roleLimit == null ? null : List.copyOf(roleLimit);
     }
 
+    /** Creates the record of a login without a ticket or token of the realm. */
+    public Authentication(
+            Uri realm,
+            String account,
+            String credentials,
+            @Nullable List<String> roleLimit,
+            long expiresAt) {
+        this(realm, account, credentials, roleLimit, expiresAt, null);
+    }
+
     /**
-     * Returns a record with which an authentication method reports the expiry of a realm user's
-     * credential. The realm binds it to the account at admission.
+     * A reference to a stored ticket or OAuth 2 grant. Contains no usable credentials.
+     *
+     * @param map the store map
+     * @param key the key in that map
+     * @param id distinguishes the ticket or grant from a later one with the same key
+     */
+    public record TokenRecord(String map, String key, String id) {}
+
+    /** Returns a copy that refers to the given ticket or grant. */
+    public Authentication withToken(@Nullable TokenRecord presented) {
+        return new Authentication(realm, account, credentials, roleLimit, expiresAt, presented);
+    }
+
+    /**
+     * Returns a record with which an authentication method reports the expiry of a credential. The
+     * realm completes it at admission.
      *
      * @param expiresAt in seconds since the epoch
      */

@@ -11,7 +11,7 @@ import java.util.List;
  * The subject and roles of a verified JWT.
  *
  * @param roles the roles granted by the token; empty if the realm determines them
- * @param expiresAt the {@code exp} claim, in seconds since the epoch
+ * @param expiresAt the time at which the session ends, in seconds since the epoch
  */
 record JwtSubject(String authid, List<String> roles, long expiresAt) {
     /** Returns whether HELLO either has no authid or names this subject. */
@@ -22,9 +22,10 @@ record JwtSubject(String authid, List<String> roles, long expiresAt) {
     }
 
     Identity identity(Uri realm) {
-        return roles.isEmpty()
-                ? Identity.ofUser(authid, JwtAuth.NAME)
-                        .withAuthentication(Authentication.unbound(realm, expiresAt))
-                : Identity.ofExternal(authid, roles, JwtAuth.NAME, JwtAuth.NAME);
+        Identity identity =
+                roles.isEmpty()
+                        ? Identity.ofUser(authid, JwtAuth.NAME)
+                        : Identity.ofExternal(authid, roles, JwtAuth.NAME, JwtAuth.NAME);
+        return identity.withAuthentication(Authentication.unbound(realm, expiresAt));
     }
 }

@@ -17,6 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.text.ParseException;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -82,6 +83,11 @@ final class JwtSubjectResolver {
             return Optional.empty();
         }
         long expiresAt = claims.getExpirationTime().toInstant().getEpochSecond();
+        if (expiresAt <= Instant.now().getEpochSecond()) {
+            // The token was accepted because of the clock skew tolerance, so its session needs it
+            // too.
+            expiresAt += settings.clockSkewS();
+        }
         if (settings.rolesClaim().isEmpty()) {
             return Optional.of(new JwtSubject(authid, List.of(), expiresAt));
         }

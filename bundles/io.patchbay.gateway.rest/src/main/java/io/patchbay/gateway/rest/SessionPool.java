@@ -1,6 +1,7 @@
 package io.patchbay.gateway.rest;
 
 import io.patchbay.api.permission.SessionPermissions;
+import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.transport.ConnectionInfo;
@@ -34,9 +35,9 @@ import javax.crypto.Mac;
  * credentials, client address and event loop share a session for a limited time; the session runs
  * on that event loop.
  *
- * <p>A session closed by its realm, for example after its user changed, is not reused. A session
- * does not close when its ticket or token becomes invalid, so these credentials are verified again
- * after one second. Thread-safe.
+ * <p>A session is not reused once its realm has closed it, its permissions have changed or its
+ * token has expired. Tokens are also verified again after one second, because an issuer's keys or a
+ * dynamic authenticator's decision can change unnoticed. Thread-safe.
  */
 final class SessionPool implements AutoCloseable {
     private static final int MAX_SESSIONS = 10_000;
@@ -177,12 +178,19 @@ final class SessionPool implements AutoCloseable {
          */
         private volatile @Nullable SessionPermissions permissions;
 
+        /** The expiry of the session's ticket or token, in seconds since the epoch. */
+        private volatile long tokenExpiresAt = Authentication.NO_EXPIRY;
+
         PooledSession(String key, CompletionStage<LocalSession> session, long expiresAtNanos) {
             this.key = key;
             this.session =
                     session.thenApply(
                             joined -> {
                                 permissions = joined.permissions();
+                                Authentication verified = joined.identity().authentication();
+                                if (verified != null) {
+                                    tokenExpiresAt = verified.expiresAt();
+                                }
                                 return joined;
                             });
             this.expiresAtNanos = expiresAtNanos;
@@ -205,6 +213,7 @@ final class SessionPool implements AutoCloseable {
             var joined = session.toCompletableFuture();
             SessionPermissions atLogin = permissions;
             return clock.getAsLong() - expiresAtNanos < 0
+                    && System.currentTimeMillis() / 1000 < tokenExpiresAt
                     && (atLogin == null || atLogin.isCurrent())
                     && !joined.isCompletedExceptionally()
                     && (!joined.isDone() || isUnchanged(joined.join()));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.permission.SessionPermissions;
+import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
@@ -132,13 +133,31 @@ class SessionPoolTest {
     void openSessionIsNotReusedAfterItsUserChanges() {
         var isCurrent = new AtomicBoolean(true);
         SessionPermissions permissions = fake(SessionPermissions.class, method -> isCurrent.get());
-        joined.complete(
-                fake(LocalSession.class, Map.of("permissions", permissions, "isOpen", true)::get));
+        completeLogin(permissions, Authentication.NO_EXPIRY);
         SessionPool.PooledSession first = acquire("password");
         assertThat(acquire("password")).isSameAs(first);
 
         isCurrent.set(false);
 
         assertThat(acquire("password")).isNotSameAs(first);
+    }
+
+    private void completeLogin(SessionPermissions permissions, long expiresAt) {
+        Identity identity =
+                Identity.ofUser("joe", "ticket")
+                        .withAuthentication(
+                                Authentication.unbound(Uri.of("com.example"), expiresAt));
+        joined.complete(
+                fake(
+                        LocalSession.class,
+                        Map.of("permissions", permissions, "isOpen", true, "identity", identity)
+                                ::get));
+    }
+
+    @Test
+    void openSessionIsNotReusedAfterItsTokenExpires() {
+        completeLogin(fake(SessionPermissions.class, method -> true), 1);
+
+        assertThat(acquire("ticket")).isNotSameAs(acquire("ticket"));
     }
 }

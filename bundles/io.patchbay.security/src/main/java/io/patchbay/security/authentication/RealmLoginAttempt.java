@@ -210,7 +210,8 @@ final class RealmLoginAttempt implements LoginAttempt {
 
     @Override
     public boolean confirmJoin(Identity admitted) {
-        if (snapshot != null && snapshot.isRevokedFor(admitted)) {
+        if ((snapshot != null && snapshot.isRevokedFor(admitted))
+                || !security.watchToken(admitted)) {
             return false;
         }
         if (admitted.authprovider().equals(Identity.REALM_USER)) {

@@ -3,18 +3,15 @@ package io.patchbay.security.authentication;
 import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 
 /**
  * The subject of a token issued by a realm.
  *
  * @param roles the roles of a subject authenticated by another provider; empty for a realm user
- * @param authentication the facts that the token proves about a realm user; null for other subjects
+ * @param authentication the facts that the token proves
  */
-public record TokenSubject(
-        String authid, List<String> roles, @Nullable Authentication authentication) {
+public record TokenSubject(String authid, List<String> roles, Authentication authentication) {
     /** The {@code authprovider} of federated users. */
     private static final String PROVIDER = "federated";
 
@@ -23,8 +20,10 @@ public record TokenSubject(
     }
 
     Identity identity(String method) {
-        return roles.isEmpty()
-                ? Identity.ofUser(authid, method).withAuthentication(authentication)
-                : Identity.ofExternal(authid, roles, method, PROVIDER);
+        Identity identity =
+                roles.isEmpty()
+                        ? Identity.ofUser(authid, method)
+                        : Identity.ofExternal(authid, roles, method, PROVIDER);
+        return identity.withAuthentication(authentication);
     }
 }

@@ -2,6 +2,7 @@ package io.patchbay.security.dynamic;
 
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.realm.RealmSecurity;
+import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.WampException;
 import io.patchbay.security.cache.LruMap;
@@ -76,7 +77,19 @@ public final class DynamicAuthorizer {
             Uri uri,
             MatchPolicy match) {
         CacheKey {
-            identity = identity.withExtra(Dict.EMPTY); // not part of the key
+            // The extra details and the presented token are not part of the key.
+            Authentication verified = identity.authentication();
+            identity =
+                    identity.withExtra(Dict.EMPTY)
+                            .withAuthentication(
+                                    verified == null
+                                            ? null
+                                            : new Authentication(
+                                                    verified.realm(),
+                                                    verified.account(),
+                                                    verified.credentials(),
+                                                    verified.roleLimit(),
+                                                    Authentication.NO_EXPIRY));
         }
     }
 

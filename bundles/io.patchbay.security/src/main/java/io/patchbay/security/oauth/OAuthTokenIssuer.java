@@ -2,7 +2,6 @@ package io.patchbay.security.oauth;
 
 import io.patchbay.api.auth.AccessTokens;
 import io.patchbay.api.config.ConfigException;
-import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 import io.patchbay.security.authentication.TokenSubject;
 import io.patchbay.security.key.SigningKey;
@@ -152,7 +151,9 @@ public final class OAuthTokenIssuer implements AccessTokens {
         others.removeIf(other -> other.id().equals(added.id()));
         others.sort(Comparator.comparingLong(other -> -other.issuedAt()));
         for (int i = 0; i < others.size(); i++) {
-            if (i >= settings.maxGrantsPerUser() - 1 || others.get(i).expiresAt() <= now()) {
+            boolean isUnused =
+                    others.get(i).expiresAt() <= now() && !directory.keepsExpiredSessions(realm);
+            if (i >= settings.maxGrantsPerUser() - 1 || isUnused) {
                 transaction.remove(others.get(i).recordId(realm));
             }
         }
@@ -257,14 +258,22 @@ public final class OAuthTokenIssuer implements AccessTokens {
     public Optional<TokenSubject> verifyAccessToken(Uri realm, String token) {
         return verify(realm, token)
                 .filter(TokenClaims::isAccessToken)
-                .flatMap(claims -> findStored(repository, realm, claims))
-                .flatMap(stored -> verifyAccessToken(realm, stored));
+                .flatMap(
+                        claims ->
+                                findStored(repository, realm, claims)
+                                        .flatMap(
+                                                stored ->
+                                                        subject(
+                                                                realm,
+                                                                stored,
+                                                                claims.expiresAt())));
     }
 
-    private Optional<TokenSubject> verifyAccessToken(Uri realm, StoredOAuthGrant stored) {
+    private Optional<TokenSubject> subject(Uri realm, StoredOAuthGrant stored, long expiresAt) {
         List<String> roleLimit = stored.binding().roleLimit(realm);
         return account(realm, stored)
-                .map(account -> account.authentication(realm, roleLimit, Authentication.NO_EXPIRY))
+                .map(account -> account.authentication(realm, roleLimit, expiresAt))
+                .map(verified -> verified.withToken(stored.recordId(realm).token(stored.id())))
                 .map(verified -> TokenSubject.ofUser(stored.username(), verified));
     }
 

@@ -141,6 +141,11 @@ public final class EffectiveRealmPolicy {
         return settings.ssoRealmUri();
     }
 
+    /** Returns whether a session ends when its ticket or token expires. */
+    public boolean closesOnTokenExpiry() {
+        return !Boolean.FALSE.equals(settings.closeOnTokenExpiry());
+    }
+
     /** Returns the realm's dynamic authenticators and authorizer. */
     public DynamicAuthConfig dynamicAuth() {
         return state.realm().dynamicAuth();

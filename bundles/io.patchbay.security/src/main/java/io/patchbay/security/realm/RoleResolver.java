@@ -60,7 +60,12 @@ record RoleResolver(EffectiveRealmPolicy policy, Identity authenticated, Dict de
                 return noSuchRole(role);
             }
         }
-        var verified = new Authentication(realm, "", "", roles, Authentication.NO_EXPIRY);
+        Authentication claimed = authenticated.authentication();
+        var verified =
+                claimed == null
+                        ? new Authentication(realm, "", "", roles, Authentication.NO_EXPIRY)
+                        : new Authentication(
+                                realm, "", "", roles, claimed.expiresAt(), claimed.token());
         if (requested.isEmpty()) {
             return new JoinDecision.Admitted(authenticated.withAuthentication(verified));
         }

@@ -108,6 +108,17 @@ public final class StoredRealmDirectory implements RealmDirectory, AutoCloseable
         return realms.values();
     }
 
+    /**
+     * Returns whether sessions may outlive the tickets and tokens of the issuing realm. Expired
+     * records must then be kept, because removing one revokes it.
+     */
+    public boolean keepsExpiredSessions(Uri issuer) {
+        return realms().stream()
+                .anyMatch(
+                        realm ->
+                                realm.usesUsersOf(issuer) && !realm.policy().closesOnTokenExpiry());
+    }
+
     private synchronized void onCommit(List<Change> changes) {
         var changedRealms = new LinkedHashSet<Uri>();
         for (Change change : changes) {
@@ -184,7 +195,13 @@ public final class StoredRealmDirectory implements RealmDirectory, AutoCloseable
         StoredRealmSecurity existing = realms.get(state.realm().uri());
         if (existing == null) {
             StoredRealmSecurity created =
-                    new StoredRealmSecurity(state, prototype, repository, loginFactory, authorizer);
+                    new StoredRealmSecurity(
+                            state,
+                            prototype,
+                            repository,
+                            repository::isRevoked,
+                            loginFactory,
+                            authorizer);
             realms.put(created.uri(), created);
             listeners.forEach(listener -> listener.changed(created));
         } else {

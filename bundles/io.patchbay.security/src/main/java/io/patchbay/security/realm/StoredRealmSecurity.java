@@ -7,6 +7,7 @@ import io.patchbay.api.realm.LoginAttempt;
 import io.patchbay.api.realm.RealmRules;
 import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.api.session.Authentication;
+import io.patchbay.api.session.Authentication.TokenRecord;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
@@ -24,25 +25,30 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** The authentication and authorization of a realm, based on its stored records. Thread-safe. */
 public final class StoredRealmSecurity implements RealmSecurity {
     private final Uri uri;
     private final UserLookup users;
+    private final Predicate<TokenRecord> isRevoked;
     private final LoginAttemptFactory loginFactory;
     private final DynamicAuthorizer authorizer;
     private final UserChangeCounters epochs = new UserChangeCounters();
     private final UserChangeCounters revocationEpochs = new UserChangeCounters();
+    private final TokenSessionTracker tokenSessions = new TokenSessionTracker();
     private volatile EffectiveRealmPolicy currentPolicy;
 
     StoredRealmSecurity(
             RealmSnapshot state,
             @Nullable RealmSnapshot prototype,
             UserLookup users,
+            Predicate<TokenRecord> isRevoked,
             LoginAttemptFactory loginFactory,
             DynamicAuthorizer authorizer) {
         this.uri = state.realm().uri();
         this.users = users;
+        this.isRevoked = isRevoked;
         this.loginFactory = loginFactory;
         this.authorizer = authorizer;
         this.currentPolicy = new EffectiveRealmPolicy(state, prototype);
@@ -90,6 +96,24 @@ public final class StoredRealmSecurity implements RealmSecurity {
     @Override
     public RealmRules rules() {
         return currentPolicy.rules();
+    }
+
+    TokenSessionTracker tokenSessions() {
+        return tokenSessions;
+    }
+
+    /**
+     * Watches the ticket or token of a session that has joined.
+     *
+     * @return {@code false} if it was revoked during the login
+     */
+    public boolean watchToken(Identity admitted) {
+        Authentication verified = admitted.authentication();
+        if (verified == null) {
+            return true;
+        }
+        tokenSessions.track(verified);
+        return verified.token() == null || !isRevoked.test(verified.token());
     }
 
     public EffectiveRealmPolicy policy() {
@@ -240,12 +264,25 @@ public final class StoredRealmSecurity implements RealmSecurity {
         SessionPermissions granted =
                 identity.authprovider().equals(Identity.REALM_USER)
                         ? userSessionPermissions(policy, identity)
-                        : new GrantedPermissions(
-                                policy, externalPermissions(policy, identity), null, 0, 0, false);
+                        : externalSessionPermissions(policy, identity);
         Uri authorizerUri = policy.dynamicAuth().authorizer();
         return authorizerUri == null
                 ? granted
                 : new DynamicPermissions(granted, authorizer, authorizerUri, this, identity);
+    }
+
+    private SessionPermissions externalSessionPermissions(
+            EffectiveRealmPolicy policy, Identity identity) {
+        Authentication verified = identity.authentication();
+        boolean isRevocable = verified != null && verified.token() != null;
+        int stripe = UserChangeCounters.stripe(identity.authid());
+        return new GrantedPermissions(
+                policy,
+                externalPermissions(policy, identity),
+                isRevocable ? epochs : null,
+                stripe,
+                epochs.get(stripe),
+                false);
     }
 
     private static CompiledPermissions externalPermissions(
@@ -318,8 +355,8 @@ public final class StoredRealmSecurity implements RealmSecurity {
     /**
      * The permissions that follow from the realm's grants.
      *
-     * @param epochs detects changes to the user; {@code null} if the client is not a user of the
-     *     realm
+     * @param epochs detects changes to the user and revoked tokens; {@code null} if the client has
+     *     neither
      */
     private record GrantedPermissions(
             EffectiveRealmPolicy policy,

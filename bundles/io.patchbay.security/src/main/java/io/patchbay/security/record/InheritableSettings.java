@@ -15,12 +15,14 @@ import java.util.Map;
  * @param allowConnections whether clients may join
  * @param securityEnabled whether grants are enforced
  * @param ssoRealmUri the realm that stores the credentials of SSO users
+ * @param closeOnTokenExpiry whether a session ends when its ticket or token expires
  */
 public record InheritableSettings(
         @Nullable List<String> authmethods,
         @Nullable Boolean allowConnections,
         @Nullable Boolean securityEnabled,
-        @Nullable Uri ssoRealmUri) {
+        @Nullable Uri ssoRealmUri,
+        @Nullable Boolean closeOnTokenExpiry) {
     /** The default authentication methods of the master realm. */
     public static final List<String> MASTER_AUTHMETHODS =
             List.of("password", "wampcra", "wamp-scram", "cryptosign", "ticket");
@@ -29,10 +31,10 @@ public record InheritableSettings(
             List.of("anonymous", "password", "oauth2", "wampcra", "ticket");
 
     private static final InheritableSettings DEFAULTS =
-            new InheritableSettings(DEFAULT_AUTHMETHODS, true, true, null);
+            new InheritableSettings(DEFAULT_AUTHMETHODS, true, true, null, true);
 
     private static final InheritableSettings MASTER_DEFAULTS =
-            new InheritableSettings(MASTER_AUTHMETHODS, true, true, null);
+            new InheritableSettings(MASTER_AUTHMETHODS, true, true, null, true);
 
     /** Returns the default settings for a realm. */
     public static InheritableSettings defaults(Uri realm) {
@@ -45,7 +47,8 @@ public record InheritableSettings(
                 realm.has("authmethods") ? realm.get("authmethods").asStrings() : null,
                 optionalBoolean(realm.get("allow_connections")),
                 optionalBoolean(realm.get("security_enabled")),
-                RealmRecord.readOptionalUri(realm.get("sso_realm_uri")));
+                RealmRecord.readOptionalUri(realm.get("sso_realm_uri")),
+                optionalBoolean(realm.get("close_on_token_expiry")));
     }
 
     private static @Nullable Boolean optionalBoolean(ConfigReader reader) {
@@ -57,6 +60,7 @@ public record InheritableSettings(
         putIfSet(json, "allow_connections", allowConnections);
         putIfSet(json, "security_enabled", securityEnabled);
         putIfSet(json, "sso_realm_uri", ssoRealmUri == null ? null : ssoRealmUri.toString());
+        putIfSet(json, "close_on_token_expiry", closeOnTokenExpiry);
     }
 
     private static void putIfSet(Map<String, Object> json, String key, @Nullable Object value) {
@@ -71,6 +75,7 @@ public record InheritableSettings(
                 authmethods == null ? prototype.authmethods : authmethods,
                 allowConnections == null ? prototype.allowConnections : allowConnections,
                 securityEnabled == null ? prototype.securityEnabled : securityEnabled,
-                ssoRealmUri == null ? prototype.ssoRealmUri : ssoRealmUri);
+                ssoRealmUri == null ? prototype.ssoRealmUri : ssoRealmUri,
+                closeOnTokenExpiry == null ? prototype.closeOnTokenExpiry : closeOnTokenExpiry);
     }
 }

@@ -58,6 +58,7 @@ public record RealmRecord(
                     "allow_connections",
                     "authmethods",
                     "security_enabled",
+                    "close_on_token_expiry",
                     "password_opts",
                     "private_keys",
                     "encryption_keys",
@@ -173,7 +174,7 @@ public record RealmRecord(
 
     /** Returns a copy that accepts no connections. */
     public RealmRecord closed() {
-        return with(null, new InheritableSettings(List.of(), false, true, null), keys);
+        return with(null, new InheritableSettings(List.of(), false, true, null, true), keys);
     }
 
     public RealmRecord withKeys(Keys newKeys) {

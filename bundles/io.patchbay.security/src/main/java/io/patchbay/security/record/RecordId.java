@@ -1,5 +1,6 @@
 package io.patchbay.security.record;
 
+import io.patchbay.api.session.Authentication.TokenRecord;
 import io.patchbay.api.store.Change;
 import io.patchbay.wamp.Uri;
 
@@ -154,6 +155,20 @@ public record RecordId(String map, String key) {
 
     public static RecordId of(Change change) {
         return new RecordId(change.map(), change.key());
+    }
+
+    public static RecordId of(TokenRecord token) {
+        return new RecordId(token.map(), token.key());
+    }
+
+    /** Returns a reference to the ticket or OAuth 2 grant with the given ID in this record. */
+    public TokenRecord token(String id) {
+        return new TokenRecord(map, key, id);
+    }
+
+    /** Returns the user of a ticket or OAuth 2 grant. */
+    public String tokenHolder() {
+        return name().split(String.valueOf(SEPARATOR), 2)[0];
     }
 
     public Change put(byte[] value) {

@@ -2,6 +2,7 @@ package io.patchbay.security.record;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.session.Authentication.TokenRecord;
 import io.patchbay.wamp.Uri;
 
 import org.slf4j.LoggerFactory;
@@ -85,6 +86,13 @@ public interface RecordView extends UserLookup {
 
     default boolean contains(RecordId id) {
         return bytes(id).isPresent();
+    }
+
+    /** Returns whether the ticket or OAuth 2 grant has been removed or replaced. */
+    default boolean isRevoked(TokenRecord token) {
+        return find(RecordId.of(token), json -> json.get("id").asString())
+                .filter(token.id()::equals)
+                .isEmpty();
     }
 
     default Map<RecordId, SourceRecord> sources(Uri realm) {

@@ -8,6 +8,7 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.realm.JoinDecision;
 import io.patchbay.api.session.Authentication;
+import io.patchbay.api.session.Authentication.TokenRecord;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.store.Change;
 import io.patchbay.security.authentication.TokenSubject;
@@ -272,7 +273,9 @@ public final class TicketIssuer implements AutoCloseable {
         others.sort(Comparator.comparingLong(other -> -other.ticket().expiresAt()));
         for (int i = 0; i < others.size(); i++) {
             Ticket other = others.get(i).ticket();
-            if (i >= settings.maxPerUser() - 1 || other.expiresAt() <= now) {
+            boolean isUnused =
+                    other.expiresAt() <= now && !directory.keepsExpiredSessions(added.authrealm());
+            if (i >= settings.maxPerUser() - 1 || isUnused) {
                 transaction.remove(other.recordId());
             }
         }
@@ -318,9 +321,12 @@ public final class TicketIssuer implements AutoCloseable {
         if (stored.isEmpty() || !stored.get().ticket().equals(ticket)) {
             return Optional.empty();
         }
+        TokenRecord token = ticket.recordId().token(ticket.id());
         if (!ticket.roles().isEmpty()) {
+            Authentication verified =
+                    Authentication.unbound(realm, ticket.expiresAt()).withToken(token);
             return ticket.authrealm().equals(realm)
-                    ? Optional.of(new TokenSubject(ticket.authid(), ticket.roles(), null))
+                    ? Optional.of(new TokenSubject(ticket.authid(), ticket.roles(), verified))
                     : Optional.empty();
         }
         TokenAccountBinding binding = stored.get().binding();
@@ -334,7 +340,7 @@ public final class TicketIssuer implements AutoCloseable {
         Authentication verified =
                 account.authentication(
                         ticket.authrealm(), binding.roleLimit(realm), ticket.expiresAt());
-        return Optional.of(TokenSubject.ofUser(ticket.authid(), verified));
+        return Optional.of(TokenSubject.ofUser(ticket.authid(), verified.withToken(token)));
     }
 
     /** Checks the scope. Earlier versions stored SSO tickets for any method; those are rejected. */

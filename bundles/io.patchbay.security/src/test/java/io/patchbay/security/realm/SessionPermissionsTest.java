@@ -262,6 +262,7 @@ class SessionPermissionsTest {
                 state,
                 prototype,
                 users(client),
+                token -> false,
                 (security, authid, connection) -> null,
                 new DynamicAuthorizer(
                         new AuthProcedureClient(AuthProcedureClient.Limits.DEFAULT),
@@ -282,7 +283,7 @@ class SessionPermissionsTest {
                         false,
                         prototypeUri,
                         false,
-                        new InheritableSettings(null, null, isSecured, SSO),
+                        new InheritableSettings(null, null, isSecured, SSO, null),
                         rules(),
                         List.of(),
                         Map.of(),
