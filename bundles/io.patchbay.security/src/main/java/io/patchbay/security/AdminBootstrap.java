@@ -11,12 +11,14 @@ import io.patchbay.security.password.PasswordHashExecutor;
 import io.patchbay.security.password.PasswordOptions;
 import io.patchbay.security.password.PasswordRecord;
 import io.patchbay.support.crypto.RandomSecrets;
+import io.patchbay.support.io.PrivateFiles;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -27,8 +29,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * Creates the master realm and its administrator on the router's first start. The password comes
- * from the environment or a file; otherwise one is generated and logged once. Not thread-safe;
- * blocks on the store.
+ * from the environment or a file; otherwise one is generated and written to a file that only its
+ * owner can read. Not thread-safe; blocks on the store.
  */
 final class AdminBootstrap {
     /** The environment variable for the password of the administrator. */
@@ -46,15 +48,25 @@ final class AdminBootstrap {
                     PasswordOptions.CRA_ITERATIONS.min());
 
     private final MasterRealmCreator master;
+    private final Path generatedPasswordFile;
+
+    /** Reused by retries, because a failed commit may still take effect after a restart. */
+    private final String generatedPassword = RandomSecrets.base64Url(RANDOM_BYTES);
+
     private final UnaryOperator<@Nullable String> environment;
     private volatile Optional<String> notReadyReason;
 
     /**
+     * @param generatedPasswordFile receives the password if none is configured
      * @param environment returns the value of an environment variable, or {@code null} if it is
      *     unset
      */
-    AdminBootstrap(MasterRealmCreator master, UnaryOperator<@Nullable String> environment) {
+    AdminBootstrap(
+            MasterRealmCreator master,
+            Path generatedPasswordFile,
+            UnaryOperator<@Nullable String> environment) {
         this.master = master;
+        this.generatedPasswordFile = generatedPasswordFile;
         this.environment = environment;
         this.notReadyReason =
                 master.isCreated()
@@ -93,7 +105,10 @@ final class AdminBootstrap {
 
     private void createAdmin(Optional<String> configured, PasswordHashExecutor hashExecutor)
             throws BootstrapException {
-        String password = configured.orElseGet(() -> RandomSecrets.base64Url(RANDOM_BYTES));
+        String password = configured.orElse(generatedPassword);
+        if (configured.isEmpty()) {
+            writeGeneratedPassword(); // first, so that a crash cannot lose the password
+        }
         CompletionStage<Map<String, Object>> passwordHash =
                 configured.isPresent()
                         ? new RealmPasswordHasher(hashExecutor).hash(password, master.realm())
@@ -109,13 +124,40 @@ final class AdminBootstrap {
             }
             throw e;
         }
-        if (isNew && configured.isEmpty()) {
+        if (configured.isPresent()) {
+            return;
+        }
+        if (isNew) {
             LOG.warn(
-                    "Created administrator '{}' in realm {} with the password {} which"
-                            + " is shown only now; see docs/realms.md to change it",
+                    "Created administrator '{}' in realm {}; its generated password is in {}",
                     MasterRealmCreator.ADMINISTRATOR,
                     master.realm().uri(),
-                    password);
+                    generatedPasswordFile.toAbsolutePath().normalize());
+        } else {
+            deleteGeneratedPassword();
+        }
+    }
+
+    private void writeGeneratedPassword() throws BootstrapException {
+        try {
+            PrivateFiles.writeAtomically(
+                    generatedPasswordFile,
+                    (generatedPassword + "\n").getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new BootstrapException(
+                    generatedPasswordFile
+                            + " cannot be written ("
+                            + e.getClass().getSimpleName()
+                            + ")");
+        }
+    }
+
+    private void deleteGeneratedPassword() {
+        try {
+            Files.deleteIfExists(generatedPasswordFile);
+        } catch (IOException e) {
+            LOG.warn(
+                    "Cannot delete {}; the password in it is not in use", generatedPasswordFile, e);
         }
     }
 

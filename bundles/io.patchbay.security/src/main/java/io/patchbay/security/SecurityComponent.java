@@ -275,7 +275,11 @@ public final class SecurityComponent
         watcher.setCredentialsListener(sessionCloser::credentialsChanged);
         this.tokenSessionCloser = new TokenSessionCloser(directory, repository, clock);
         this.storeRegistration = repository.listen(this::onCommit);
-        this.adminBootstrap = new AdminBootstrap(new MasterRealmCreator(executor), System::getenv);
+        this.adminBootstrap =
+                new AdminBootstrap(
+                        new MasterRealmCreator(executor),
+                        baseDir.resolve("data/admin-password"),
+                        System::getenv);
         tokenSweeper.scheduleWithFixedDelay(
                 tokenSessionCloser::sweep,
                 0,

@@ -17,6 +17,7 @@ import io.patchbay.security.password.PasswordHashExecutor;
 import io.patchbay.security.password.PasswordRecord;
 import io.patchbay.security.realm.StoredRealmSecurity;
 import io.patchbay.security.record.RealmRecord;
+import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
@@ -25,20 +26,20 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 class AdminBootstrapTest {
     private static final String MASTER = "com.leapsight.bondy";
-    private static final Pattern LOGGED_PASSWORD =
-            Pattern.compile("with the password (\\S+) which");
 
     private final Logger logger = (Logger) LoggerFactory.getLogger(AdminBootstrap.class);
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
@@ -63,7 +64,12 @@ class AdminBootstrapTest {
     }
 
     private AdminBootstrap bootstrap(Map<String, String> environment) {
-        return new AdminBootstrap(new MasterRealmCreator(executor), environment::get);
+        return new AdminBootstrap(
+                new MasterRealmCreator(executor), passwordFile(), environment::get);
+    }
+
+    private Path passwordFile() {
+        return tempDir.resolve("data/admin-password");
     }
 
     private StoredRealmSecurity master() {
@@ -82,17 +88,19 @@ class AdminBootstrapTest {
     }
 
     @Test
-    void generatesAndLogsRandomPasswordByDefault() {
+    void writesGeneratedPasswordToOwnerOnlyFile() throws Exception {
         AdminBootstrap bootstrap = bootstrap(Map.of());
         assertThat(bootstrap.unmetCondition()).isPresent();
 
         bootstrap.runIfNeeded(Optional.empty(), hashExecutor);
 
         assertThat(bootstrap.unmetCondition()).isEmpty();
-        Matcher matcher = LOGGED_PASSWORD.matcher(logOutput());
-        assertThat(matcher.find()).isTrue();
-        assertThat(matcher.group(1)).hasSize(24);
-        assertThat(isAdminPassword(matcher.group(1))).isTrue();
+        String password = Files.readString(passwordFile()).strip();
+        assertThat(password).hasSize(24);
+        assertThat(Files.getPosixFilePermissions(passwordFile()))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        assertThat(logOutput()).contains(passwordFile().toString()).doesNotContain(password);
+        assertThat(isAdminPassword(password)).isTrue();
         assertThat(isAdminPassword("bondy-admin")).isFalse();
     }
 
@@ -105,6 +113,7 @@ class AdminBootstrapTest {
 
         assertThat(isAdminPassword("of the environment")).isTrue();
         assertThat(log.list).isEmpty();
+        assertThat(passwordFile()).doesNotExist();
     }
 
     @Test
@@ -195,6 +204,7 @@ class AdminBootstrapTest {
         bootstrap(Map.of()).runIfNeeded(Optional.empty(), hashExecutor);
 
         assertThat(log.list).isEmpty();
+        assertThat(passwordFile()).doesNotExist();
         assertThat(
                         fixture.repository()
                                 .findUser(Uri.of(MASTER), "admin")
@@ -219,5 +229,34 @@ class AdminBootstrapTest {
         assertThat(realms.get(RealmRecord.MASTER)).containsEntry("description", "of the file");
         assertThat(master().account("admin")).isPresent();
         assertThat(master().account("boss")).isEmpty();
+    }
+
+    @Test
+    void createsNoAdministratorUntilPasswordFileCanBeWritten() throws Exception {
+        Path obstacle = Files.createFile(tempDir.resolve("data"));
+        AdminBootstrap bootstrap = bootstrap(Map.of());
+
+        bootstrap.runIfNeeded(Optional.empty(), hashExecutor);
+        assertThat(bootstrap.unmetCondition().orElseThrow()).contains("cannot be written");
+        assertThat(fixture.directory().find(Uri.of(MASTER))).isEmpty();
+
+        Files.delete(obstacle);
+        bootstrap.runIfNeeded(Optional.empty(), hashExecutor);
+        assertThat(isAdminPassword(Files.readString(passwordFile()).strip())).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "127.0.0.2, true",
+        "::1, true",
+        "192.0.2.1, false",
+        "2001:db8::1, false",
+        "0.0.0.0, false"
+    })
+    void masterRealmAdmitsOnlyLoopbackClients(String address, boolean isAllowed) throws Exception {
+        bootstrap(Map.of()).runIfNeeded(Optional.empty(), hashExecutor);
+
+        var login = master().login("admin", TestClient.from(InetAddress.getByName(address)));
+        assertThat(login.allowsMethod("password")).isEqualTo(isAllowed);
     }
 }

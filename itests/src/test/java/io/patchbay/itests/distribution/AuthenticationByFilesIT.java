@@ -23,8 +23,6 @@ import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import javax.crypto.Mac;
@@ -141,12 +139,11 @@ class AuthenticationByFilesIT {
 
     @Test
     void adminLogsInWithGeneratedPassword() throws Exception {
-        Matcher logged =
-                Pattern.compile("the password (\\S+) which is shown only now")
-                        .matcher(router.log());
-        assertThat(logged.find()).isTrue();
+        Path file = router.base().resolve("data/admin-password");
+        String password = Files.readString(file).strip();
+        assertThat(router.log()).contains("data/admin-password").doesNotContain(password);
 
-        try (Client admin = sendPassword(MASTER, "admin", logged.group(1))) {
+        try (Client admin = sendPassword(MASTER, "admin", password)) {
             admin.expect(Wamp.WELCOME);
             admin.register("com.acme.any");
         }

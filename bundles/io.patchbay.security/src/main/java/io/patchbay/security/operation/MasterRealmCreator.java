@@ -91,8 +91,8 @@ public record MasterRealmCreator(OperationExecutor executor) {
     private static RealmDefinition initialDefinition(RecordView records) {
         var sources = new ArrayList<Map<String, Object>>();
         for (String method : InheritableSettings.MASTER_AUTHMETHODS) {
-            sources.add(Map.of("usernames", "all", "authmethod", method, "cidr", "0.0.0.0/0"));
-            sources.add(Map.of("usernames", "all", "authmethod", method, "cidr", "::/0"));
+            sources.add(Map.of("usernames", "all", "authmethod", method, "cidr", "127.0.0.0/8"));
+            sources.add(Map.of("usernames", "all", "authmethod", method, "cidr", "::1/128"));
         }
         var administrator = Map.of("username", ADMINISTRATOR, "groups", List.of(ADMIN_GROUP));
         var grant = Map.of("roles", "group/" + ADMIN_GROUP, "permissions", PERMISSIONS, "uri", "*");
