@@ -4,13 +4,17 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.util.NetUtil;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.net.TrustedProxies;
+import io.patchbay.support.log.LogThrottle;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -40,6 +44,25 @@ public record ForwardedHeaders(TrustedProxies proxies, boolean useRfc7239) {
                     "x-forwarded-proto",
                     "x-real-ip");
 
+    /** Headers that reveal a proxy, in addition to {@link #HEADERS}. */
+    private static final List<String> OTHER_PROXY_HEADERS =
+            List.of(
+                    "via",
+                    "x-forwarded-server",
+                    "x-client-ip",
+                    "true-client-ip",
+                    "cf-connecting-ip");
+
+    private static final List<String> CLIENT_HEADERS =
+            List.of("forwarded", "x-forwarded-for", "x-real-ip");
+
+    /** The address of a client that a local proxy hides. It is in no range but 0.0.0.0/0. */
+    private static final InetSocketAddress UNKNOWN_CLIENT =
+            new InetSocketAddress(NetUtil.createInetAddressFromIpAddressString("0.0.0.0"), 0);
+
+    private static final Logger LOG = LoggerFactory.getLogger(ForwardedHeaders.class);
+    private static final LogThrottle WARNINGS = new LogThrottle(1, 10);
+
     /** The source address, scheme and requested host of one hop; each is empty if unspecified. */
     private record Hop(String from, String scheme, String host) {}
 
@@ -57,23 +80,74 @@ public record ForwardedHeaders(TrustedProxies proxies, boolean useRfc7239) {
         return HEADERS.contains(name) && !(isTrusted && isConfigured);
     }
 
+    /** Resolves an untrusted peer, which does not count as local if it forwarded the request. */
+    static Client resolveUntrusted(
+            ConnectionInfo peer, UriAuthority authority, HttpHeaders headers) {
+        if (!isLocal(peer.remote())
+                || !(containsAny(headers, HEADERS) || containsAny(headers, OTHER_PROXY_HEADERS))) {
+            return new Client(peer, authority);
+        }
+        var client =
+                new ConnectionInfo(
+                        peer.transport(),
+                        peer.listener(),
+                        unknownClient(peer),
+                        peer.secure(),
+                        List.of());
+        return new Client(client, authority);
+    }
+
+    private static boolean containsAny(HttpHeaders headers, Collection<String> names) {
+        for (String name : names) {
+            if (headers.contains(name)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isLocal(SocketAddress address) {
+        return !(address instanceof InetSocketAddress inet)
+                || inet.getAddress() == null
+                || inet.getAddress().isLoopbackAddress();
+    }
+
+    private static SocketAddress unknownClient(ConnectionInfo proxy) {
+        if (WARNINGS.tryAcquire(proxy.listener(), System.nanoTime())) {
+            LOG.warn(
+                    "Listener {} cannot identify the client of a request forwarded by {}; treating it as remote client 0.0.0.0. Check proxy.trusted and proxy.headers",
+                    proxy.listener(),
+                    proxy.remote());
+        }
+        return UNKNOWN_CLIENT;
+    }
+
     /** Resolves the client behind a trusted proxy by walking back to the first untrusted hop. */
     Client resolveClient(ConnectionInfo proxy, UriAuthority authority, HttpHeaders headers) {
         List<Hop> hops = useRfc7239 ? parseForwarded(headers) : parseXForwarded(headers);
         InetSocketAddress address = null;
-        Hop first = null;
+        Hop first = new Hop("", "", "");
+        int resolvedHops = 0;
         for (Hop hop : hops.reversed()) {
             first = hop;
             InetSocketAddress next = address(hop.from);
-            address = next == null ? address : next;
-            if (next == null || !proxies.contains(next)) {
+            if (next == null) {
+                break;
+            }
+            address = next;
+            resolvedHops++;
+            if (!proxies.contains(next)) {
                 break;
             }
         }
-        if (first == null) {
+        SocketAddress remote = address == null ? proxy.remote() : address;
+        boolean isClientHidden =
+                address == null ? containsAny(headers, CLIENT_HEADERS) : resolvedHops < hops.size();
+        if (isClientHidden && isLocal(remote)) {
+            remote = unknownClient(proxy);
+        } else if (hops.isEmpty()) {
             return new Client(proxy, authority);
         }
-        SocketAddress remote = address == null ? proxy.remote() : address;
         boolean secure =
                 first.scheme.isEmpty() ? proxy.secure() : first.scheme.equalsIgnoreCase("https");
         // Certificates are dropped because they identify the proxy.

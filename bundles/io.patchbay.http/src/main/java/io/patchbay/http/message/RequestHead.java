@@ -137,10 +137,12 @@ public record RequestHead(
             HttpExchange exchange) {
         RequestTarget parsedTarget = target.orElseThrow();
         boolean isProxied = forwardedHeaders.isTrusted(peer);
-        var client = new ForwardedHeaders.Client(peer, authority.orElseThrow());
-        if (isProxied) {
-            client = forwardedHeaders.resolveClient(peer, client.authority(), head.headers());
-        }
+        ForwardedHeaders.Client client =
+                isProxied
+                        ? forwardedHeaders.resolveClient(
+                                peer, authority.orElseThrow(), head.headers())
+                        : ForwardedHeaders.resolveUntrusted(
+                                peer, authority.orElseThrow(), head.headers());
         return new io.patchbay.api.http.HttpRequest(
                 method,
                 uri(client, parsedTarget),

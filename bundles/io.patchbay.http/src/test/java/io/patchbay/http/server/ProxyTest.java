@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -66,7 +67,10 @@ class ProxyTest {
                 "x-forwarded-proto: https | 127.0.0.1 | https://inner:1/x",
                 "x-forwarded-host: api.example.com | 127.0.0.1 | http://api.example.com/x",
                 "x-forwarded-host: a/b | 127.0.0.1 | http://inner:1/x",
-                "forwarded: for=6.6.6.6 | 127.0.0.1 | http://inner:1/x",
+                "forwarded: for=6.6.6.6 | 0.0.0.0 | http://inner:1/x",
+                "x-forwarded-for: unknown | 0.0.0.0 | http://inner:1/x",
+                "x-forwarded-for: 1.2.3.4, 127.0.0.2 | 0.0.0.0 | http://inner:1/x",
+                "x-forwarded-for: 127.0.0.2 | 127.0.0.2 | http://inner:1/x",
             })
     void usesXForwardedHeadersFromTrustedProxy(String header, String client, String target)
             throws IOException {
@@ -119,8 +123,24 @@ class ProxyTest {
         HttpRequest request =
                 send("", "x-forwarded-for: 1.2.3.4\r\nforwarded: for=1.2.3.4\r\nx-real-ip: 1\r\n");
 
-        assertThat(address(request)).isEqualTo("127.0.0.1");
+        assertThat(address(request)).isEqualTo("0.0.0.0");
         assertThat(request.headers()).containsOnlyKeys("host", "connection");
+    }
+
+    @Test
+    void requestForwardedByUntrustedLocalProxyIsNotLoopback() throws IOException {
+        configure();
+
+        assertThat(address(send("", ""))).isEqualTo("127.0.0.1");
+        for (String header :
+                List.of(
+                        "X-Forwarded-For: 127.0.0.1",
+                        "X-Forwarded-Proto: https",
+                        "Forwarded: for=1.2.3.4",
+                        "X-Real-IP: 1.2.3.4",
+                        "Via: 1.1 proxy")) {
+            assertThat(address(send("", header + "\r\n"))).as(header).isEqualTo("0.0.0.0");
+        }
     }
 
     @Test
