@@ -98,7 +98,7 @@ public final class ScriptedRealmSecurity implements RealmSecurity, LoginAttempt 
     }
 
     @Override
-    public Optional<JoinDecision.Rejected> rejection() {
+    public Optional<JoinDecision.Rejected> rejection(String method) {
         return Optional.ofNullable(rejection);
     }
 
@@ -128,7 +128,7 @@ public final class ScriptedRealmSecurity implements RealmSecurity, LoginAttempt 
     }
 
     @Override
-    public void recordFailure() {
+    public void recordFailure(String method) {
         failures++;
     }
 }

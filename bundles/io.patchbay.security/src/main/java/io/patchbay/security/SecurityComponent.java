@@ -149,7 +149,8 @@ public final class SecurityComponent
         int login_failures_per_address_max() default 20;
 
         @AttributeDefinition(
-                description = "Failed logins per authid before throttling; 0 disables the limit")
+                description =
+                        "Failed logins per authid and address before throttling; 0 for no limit")
         int login_failures_per_authid_max() default 5;
 
         @AttributeDefinition(description = "Maximum login throttling delay, in seconds")

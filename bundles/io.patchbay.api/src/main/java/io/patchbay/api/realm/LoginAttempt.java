@@ -18,10 +18,10 @@ import java.util.concurrent.CompletionStage;
 @ProviderType
 public interface LoginAttempt {
     /**
-     * Returns a rejection that applies regardless of the authentication method, or empty if
-     * authentication may proceed.
+     * Returns why the client must not use the selected method now, or empty if authentication may
+     * proceed. Called before each step of the method.
      */
-    Optional<JoinDecision.Rejected> rejection();
+    Optional<JoinDecision.Rejected> rejection(String method);
 
     /** Returns whether the client may use the given authentication method. */
     boolean allowsMethod(String method);
@@ -57,6 +57,6 @@ public interface LoginAttempt {
      */
     boolean confirmJoin(Identity admitted);
 
-    /** Records an authentication failure against the claimed user and the client address. */
-    void recordFailure();
+    /** Records that the client failed to authenticate with the method. */
+    void recordFailure(String method);
 }

@@ -165,9 +165,6 @@ public final class Handshake {
         LoginAttempt attempt = current.login(details.string("authid"), client.info());
         realm = found;
         login = attempt;
-        if (abortIfRejected()) {
-            return;
-        }
         Optional<NamedMethod> chosen = selectMethod(attempt);
         if (chosen.isEmpty()) {
             client.abort(
@@ -207,6 +204,9 @@ public final class Handshake {
 
     private void startAuthentication(NamedMethod chosen, LoginAttempt attempt) {
         method = chosen.name();
+        if (abortIfRejected()) {
+            return;
+        }
         runAsyncStep(
                 () -> attempt.principal(method, id, hello.details()),
                 principal -> startAuthentication(chosen, principal));
@@ -247,7 +247,7 @@ public final class Handshake {
      * triggered throttling.
      */
     private boolean abortIfRejected() {
-        Optional<Rejected> rejection = Objects.requireNonNull(login).rejection();
+        Optional<Rejected> rejection = Objects.requireNonNull(login).rejection(method);
         rejection.ifPresent(this::reject);
         return rejection.isPresent();
     }
@@ -305,7 +305,7 @@ public final class Handshake {
                 client.challenge(new Message.Challenge(method, challenge.extra()));
             }
             case AuthOutcome.Rejected rejected -> {
-                Objects.requireNonNull(login).recordFailure();
+                Objects.requireNonNull(login).recordFailure(method);
                 reject(JoinDecision.AUTHENTICATION_FAILED);
             }
         }

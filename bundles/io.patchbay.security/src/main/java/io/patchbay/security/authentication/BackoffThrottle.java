@@ -47,8 +47,8 @@ final class BackoffThrottle {
     }
 
     /** Returns the throttle key for an authid, whether or not the user exists. */
-    static String key(String realm, String authid) {
-        String key = realm + '\0' + authid.toLowerCase(Locale.ROOT);
+    static String key(String origin, String authid) {
+        String key = origin + '\0' + authid.toLowerCase(Locale.ROOT);
         return key.length() <= MAX_KEY_LENGTH ? key : key.substring(0, MAX_KEY_LENGTH);
     }
 

@@ -28,8 +28,8 @@ public final class LoginService implements LoginAttemptFactory {
     final BackoffThrottle authidThrottle;
 
     /**
-     * Address and authid pairs whose last login succeeded. They are exempt from the authid
-     * throttle, so that failures from other addresses cannot lock a user out.
+     * The origin and authid pairs whose last login succeeded. They are exempt from the address
+     * throttle, so that other clients behind the same address do not delay them.
      */
     final Set<String> successfulLogins;
 
@@ -39,7 +39,8 @@ public final class LoginService implements LoginAttemptFactory {
      * The login throttling limits.
      *
      * @param maxFailuresPerAddress failures before an address is throttled; 0 for no limit
-     * @param maxFailuresPerAuthid failures before an authid is throttled; 0 for no limit
+     * @param maxFailuresPerAuthid failures before an authid is throttled at one address; 0 for no
+     *     limit
      * @param maxDelayS the maximum delay, in seconds
      * @param maxEntries the maximum number of tracked addresses, and of tracked authids
      */

@@ -30,6 +30,9 @@ final class RealmLoginAttempt implements LoginAttempt {
             new JoinDecision.Rejected(
                     WampError.AUTHENTICATION_FAILED, "too many attempts failed, try again later");
 
+    /** The methods that verify a signed token, which cannot be guessed. */
+    private static final Set<String> TOKEN_METHODS = Set.of("ticket", "cookie", "oauth2", "jwt");
+
     private final LoginService service;
     private final StoredRealmSecurity security;
     private final EffectiveRealmPolicy policy;
@@ -82,38 +85,46 @@ final class RealmLoginAttempt implements LoginAttempt {
         return new UnknownUserPrincipal(service.hashExecutor(), name, dummy, tokenAuthenticator);
     }
 
-    /**
-     * Applies login throttling. Clients without an authid are exempt, as they are not guessing a
-     * user's credentials.
-     */
+    /** Applies login throttling. Only failures from the client's own origin can delay it. */
     @Override
-    public Optional<JoinDecision.Rejected> rejection() {
-        if (authid == null) {
+    public Optional<JoinDecision.Rejected> rejection(String method) {
+        if (authid == null || !isGuessable(method)) {
             return Optional.empty();
         }
-        if (addressKey().filter(service.addressThrottle::isThrottled).isPresent()) {
+        if (addressKey().filter(service.addressThrottle::isThrottled).isPresent()
+                && !service.successfulLogins.contains(authidKey(authid))) {
             service.counters.throttledByAddress.increment();
             return Optional.of(THROTTLED);
         }
-        if (service.authidThrottle.isThrottled(authidKey(authid))
-                && !service.successfulLogins.contains(addressAuthidKey(authid))) {
+        if (service.authidThrottle.isThrottled(authidKey(authid))) {
             service.counters.throttledByAuthid.increment();
             return Optional.of(THROTTLED);
         }
         return Optional.empty();
     }
 
+    private boolean isGuessable(String method) {
+        return !TOKEN_METHODS.contains(method) || authenticator(method).isPresent();
+    }
+
+    /**
+     * Returns the key of the realm, listener and client address. The listener is included so that
+     * the clients of a local proxy cannot block the admin listener.
+     */
+    private String originKey() {
+        return security.uri()
+                + " "
+                + connection.listener()
+                + ' '
+                + connection.address().map(BackoffThrottle::key).orElse("");
+    }
+
     private Optional<String> addressKey() {
-        return connection.address().map(BackoffThrottle::key);
+        return connection.address().map(address -> originKey());
     }
 
     private String authidKey(String name) {
-        return BackoffThrottle.key(security.uri().toString(), name);
-    }
-
-    /** Returns the key for the combination of the client's address and an authid. */
-    private String addressAuthidKey(String name) {
-        return addressKey().orElse("") + ' ' + authidKey(name);
+        return BackoffThrottle.key(originKey(), name);
     }
 
     /**
@@ -171,13 +182,13 @@ final class RealmLoginAttempt implements LoginAttempt {
         if (decision instanceof JoinDecision.Admitted admitted) {
             Identity identity = admitted.identity();
             if (isSourceAllowed(identity)) {
-                recordSuccess(identity.authid());
+                recordSuccess(identity);
                 return decision;
             }
             decision = JoinDecision.AUTHENTICATION_FAILED;
         }
         if (decision.equals(JoinDecision.AUTHENTICATION_FAILED)) {
-            recordFailure();
+            recordFailure(authenticated.authmethod());
         }
         return decision;
     }
@@ -220,11 +231,11 @@ final class RealmLoginAttempt implements LoginAttempt {
         return true;
     }
 
-    private void recordSuccess(String username) {
-        service.authidThrottle.reset(authidKey(username));
-        if (authid != null) {
+    private void recordSuccess(Identity identity) {
+        if (authid != null && isGuessable(identity.authmethod())) {
+            service.authidThrottle.reset(authidKey(identity.authid()));
             service.authidThrottle.reset(authidKey(authid));
-            service.successfulLogins.add(addressAuthidKey(authid));
+            service.successfulLogins.add(authidKey(authid));
         }
     }
 
@@ -243,12 +254,15 @@ final class RealmLoginAttempt implements LoginAttempt {
     }
 
     @Override
-    public void recordFailure() {
+    public void recordFailure(String method) {
         service.counters.failed.increment();
+        if (!isGuessable(method)) {
+            return;
+        }
         addressKey().ifPresent(service.addressThrottle::recordFailure);
         if (authid != null) {
             service.authidThrottle.recordFailure(authidKey(authid));
-            service.successfulLogins.remove(addressAuthidKey(authid));
+            service.successfulLogins.remove(authidKey(authid));
         }
     }
 }

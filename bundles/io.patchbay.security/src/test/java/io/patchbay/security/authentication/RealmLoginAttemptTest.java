@@ -8,6 +8,7 @@ import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.realm.JoinDecision;
 import io.patchbay.api.realm.LoginAttempt;
 import io.patchbay.api.session.Identity;
+import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.LoginFixture;
 import io.patchbay.security.RealmFixture;
 import io.patchbay.testkit.TestClient;
@@ -22,6 +23,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -218,18 +220,18 @@ class RealmLoginAttemptTest {
     void throttlesOnlyTheAuthidWithRepeatedFailures() {
         for (String authid : new String[] {"joe", "nobody"}) {
             for (int i = 0; i < 3; i++) {
-                assertThat(login(authid).rejection()).isEmpty();
-                login(authid).recordFailure();
+                assertThat(login(authid).rejection("password")).isEmpty();
+                login(authid).recordFailure("password");
             }
 
-            assertThat(login(authid).rejection())
+            assertThat(login(authid).rejection("password"))
                     .hasValueSatisfying(RealmLoginAttemptTest::assertThrottled);
-            assertThat(login(authid.toUpperCase(Locale.ROOT)).rejection()).isPresent();
+            assertThat(login(authid.toUpperCase(Locale.ROOT)).rejection("password")).isPresent();
             loginFixture.advance(Duration.ofSeconds(1));
-            assertThat(login(authid).rejection()).isEmpty();
+            assertThat(login(authid).rejection("password")).isEmpty();
         }
-        assertThat(login("kim").rejection()).isEmpty();
-        assertThat(login("com.scram", "joe", LOOPBACK).rejection()).isEmpty();
+        assertThat(login("kim").rejection("password")).isEmpty();
+        assertThat(login("com.scram", "joe", LOOPBACK).rejection("password")).isEmpty();
         assertThat(metrics())
                 .containsEntry("patchbay_logins_failed_total[]", 6.0)
                 .containsEntry("patchbay_logins_throttled_total[scope, authid]", 4.0);
@@ -243,27 +245,27 @@ class RealmLoginAttemptTest {
     @Test
     void throttlesAddressWithRepeatedFailures() {
         for (int i = 0; i < 10; i++) {
-            login("user" + i).recordFailure();
+            login("user" + i).recordFailure("password");
         }
 
-        assertThat(login("joe").rejection()).isPresent();
-        assertThat(login("com.scram", "joe", LOOPBACK).rejection()).isPresent();
-        assertThat(login("com.realm", "joe", REMOTE_ADDRESS).rejection()).isEmpty();
-        assertThat(login(null).rejection()).isEmpty();
-        assertThat(metrics()).containsEntry("patchbay_logins_throttled_total[scope, address]", 2.0);
+        assertThat(login("joe").rejection("password")).isPresent();
+        assertThat(login("com.scram", "joe", LOOPBACK).rejection("password")).isEmpty();
+        assertThat(login("com.realm", "joe", REMOTE_ADDRESS).rejection("password")).isEmpty();
+        assertThat(login(null).rejection("password")).isEmpty();
+        assertThat(metrics()).containsEntry("patchbay_logins_throttled_total[scope, address]", 1.0);
     }
 
     @Test
     void resetsFailureCountAfterSuccessfulLogin() {
-        login("joe").recordFailure();
-        login("joe").recordFailure();
+        login("joe").recordFailure("password");
+        login("joe").recordFailure("password");
 
         assertThat(authorizeJoin(login("joe"), "joe", "password"))
                 .isInstanceOf(JoinDecision.Admitted.class);
 
-        login("joe").recordFailure();
-        login("joe").recordFailure();
-        assertThat(login("joe").rejection()).isEmpty();
+        login("joe").recordFailure("password");
+        login("joe").recordFailure("password");
+        assertThat(login("joe").rejection("password")).isEmpty();
     }
 
     @Test
@@ -303,18 +305,48 @@ class RealmLoginAttemptTest {
     }
 
     @Test
-    void failuresFromOtherAddressesDoNotLockOutKnownAddress() {
-        assertThat(authorizeJoin(login("joe"), "joe", "password"))
-                .isInstanceOf(JoinDecision.Admitted.class);
+    void failuresDoNotLockOutOtherAddressesOrListeners() {
+        for (int i = 0; i < 10; i++) {
+            login("joe").recordFailure("password");
+        }
+        ConnectionInfo local = TestClient.local();
+        var otherListener =
+                new ConnectionInfo(local.transport(), "admin", local.remote(), false, List.of());
 
-        for (int i = 0; i < 3; i++) {
-            login("com.realm", "joe", "198.51.100.7").recordFailure();
+        assertThat(login("joe").rejection("password")).isPresent();
+        assertThat(login("com.realm", "joe", REMOTE_ADDRESS).rejection("password")).isEmpty();
+        assertThat(
+                        realmFixture
+                                .security("com.realm")
+                                .login("joe", otherListener)
+                                .rejection("password"))
+                .isEmpty();
+    }
+
+    @Test
+    void knownUserIsExemptFromAddressThrottleUntilItFails() {
+        authorizeJoin(login("joe"), "joe", "password");
+        for (int i = 0; i < 10; i++) {
+            login("user" + i).recordFailure("password");
         }
 
-        assertThat(login("joe").rejection()).isEmpty();
-        assertThat(login("com.realm", "joe", "198.51.100.8").rejection()).isPresent();
-        login("joe").recordFailure();
-        assertThat(login("joe").rejection()).isPresent();
+        assertThat(login("joe").rejection("password")).isEmpty();
+        login("joe").recordFailure("password");
+        assertThat(login("joe").rejection("password")).isPresent();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ticket", "cookie", "oauth2", "jwt"})
+    void signedTokensNeitherCauseNorSufferThrottling(String method) {
+        for (int i = 0; i < 10; i++) {
+            login("joe").recordFailure(method);
+        }
+        assertThat(login("joe").rejection("password")).isEmpty();
+
+        for (int i = 0; i < 10; i++) {
+            login("joe").recordFailure("password");
+        }
+        assertThat(login("joe").rejection(method)).isEmpty();
     }
 
     @Test
