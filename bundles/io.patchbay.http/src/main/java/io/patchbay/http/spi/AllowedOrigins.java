@@ -1,6 +1,10 @@
 package io.patchbay.http.spi;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.support.log.LogThrottle;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.List;
 import java.util.function.Predicate;
@@ -19,6 +23,10 @@ public final class AllowedOrigins {
                     Pattern.CASE_INSENSITIVE);
     private static final Pattern PATTERN_SYNTAX =
             Pattern.compile("null|[a-z*][a-z0-9+.*-]*://[^/@\\s]+", Pattern.CASE_INSENSITIVE);
+
+    private static final int MAX_LOGGED_LENGTH = 200;
+    private static final Logger LOG = LoggerFactory.getLogger(AllowedOrigins.class);
+    private static final LogThrottle WARNINGS = new LogThrottle(1, 5);
 
     private final List<String> patterns;
     private final Predicate<String> rule;
@@ -49,9 +57,22 @@ public final class AllowedOrigins {
         return new AllowedOrigins(patterns);
     }
 
-    /** Returns whether the {@code Origin} header value matches an entry, ignoring case. */
+    /**
+     * Returns whether the {@code Origin} header value matches an entry, ignoring case. Logs a
+     * limited number of refusals.
+     */
     public boolean allows(String origin) {
-        return rule.test(origin);
+        boolean isAllowed = rule.test(origin);
+        if (!isAllowed) {
+            String logged = origin.substring(0, Math.min(origin.length(), MAX_LOGGED_LENGTH));
+            if (WARNINGS.tryAcquire(logged, System.nanoTime())) {
+                LOG.warn(
+                        "Origin {} is not in the transport's setting origins = {}; refusing the request",
+                        logged,
+                        patterns);
+            }
+        }
+        return isAllowed;
     }
 
     private static Predicate<String> rule(String pattern) {
