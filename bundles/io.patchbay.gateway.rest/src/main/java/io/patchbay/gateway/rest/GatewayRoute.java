@@ -7,6 +7,7 @@ import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.http.RequestHandling;
 import io.patchbay.gateway.rest.route.ApiRouteTable;
+import io.patchbay.gateway.rest.route.PathEndpoint;
 import io.patchbay.wamp.WampError;
 
 import java.util.concurrent.CompletableFuture;
@@ -27,9 +28,15 @@ record GatewayRoute(Supplier<ApiRouteTable> routeTable) implements HttpRoute {
     @Override
     public RequestHandling handling(HttpRequest head) {
         try {
-            var match = routeTable.get().find(head.target().host(), head.target().path());
+            ApiRouteTable table = routeTable.get();
+            String host = head.target().host();
+            String path = head.target().path();
+            var match = table.find(host, path);
             if (match.isPresent()) {
-                return match.get().endpoint().accept(head, match.get().bindings());
+                PathEndpoint endpoint = match.get().endpoint();
+                return endpoint.isForwarding() && table.isAmbiguous(host, path, endpoint)
+                        ? reject(invalidData(400, "the request path is ambiguous"))
+                        : endpoint.accept(head, match.get().bindings());
             }
         } catch (IllegalArgumentException e) {
             return reject(invalidData(400, "invalid percent-encoding in request path"));

@@ -8,6 +8,7 @@ import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.RequestHandling;
+import io.patchbay.gateway.rest.action.ForwardAction;
 import io.patchbay.gateway.rest.route.PathEndpoint;
 import io.patchbay.gateway.rest.spec.ApiOperation;
 import io.patchbay.gateway.rest.spec.ApiResource;
@@ -31,6 +32,7 @@ final class ResourceEndpoint implements PathEndpoint {
     private final GatewayExchange.Services services;
     private final String api;
     private final String allowedMethods;
+    private final boolean isForwarding;
 
     ResourceEndpoint(ApiResource resource, GatewayExchange.Services services) {
         this.resource = resource;
@@ -39,6 +41,15 @@ final class ResourceEndpoint implements PathEndpoint {
         var all = new TreeSet<>(resource.operations().keySet());
         all.add("OPTIONS");
         this.allowedMethods = String.join(",", all);
+        this.isForwarding =
+                resource.operations().values().stream()
+                        .flatMap(operation -> operation.action().stream())
+                        .anyMatch(action -> action.type() instanceof ForwardAction);
+    }
+
+    @Override
+    public boolean isForwarding() {
+        return isForwarding;
     }
 
     @Override

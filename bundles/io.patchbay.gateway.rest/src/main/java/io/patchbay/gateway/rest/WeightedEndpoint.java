@@ -50,4 +50,9 @@ final class WeightedEndpoint implements PathEndpoint {
         }
         return candidates.getFirst();
     }
+
+    @Override
+    public boolean isForwarding() {
+        return candidates.stream().anyMatch(candidate -> candidate.endpoint.isForwarding());
+    }
 }

@@ -3,11 +3,15 @@ package io.patchbay.gateway.rest.route;
 import io.patchbay.support.http.PathPattern;
 import io.patchbay.support.http.PathTrie;
 import io.patchbay.support.http.PathTrie.Match;
+import io.patchbay.support.http.PercentEncoding;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,13 +23,24 @@ import java.util.stream.Stream;
 public final class ApiRouteTable {
     private static final String ANY_HOST = "_";
 
-    private final Map<String, PathTrie<PathEndpoint>> exactHosts = new LinkedHashMap<>();
+    private final Map<String, Routes> exactHosts = new LinkedHashMap<>();
     private final Map<String, HostPattern> hostPatterns = new LinkedHashMap<>();
-    private final PathTrie<PathEndpoint> anyHost = new PathTrie<>();
+    private final Routes anyHost = new Routes();
 
-    private record HostPattern(Pattern regex, PathTrie<PathEndpoint> routes) {
+    /**
+     * The routes of one host.
+     *
+     * @param folded the same routes after {@link PathVariants#fold}
+     */
+    private record Routes(PathTrie<PathEndpoint> exact, PathTrie<PathEndpoint> folded) {
+        Routes() {
+            this(new PathTrie<>(), new PathTrie<>());
+        }
+    }
+
+    private record HostPattern(Pattern regex, Routes routes) {
         HostPattern(String regex) {
-            this(Pattern.compile(regex), new PathTrie<>());
+            this(Pattern.compile(regex), new Routes());
         }
     }
 
@@ -37,16 +52,20 @@ public final class ApiRouteTable {
      * @return the pattern of the existing route, if any
      */
     public Optional<PathPattern> add(String host, PathPattern path, PathEndpoint endpoint) {
-        return trieFor(host).add(path, endpoint);
+        Routes routes = routesFor(host);
+        routes.folded.add(
+                new PathPattern(path.segments().stream().map(PathVariants::fold).toList()),
+                endpoint);
+        return routes.exact.add(path, endpoint);
     }
 
-    private PathTrie<PathEndpoint> trieFor(String host) {
+    private Routes routesFor(String host) {
         String name = withoutOuterDots(host.toLowerCase(Locale.ROOT));
         if (name.equals(ANY_HOST)) {
             return anyHost;
         }
         if (!name.contains(":")) {
-            return exactHosts.computeIfAbsent(name, key -> new PathTrie<>());
+            return exactHosts.computeIfAbsent(name, key -> new Routes());
         }
         String regex =
                 Stream.of(name.split("\\."))
@@ -69,14 +88,49 @@ public final class ApiRouteTable {
      */
     public Optional<Match<PathEndpoint>> find(String host, String path) {
 
-        PathTrie<PathEndpoint> hostRoutes = exactHosts.get(withoutOuterDots(host));
+        return find(host, routes -> routes.exact.find(path));
+    }
+
+    private Optional<Match<PathEndpoint>> find(
+            String host, Function<Routes, Optional<Match<PathEndpoint>>> lookup) {
+        Routes hostRoutes = exactHosts.get(withoutOuterDots(host));
         Optional<Match<PathEndpoint>> found =
-                hostRoutes == null ? Optional.empty() : hostRoutes.find(path);
+                hostRoutes == null ? Optional.empty() : lookup.apply(hostRoutes);
         for (HostPattern pattern : hostPatterns.values()) {
             if (found.isEmpty() && pattern.regex.matcher(host).matches()) {
-                found = pattern.routes.find(path);
+                found = lookup.apply(pattern.routes);
             }
         }
-        return found.isPresent() ? found : anyHost.find(path);
+        return found.isPresent() ? found : lookup.apply(anyHost);
+    }
+
+    /**
+     * Returns whether an upstream server could take the path for one of another route, whose
+     * security the request would then bypass.
+     *
+     * @param path the percent-encoded request path
+     * @param matched the endpoint that {@link #find} returned for it
+     */
+    public boolean isAmbiguous(String host, String path, PathEndpoint matched) {
+        return PathVariants.of(path)
+                .map(
+                        variants ->
+                                variants.stream()
+                                        .anyMatch(variant -> leavesRoute(host, variant, matched)))
+                .orElse(true);
+    }
+
+    private boolean leavesRoute(String host, String path, PathEndpoint matched) {
+        List<String> segments = Stream.of(path.split("/")).map(PercentEncoding::decode).toList();
+        String folded =
+                segments.stream()
+                        .map(PathVariants::fold)
+                        .map(PercentEncoding::encode)
+                        .collect(Collectors.joining("/"));
+        Predicate<Match<PathEndpoint>> isOther = match -> !match.endpoint().equals(matched);
+        return segments.contains(".")
+                || segments.contains("..")
+                || find(host, path).filter(isOther).isPresent()
+                || find(host, routes -> routes.folded.find(folded)).filter(isOther).isPresent();
     }
 }

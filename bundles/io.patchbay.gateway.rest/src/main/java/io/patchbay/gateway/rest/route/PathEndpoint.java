@@ -14,4 +14,9 @@ public interface PathEndpoint {
      * @param bindings the percent-encoded path parameters
      */
     RequestHandling accept(HttpRequest head, Map<String, String> bindings);
+
+    /** Returns whether an upstream server, which may parse paths differently, serves requests. */
+    default boolean isForwarding() {
+        return false;
+    }
 }

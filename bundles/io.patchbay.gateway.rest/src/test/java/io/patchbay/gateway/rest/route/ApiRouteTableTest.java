@@ -99,4 +99,56 @@ class ApiRouteTableTest {
         assertThatThrownBy(() -> routeTable.find("localhost", path))
                 .isInstanceOf(IllegalArgumentException.class);
     }
+
+    private boolean isAmbiguous(String path) {
+        add("_", "/f/[...]");
+        add("_", "/f/Private/[...]");
+        add("_", "/f/admin");
+        add("_", "/items/:id");
+        return routeTable.isAmbiguous(
+                "localhost", path, routeTable.find("localhost", path).orElseThrow().endpoint());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/f/Private%2Fx",
+                "/f/%2fPrivate/x",
+                "/f/Private%5Cx",
+                "/f/Private\\x",
+                "/f/Private%252Fx",
+                "/f/%2550rivate/x",
+                "/f/Private;a=b/x",
+                "/f/;a%2Fb/Private/x",
+                "/f/admin;x",
+                "/f/admin%3Bx",
+                "/f/admin%2F",
+                "/f/admin%3Fx",
+                "/f/admin.",
+                "/f/admin%20",
+                "/f/private/x",
+                "/f/ADMIN;x",
+                "/f/x/%252e%252e/admin",
+                "/f/a%2Fb%5Cc%2541%3Bd/e;f/g%3Fh"
+            })
+    void pathThatUpstreamCouldRouteElsewhereIsAmbiguous(String path) {
+        assertThat(isAmbiguous(path)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/f/a/B.txt",
+                "/f/a%2Fb",
+                "/f/a;v=1/b",
+                "/f/100%25",
+                "/f/a+b%20c",
+                "/f//Private/x",
+                "/f/Private/a%2Fb",
+                "/f/admin/",
+                "/items/1%2Fadmin"
+            })
+    void pathThatStaysInItsRouteIsNotAmbiguous(String path) {
+        assertThat(isAmbiguous(path)).isFalse();
+    }
 }
