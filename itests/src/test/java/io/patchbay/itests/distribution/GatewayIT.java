@@ -676,6 +676,11 @@ class GatewayIT {
         var notModified = send(request("/limits/kept").header("if-none-match", tag));
         assertThat(notModified.statusCode()).isEqualTo(304);
         assertThat(notModified.body()).isEmpty();
+
+        var forwarded = send(request("/limits/kept").header("x-forwarded-for", "203.0.113.9"));
+        assertThat(forwarded.statusCode())
+                .as("a client that the realm's sources exclude")
+                .isEqualTo(401);
     }
 
     @Test

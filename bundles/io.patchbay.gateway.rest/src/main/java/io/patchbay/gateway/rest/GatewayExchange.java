@@ -19,6 +19,7 @@ import io.patchbay.gateway.rest.spec.RequestPolicy;
 import io.patchbay.gateway.rest.traffic.BodySchema;
 import io.patchbay.gateway.rest.traffic.CircuitBreakerRegistry;
 import io.patchbay.gateway.rest.traffic.RateLimiter;
+import io.patchbay.gateway.rest.traffic.ResponseCache;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
@@ -66,6 +67,7 @@ final class GatewayExchange {
 
     private HttpRequest http;
     private String responseType = "";
+    private Optional<HttpResponse> cached = Optional.empty();
     private Function<HttpResponse, HttpResponse> responseDecorator = Function.identity();
 
     /** Dependencies shared by all requests. */
@@ -104,7 +106,11 @@ final class GatewayExchange {
         this.stream = ProgressiveResponse.ifRequested(http, services.bodyCodec(), version.realm());
     }
 
-    CompletionStage<HttpResponse> execute() {
+    /**
+     * @param cachedResponse replaces the action, but not the login
+     */
+    CompletionStage<HttpResponse> execute(Optional<HttpResponse> cachedResponse) {
+        cached = cachedResponse;
         CompletionStage<HttpResponse> result;
         try {
             result = start();
@@ -135,7 +141,7 @@ final class GatewayExchange {
                         .thenCompose(session -> applyIdentityRateLimit(session, pooled.key()))
                         .whenComplete((done, failure) -> pooled.release());
         if (stream == null) {
-            return actionResult.thenApply(this::response);
+            return actionResult.thenApply(this::responseWithCaching);
         }
         actionResult.whenComplete((result, failure) -> finishStream(stream, result, failure));
         return stream.response();
@@ -206,7 +212,7 @@ final class GatewayExchange {
             responseDecorator =
                     response -> TrafficFilter.withRateLimitHeaders(response, rate, decision);
         }
-        return perform(session);
+        return cached.isPresent() ? respondWith(cached.get()) : perform(session);
     }
 
     private static CompletionStage<ActionResult> respondWith(HttpResponse response) {
@@ -357,6 +363,25 @@ final class GatewayExchange {
             stream.response().complete(failureResponse(e));
         }
         stream.end();
+    }
+
+    private HttpResponse responseWithCaching(ActionResult actionResult) {
+        HttpResponse response = response(actionResult);
+        Optional<ResponseCache> cache = operation.trafficPolicy().cache();
+        if (cache.isEmpty() || cached.isPresent() || !http.method().equals("GET")) {
+            return response;
+        }
+        Object upstreamHeaders =
+                switch (actionResult) {
+                    case ActionResult.Succeeded done -> done.result().get("headers");
+                    case ActionResult.Failed failed -> failed.error().get("headers");
+                    case ActionResult.DirectResponse direct -> null;
+                };
+        return cache.get()
+                .put(
+                        http,
+                        response,
+                        upstreamHeaders instanceof Map<?, ?> headers ? headers : Map.of());
     }
 
     private HttpResponse response(ActionResult actionResult) {

@@ -22,7 +22,7 @@ import java.util.Set;
  * @param connection the connection details, including cookies for the {@code oidc} scheme
  */
 record RequestCredentials(HttpCredentials credentials, ConnectionInfo connection) {
-    private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
+    static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
 
     /**
      * @throws GatewayException if credentials are missing or the CSRF check fails

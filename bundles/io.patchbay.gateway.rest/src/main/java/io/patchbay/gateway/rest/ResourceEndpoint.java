@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 
 /** Serves one API path. Checks the method, scheme and content type before the body is read. */
 final class ResourceEndpoint implements PathEndpoint {
@@ -98,18 +97,33 @@ final class ResourceEndpoint implements PathEndpoint {
             boolean isBodyDeferred) {
         long startNanos = System.nanoTime();
         var trace = TraceContext.of(request);
-        Supplier<GatewayExchange> exchange =
-                () ->
+        TrafficFilter.Next exchange =
+                cached ->
                         new GatewayExchange(
-                                services, operation, request, bindings, trace, isBodyDeferred);
-        var filter = new TrafficFilter(operation.trafficPolicy());
-        var filtered = filter.filter(request, () -> exchange.get().execute());
+                                        services,
+                                        operation,
+                                        request,
+                                        bindings,
+                                        trace,
+                                        isBodyDeferred)
+                                .execute(cached);
+        var filtered = new TrafficFilter(operation.trafficPolicy()).filter(request, exchange);
         return filtered.thenApply(
                 response -> {
+                    invalidateCache(request, response);
                     services.metrics().recordDuration(api, System.nanoTime() - startNanos);
                     return finishResponse(response, operation.requestPolicy(), request)
                             .withHeader("x-request-id", trace.id());
                 });
+    }
+
+    private void invalidateCache(HttpRequest request, HttpResponse response) {
+        ApiOperation get = resource.operations().get("GET");
+        if (get != null
+                && response.status() < 400
+                && !RequestCredentials.SAFE_METHODS.contains(request.method())) {
+            get.trafficPolicy().cache().ifPresent(cache -> cache.invalidate(request));
+        }
     }
 
     /**

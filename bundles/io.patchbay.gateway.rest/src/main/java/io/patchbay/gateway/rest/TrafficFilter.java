@@ -11,9 +11,9 @@ import io.patchbay.gateway.rest.traffic.RateLimiter.Scope;
 import io.patchbay.gateway.rest.traffic.ResponseCache;
 
 import java.net.InetAddress;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
-import java.util.function.Supplier;
 
 /**
  * Applies the rate limit, response cache and concurrency limit of an operation. Requests pass
@@ -23,8 +23,17 @@ record TrafficFilter(TrafficPolicy policy) {
     private static final String TOO_MANY_REQUESTS = "bondy.error.too_many_requests";
     private static final String UNAVAILABLE = "wamp.error.unavailable";
 
-    CompletionStage<HttpResponse> filter(
-            HttpRequest request, Supplier<CompletionStage<HttpResponse>> next) {
+    /** The rest of the request processing. */
+    @FunctionalInterface
+    interface Next {
+        /**
+         * @param cached the response to send instead of running the action, once the realm has
+         *     admitted the client
+         */
+        CompletionStage<HttpResponse> handle(Optional<HttpResponse> cached);
+    }
+
+    CompletionStage<HttpResponse> filter(HttpRequest request, Next next) {
 
         if (policy.rate().isEmpty() || !appliesBeforeAuthentication(policy.rate().get().scope())) {
             return applyCache(request, next);
@@ -63,29 +72,23 @@ record TrafficFilter(TrafficPolicy policy) {
                 .withHeader("retry-after", Long.toString(decision.resetSeconds()));
     }
 
-    private CompletionStage<HttpResponse> applyCache(
-            HttpRequest request, Supplier<CompletionStage<HttpResponse>> next) {
+    private CompletionStage<HttpResponse> applyCache(HttpRequest request, Next next) {
         if (policy.cache().isEmpty() || !request.method().equals("GET")) {
             return applyConcurrencyLimit(next);
         }
-        ResponseCache cache = policy.cache().get();
-        HttpResponse cached = cache.get(request);
+        Optional<HttpResponse> cached = policy.cache().get().get(request);
         CompletionStage<HttpResponse> result =
-                cached != null
-                        ? completedStage(cached)
-                        : applyConcurrencyLimit(next)
-                                .thenApply(response -> cache.put(request, response));
+                cached.isPresent() ? next.handle(cached) : applyConcurrencyLimit(next);
         return result.thenApply(response -> ResponseCache.applyIfNoneMatch(request, response));
     }
 
-    private CompletionStage<HttpResponse> applyConcurrencyLimit(
-            Supplier<CompletionStage<HttpResponse>> next) {
+    private CompletionStage<HttpResponse> applyConcurrencyLimit(Next next) {
         if (policy.concurrency().isEmpty()) {
-            return next.get();
+            return next.handle(Optional.empty());
         }
         Semaphore permits = policy.concurrency().get();
         return permits.tryAcquire()
-                ? next.get().whenComplete((result, failure) -> permits.release())
+                ? next.handle(Optional.empty()).whenComplete((result, failure) -> permits.release())
                 : completedStage(unavailable("too many concurrent requests"));
     }
 

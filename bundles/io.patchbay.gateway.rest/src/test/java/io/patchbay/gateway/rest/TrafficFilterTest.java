@@ -41,6 +41,6 @@ class TrafficFilterTest {
         var connection =
                 new ConnectionInfo("http", "public", new InetSocketAddress(0), false, List.of());
         var request = new HttpRequest("GET", "/", Map.of(), Map.of(), new byte[0], connection);
-        return filter.filter(request, () -> response).toCompletableFuture();
+        return filter.filter(request, cached -> response).toCompletableFuture();
     }
 }

@@ -4,13 +4,18 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.gateway.GatewayActionHandler;
 import io.patchbay.expression.Template;
 import io.patchbay.gateway.rest.action.ForwardAction;
+import io.patchbay.gateway.rest.action.StaticAction;
+import io.patchbay.gateway.rest.action.WampCallAction;
 import io.patchbay.gateway.rest.spec.ApiOperation.Action;
+import io.patchbay.gateway.rest.traffic.CacheScope;
 import io.patchbay.support.http.PathPattern;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,6 +39,7 @@ public final class ApiCompiler {
     public static final List<String> METHODS =
             List.of("get", "post", "put", "patch", "delete", "head", "options");
 
+    private static final Logger LOG = LoggerFactory.getLogger(ApiCompiler.class);
     private static final int MAX_ID_LENGTH = 254;
     private static final String STATUS = "status_code";
     private static final String PATH = "path";
@@ -210,6 +216,22 @@ public final class ApiCompiler {
                         : Optional.empty();
         boolean canStream =
                 compiledAction.filter(each -> each.type().supportsStreaming()).isPresent();
+        GatewayActionHandler type = compiledAction.map(Action::type).orElse(null);
+        boolean readsOnlyTemplates = type instanceof WampCallAction || type instanceof StaticAction;
+        var cacheScope =
+                CacheScope.of(
+                        !policy.security().isRequired(),
+                        innerScope.referencedPaths(),
+                        !readsOnlyTemplates);
+        if (method.equals("get")
+                && scope.has("cache")
+                && type instanceof ForwardAction
+                && !response.has("on_result")) {
+            LOG.warn(
+                    "API {} sets cache for {}, which streams the upstream response; nothing is cached without response.on_result",
+                    resource.version().api(),
+                    node.path());
+        }
         return new ApiOperation(
                 resource,
                 node.path(),
@@ -222,7 +244,7 @@ public final class ApiCompiler {
                 scope.getInt("body_max_bytes", 0),
                 Duration.ofMillis(scope.getInt("body_read_seconds", 1)),
                 Duration.ofMillis(scope.getInt("timeout", 1)),
-                TrafficPolicy.of(scope, !policy.security().isRequired(), nodeCount),
+                TrafficPolicy.of(scope, cacheScope, nodeCount),
                 canStream && !innerScope.readsBody(),
                 scope.findObject("request_schema").map(ConfigReader::asMap).orElse(Map.of()),
                 node.asMap());

@@ -199,6 +199,11 @@ final class SpecScope {
                 : Map.of();
     }
 
+    /** Returns the expression paths that the templates compiled in this scope reference. */
+    Set<String> referencedPaths() {
+        return expressions.referencedPaths();
+    }
+
     /** Returns whether any template compiled in this scope references the request body. */
     boolean readsBody() {
         return expressions.referencedPaths().stream()

@@ -2,6 +2,7 @@ package io.patchbay.gateway.rest.spec;
 
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.gateway.rest.traffic.BodySchema;
+import io.patchbay.gateway.rest.traffic.CacheScope;
 import io.patchbay.gateway.rest.traffic.CircuitBreakerRegistry;
 import io.patchbay.gateway.rest.traffic.RateLimiter;
 import io.patchbay.gateway.rest.traffic.ResponseCache;
@@ -24,11 +25,10 @@ public record TrafficPolicy(
         Optional<BodySchema> schema) {
 
     /**
-     * @param isPublic whether responses are the same for all clients and can be cached by the
-     *     gateway
+     * @param cacheScope what the responses of the operation depend on
      * @param nodeCount supplies the current number of cluster nodes
      */
-    static TrafficPolicy of(SpecScope scope, boolean isPublic, IntSupplier nodeCount) {
+    static TrafficPolicy of(SpecScope scope, CacheScope cacheScope, IntSupplier nodeCount) {
         return new TrafficPolicy(
                 scope.findObject("rate_limit").map(node -> parseRateLimit(node, nodeCount)),
                 scope.has("concurrency")
@@ -37,7 +37,7 @@ public record TrafficPolicy(
                 scope.findObject("circuit_breaker").map(TrafficPolicy::parseCircuitBreaker),
                 scope.findObject("cache")
                         .map(node -> SpecScope.maxAge(node, 0))
-                        .map(maxAge -> new ResponseCache(maxAge, isPublic, System::nanoTime)),
+                        .map(maxAge -> new ResponseCache(maxAge, cacheScope, System::nanoTime)),
                 scope.has("request_schema") ? Optional.of(parseSchema(scope)) : Optional.empty());
     }
 
