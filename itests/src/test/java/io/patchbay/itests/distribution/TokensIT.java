@@ -52,6 +52,7 @@ class TokensIT {
               "grants": [
                 {"roles": "all", "permissions": ["wamp.call"], "uri": "bondy.ticket.",
                   "match": "prefix"},
+                {"roles": "all", "permissions": ["wamp.call"], "uri": "bondy.user.change_password"},
                 {"roles": ["jane"], "permissions": ["bondy.issue"], "uri": "bondy.ticket.scope.",
                   "match": "prefix"},
                 {"roles": ["joe"], "permissions": ["bondy.issue"],
@@ -469,6 +470,24 @@ class TokensIT {
                 result(jane, "bondy.ticket.revoke_all", List.of("jane"), Map.of());
                 assertKilled(optedOut, "was revoked");
             }
+        }
+    }
+
+    @Test
+    void grantOfChangePasswordAllowsOnlySelfService() throws IOException {
+        String change = "bondy.user.change_password";
+        String password = "correct horse";
+        try (Client joe = join("com.acme", "password", "joe", password)) {
+            for (List<String> args :
+                    List.of(
+                            List.of("boss", "chosen by joe"),
+                            List.of("joe", "chosen by joe"),
+                            List.of("com.acme", "jane", "chosen by joe", password))) {
+                assertThat(error(joe, change, args, Map.of()))
+                        .as("%s", args)
+                        .isEqualTo("wamp.error.not_authorized");
+            }
+            result(joe, change, List.of("com.acme", "Joe", password, password), Map.of());
         }
     }
 }

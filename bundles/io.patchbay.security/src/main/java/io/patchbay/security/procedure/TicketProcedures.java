@@ -135,7 +135,8 @@ record TicketProcedures(TicketIssuer tickets) {
         return tickets.revokeAll(call.realm(), authid);
     }
 
-    private static boolean isCaller(ManagementCall call, String authid) {
+    /** Returns whether the caller is the named user of the target realm. */
+    static boolean isCaller(ManagementCall call, String authid) {
         Session caller = call.caller();
         return caller.identity().authprovider().equals(Identity.REALM_USER)
                 && caller.identity().authid().equals(authid)

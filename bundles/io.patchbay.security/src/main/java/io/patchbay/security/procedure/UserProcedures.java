@@ -1,17 +1,28 @@
 package io.patchbay.security.procedure;
 
 import io.patchbay.api.management.ManagementCall;
+import io.patchbay.api.management.ManagementError;
+import io.patchbay.api.permission.Action;
+import io.patchbay.api.permission.SessionPermissions;
+import io.patchbay.api.session.Session;
 import io.patchbay.security.operation.GrantOperations;
 import io.patchbay.security.operation.UserOperations;
+import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.RoleNameFormat;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** The {@code bondy.user.*} procedures. */
 record UserProcedures(UserOperations users, GrantOperations grants) {
+    private static final Uri UPDATE = Uri.of("bondy.user.update");
+
     void addTo(ProcedureTable table) {
         table.inRealm("user.add", "data")
                 .returnsAsync(call -> forCaller(call).add(call.realm(), call.dictArg("data")));
@@ -67,7 +78,33 @@ record UserProcedures(UserOperations users, GrantOperations grants) {
         String username = name(call);
         String password = call.stringArg("password");
         String oldPassword = call.optionalStringArg("old_password");
-        return forCaller(call).changePassword(call.realm(), username, password, oldPassword);
+        Supplier<CompletionStage<Void>> change =
+                () -> forCaller(call).changePassword(call.realm(), username, password, oldPassword);
+        if (oldPassword != null
+                && TicketProcedures.isCaller(call, PrincipalNames.normalize(username))) {
+            return change.get();
+        }
+        return requireUpdatePermission(call.caller()).thenCompose(allowed -> change.get());
+    }
+
+    /** Checks that the caller could also set the password through {@code bondy.user.update}. */
+    private static CompletionStage<?> requireUpdatePermission(Session caller) {
+        SessionPermissions permissions = caller.permissions();
+        CompletionStage<?> pending =
+                permissions.requiresAsyncCheck()
+                        ? permissions.prepare(Action.CALL, UPDATE, MatchPolicy.EXACT)
+                        : null;
+        CompletionStage<?> decided =
+                pending == null ? CompletableFuture.completedStage(true) : pending;
+        return decided.thenRun(
+                () -> {
+                    if (!permissions.isAllowed(Action.CALL, UPDATE, MatchPolicy.EXACT)) {
+                        throw ManagementError.exception(
+                                WampError.NOT_AUTHORIZED,
+                                "without wamp.call on '%s', a caller can change only its own password and must give the old one"
+                                        .formatted(UPDATE));
+                    }
+                });
     }
 
     private CompletionStage<?> addGroups(ManagementCall call) {
