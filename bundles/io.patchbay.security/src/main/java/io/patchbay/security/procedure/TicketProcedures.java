@@ -5,6 +5,8 @@ import static io.patchbay.security.operation.OperationRejectedException.BAD_SIGN
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.permission.Action;
+import io.patchbay.api.realm.RealmDirectory;
+import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
 import io.patchbay.security.operation.OperationRejectedException;
@@ -132,7 +134,16 @@ record TicketProcedures(TicketIssuer tickets) {
             Uri allScopes = Uri.of(TicketScope.RESOURCE_PREFIX);
             checkPermission(call.caller(), Action.REVOKE, allScopes, MatchPolicy.PREFIX);
         }
-        return tickets.revokeAll(call.realm(), authid);
+        return tickets.revokeAll(call.realm(), authid, ownsSsoAccount(call, authid));
+    }
+
+    /** Any tenant can link an SSO user, so a link alone gives no rights over other realms. */
+    private static boolean ownsSsoAccount(ManagementCall call, String authid) {
+        Authentication verified = call.caller().identity().authentication();
+        return call.caller().realm().equals(RealmDirectory.MASTER)
+                || (isCaller(call, authid)
+                        && verified != null
+                        && !verified.realm().equals(call.realm()));
     }
 
     /** Returns whether the caller is the named user of the target realm. */

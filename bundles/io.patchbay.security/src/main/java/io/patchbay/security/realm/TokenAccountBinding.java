@@ -63,6 +63,11 @@ public record TokenAccountBinding(String credentials, @Nullable Issuer issuer) {
                         || issuer.account().equals(account.id()));
     }
 
+    /** Returns whether a session of the realm requested the credential. */
+    public boolean isIssuedIn(Uri realm) {
+        return issuer != null && issuer.realm().equals(realm);
+    }
+
     /** Returns the roles that the credential permits in the realm; null if it permits all. */
     public @Nullable List<String> roleLimit(Uri realm) {
         return issuer != null && (issuer.isRestricted() || issuer.realm().equals(realm))

@@ -361,8 +361,14 @@ public final class TicketIssuer implements AutoCloseable {
                 });
     }
 
-    /** Revokes all of a user's tickets in the realm and its SSO realm. */
-    public CompletionStage<Void> revokeAll(Uri realm, String username) {
+    /**
+     * Revokes a user's tickets in the realm and its SSO realm.
+     *
+     * @param includesOtherRealms whether to include the SSO tickets that sessions of other realms
+     *     requested
+     */
+    public CompletionStage<Void> revokeAll(
+            Uri realm, String username, boolean includesOtherRealms) {
         Optional<Account> account = directory.account(realm, username);
         String name = account.map(Account::username).orElse(username);
         Uri sso = account.map(found -> found.user().ssoRealmUri()).orElse(null);
@@ -370,7 +376,12 @@ public final class TicketIssuer implements AutoCloseable {
                 (transaction, events) -> {
                     removeAll(transaction, realm, name, stored -> true);
                     if (sso != null) {
-                        removeAll(transaction, sso, name, stored -> true);
+                        removeAll(
+                                transaction,
+                                sso,
+                                name,
+                                stored ->
+                                        includesOtherRealms || stored.binding().isIssuedIn(realm));
                     }
                 });
     }

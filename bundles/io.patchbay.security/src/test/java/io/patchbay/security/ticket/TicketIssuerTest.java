@@ -159,7 +159,7 @@ class TicketIssuerTest {
         TicketIssuer.IssuedTicket ssoTicket = issue("jane");
         TicketIssuer.IssuedTicket another = issue("joe");
 
-        tickets.revokeAll(REALM, "jane").toCompletableFuture().join();
+        tickets.revokeAll(REALM, "jane", false).toCompletableFuture().join();
 
         assertThat(isValid(REALM, local)).isFalse();
         assertThat(isValid(REALM, ssoTicket)).isFalse();

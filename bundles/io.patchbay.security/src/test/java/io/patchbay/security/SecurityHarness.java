@@ -1,0 +1,220 @@
+package io.patchbay.security;
+
+import io.patchbay.api.auth.Principal;
+import io.patchbay.api.auth.TokenKind;
+import io.patchbay.api.management.ManagementCall;
+import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.permission.SessionPermissions;
+import io.patchbay.api.realm.JoinDecision;
+import io.patchbay.api.realm.LoginAttempt;
+import io.patchbay.api.session.Identity;
+import io.patchbay.api.session.Session;
+import io.patchbay.api.session.SessionTerminator;
+import io.patchbay.api.session.WampException;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.security.authentication.LoginService;
+import io.patchbay.security.authentication.RealmPasswordHasher;
+import io.patchbay.security.dynamic.DynamicAuthenticator;
+import io.patchbay.security.oauth.OAuthSettings;
+import io.patchbay.security.oauth.OAuthTokenIssuer;
+import io.patchbay.security.operation.OperationExecutor;
+import io.patchbay.security.operation.SessionCloser;
+import io.patchbay.security.operation.SigningKeyProvider;
+import io.patchbay.security.password.DummyPasswordRecords;
+import io.patchbay.security.procedure.SecurityProcedures;
+import io.patchbay.security.realm.TokenSessionCloser;
+import io.patchbay.security.ticket.TicketIssuer;
+import io.patchbay.security.ticket.TicketSettings;
+import io.patchbay.testkit.TestClient;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+
+/**
+ * The security services of one node, with a manual clock and a session table in place of the core.
+ */
+final class SecurityHarness implements SessionTerminator, AutoCloseable {
+    final RealmFixture realms;
+    final TicketIssuer tickets;
+    final OAuthTokenIssuer tokens;
+    final TokenSessionCloser tokenCloser;
+    final Set<Session> sessions = ConcurrentHashMap.newKeySet();
+    volatile Instant now = Instant.ofEpochSecond(1_700_000_000);
+
+    private final LoginFixture fixture = new LoginFixture(LoginService.ThrottleSettings.DEFAULT);
+    private final OperationExecutor executor;
+    private final LoginService logins;
+    private final Map<String, ManagementProcedure> procedures = new HashMap<>();
+    private long lastSessionId;
+
+    SecurityHarness(String json) {
+        realms = new RealmFixture(json, fixture);
+        executor = new OperationExecutor(realms.repository());
+        var directory = realms.directory();
+        var keys = new SigningKeyProvider(directory, executor);
+        tickets =
+                new TicketIssuer(
+                        directory,
+                        executor,
+                        realms.repository(),
+                        keys,
+                        new TicketSettings(Set.of("password", "trust", "ticket"), 1000, 100),
+                        () -> now);
+        tokens =
+                new OAuthTokenIssuer(
+                        directory,
+                        executor,
+                        realms.repository(),
+                        keys,
+                        new OAuthSettings(900, 1000, 100),
+                        () -> now);
+        logins =
+                new LoginService(
+                        fixture.hashExecutor(),
+                        new DynamicAuthenticator(fixture.procedureClient()),
+                        (realm, kind, token) ->
+                                kind == TokenKind.TICKET
+                                        ? tickets.holder(realm, token)
+                                        : tokens.verifyAccessToken(realm, token),
+                        new DummyPasswordRecords(new byte[] {1}),
+                        (realm, owner, password) -> {},
+                        (realm, username) -> {},
+                        LoginService.ThrottleSettings.DEFAULT,
+                        () -> 0);
+        SecurityProcedures.all(
+                        executor,
+                        new RealmPasswordHasher(fixture.hashExecutor()),
+                        directory,
+                        tickets,
+                        tokens)
+                .forEach(procedure -> procedures.put(procedure.name(), procedure));
+        var closer = new SessionCloser(directory, realms.repository());
+        executor.addListener(closer);
+        closer.setTerminator(this);
+        tokenCloser = new TokenSessionCloser(directory, realms.repository(), () -> now);
+        tokenCloser.setTerminator(this);
+        realms.repository().listen(tokenCloser::onCommit);
+        settle();
+    }
+
+    private record TestSession(long id, Uri realm, Identity identity, RealmFixture realms)
+            implements Session {
+        @Override
+        public ConnectionInfo connection() {
+            return TestClient.local();
+        }
+
+        @Override
+        public SessionPermissions permissions() {
+            return realms.security(realm.toString()).permissions(identity);
+        }
+    }
+
+    static <T> T done(CompletionStage<T> stage) {
+        return stage.toCompletableFuture().join();
+    }
+
+    LoginAttempt begin(Uri realm, String authid) {
+        return logins.begin(realms.security(realm.toString()), authid, TestClient.local());
+    }
+
+    /** Logs in by {@code password}, {@code trust}, {@code ticket} or {@code oauth2}. */
+    Optional<Session> login(Uri realm, String authid, String method, String secret) {
+        LoginAttempt attempt = begin(realm, authid);
+        if (!attempt.allowsMethod(method) || attempt.rejection(method).isPresent()) {
+            return Optional.empty();
+        }
+        Principal principal = done(attempt.principal(method, 0, Dict.EMPTY));
+        Optional<Identity> proven =
+                switch (method) {
+                    case "ticket" -> done(principal.verifyToken(TokenKind.TICKET, secret, method));
+                    case "oauth2" ->
+                            done(principal.verifyToken(TokenKind.ACCESS_TOKEN, secret, method));
+                    default ->
+                            Optional.of(principal.identity(method))
+                                    .filter(
+                                            identity ->
+                                                    method.equals("trust")
+                                                            || done(
+                                                                    principal.verifyPassword(
+                                                                            secret)));
+                };
+        if (proven.isEmpty()) {
+            attempt.recordFailure(method);
+        }
+        return proven.flatMap(identity -> join(realm, attempt, identity));
+    }
+
+    Optional<Session> join(Uri realm, LoginAttempt attempt, Identity proven) {
+        return attempt.authorizeJoin(proven, Dict.EMPTY) instanceof JoinDecision.Admitted admitted
+                        && attempt.confirmJoin(admitted.identity())
+                ? Optional.of(open(realm, admitted.identity()))
+                : Optional.empty();
+    }
+
+    /** Opens a session without a login. */
+    Session open(Uri realm, Identity identity) {
+        var session = new TestSession(++lastSessionId, realm, identity, realms);
+        sessions.add(session);
+        return session;
+    }
+
+    /** Calls a procedure on the caller's realm, and returns empty if the call is rejected. */
+    Optional<Payload> call(Session caller, String name, Map<String, Object> arguments) {
+        var call =
+                new ManagementCall(
+                        caller,
+                        caller.realm(),
+                        arguments,
+                        name.equals("ticket.issue") ? arguments : Map.of());
+        try {
+            return Optional.of(done(procedures.get(name).handler().handle(call)));
+        } catch (WampException | CompletionException e) {
+            if (WampException.unwrap(e) instanceof WampException) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    Optional<String> issueTicket(Session caller, Map<String, Object> options) {
+        return call(caller, "ticket.issue", options)
+                .map(Payload::args)
+                .map(List::getFirst)
+                .map(result -> (String) ((Map<?, ?>) result).get("ticket"));
+    }
+
+    /** Waits for the follow-up operations and closes the sessions with invalid tokens. */
+    void settle() {
+        done(executor.execute((transaction, events) -> {}));
+        tokenCloser.sweep();
+    }
+
+    @Override
+    public int terminate(Uri realm, Predicate<Session> filter, Uri reason, String message) {
+        List<Session> killed =
+                sessions.stream()
+                        .filter(session -> session.realm().equals(realm) && filter.test(session))
+                        .toList();
+        killed.forEach(sessions::remove);
+        return killed.size();
+    }
+
+    @Override
+    public void close() {
+        tickets.close();
+        executor.close();
+        fixture.hashExecutor().close();
+    }
+}

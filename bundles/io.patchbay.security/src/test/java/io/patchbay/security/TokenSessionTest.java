@@ -1,0 +1,182 @@
+package io.patchbay.security;
+
+import static io.patchbay.security.SecurityHarness.done;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.patchbay.api.auth.AccessTokens.Grant;
+import io.patchbay.api.auth.TokenKind;
+import io.patchbay.api.permission.SessionPermissions;
+import io.patchbay.api.realm.LoginAttempt;
+import io.patchbay.api.session.Authentication;
+import io.patchbay.api.session.Identity;
+import io.patchbay.api.session.Session;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Uri;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Map;
+
+/** A session ends with the ticket or token that it presented. */
+class TokenSessionTest {
+    private static final Uri REALM = Uri.of("shop");
+    private static final String REALMS =
+            """
+            [{"uri": "base", "is_prototype": true, "description": "defaults"},
+             {"uri": "shop", "prototype_uri": "base",
+              "authmethods": ["trust", "ticket", "oauth2", "jwt"],
+              "users": [{"username": "joe"}],
+              "sources": [
+                {"usernames": "all", "authmethod": "trust", "cidr": "0.0.0.0/0"},
+                {"usernames": "all", "authmethod": "ticket", "cidr": "0.0.0.0/0"},
+                {"usernames": "all", "authmethod": "oauth2", "cidr": "0.0.0.0/0"},
+                {"usernames": "all", "authmethod": "jwt", "cidr": "0.0.0.0/0"}],
+              "grants": [{"roles": "all", "permissions": ["bondy.issue"], "uri": ""}]}]
+            """;
+
+    private final SecurityHarness node = new SecurityHarness(REALMS);
+    private final Session joe = login("joe", "trust", "");
+
+    @AfterEach
+    void close() {
+        node.close();
+    }
+
+    private Session login(String authid, String method, String secret) {
+        return node.login(REALM, authid, method, secret).orElseThrow();
+    }
+
+    private String ticket(String device) {
+        return node.issueTicket(joe, Map.of("device_id", device, "expiry_time_secs", 900L))
+                .orElseThrow();
+    }
+
+    private String guestTicket() {
+        return done(node.tickets.issueFederated(REALM, "guest", List.of("staff"), 900)).token();
+    }
+
+    private void revoke(String ticket) {
+        done(node.tickets.revoke(node.tickets.verify(REALM, ticket).orElseThrow()));
+    }
+
+    private void advance(long seconds) {
+        node.now = node.now.plusSeconds(seconds);
+        node.settle();
+    }
+
+    /** Opens a session with each kind of token. All tokens expire in 900 seconds. */
+    private void openTokenSessions() {
+        login("joe", "ticket", ticket("phone"));
+        login(null, "ticket", guestTicket());
+        login(
+                "joe",
+                "oauth2",
+                done(node.tokens.grant(REALM, new Grant(joe.identity(), "app", "", false)))
+                        .orElseThrow()
+                        .accessToken());
+        var expiry = Authentication.unbound(REALM, node.now.getEpochSecond() + 900);
+        for (Identity jwt :
+                List.of(
+                        Identity.ofUser("joe", "jwt"),
+                        Identity.ofExternal("guest", List.of("staff"), "jwt", "jwt"))) {
+            node.join(REALM, node.begin(REALM, jwt.authid()), jwt.withAuthentication(expiry))
+                    .orElseThrow();
+        }
+    }
+
+    @Test
+    void closesSessionsOfAllTokenKindsAtExpiry() {
+        openTokenSessions();
+        advance(899);
+        Session later = login("joe", "ticket", ticket("tablet"));
+        assertThat(node.sessions).hasSize(7);
+
+        advance(1);
+        assertThat(node.sessions).containsExactlyInAnyOrder(joe, later);
+        advance(899);
+        assertThat(node.sessions).containsExactly(joe);
+    }
+
+    @Test
+    void keepsExpiredSessionsWhilePrototypeOptsOut() {
+        node.realms.loadRealms(
+                REALMS.replace(
+                        "\"description\": \"defaults\"", "\"close_on_token_expiry\": false"));
+        openTokenSessions();
+        advance(900);
+        ticket("tablet"); // issuing would otherwise remove the expired records
+        done(node.tokens.grant(REALM, new Grant(joe.identity(), "other", "", false)));
+        node.settle();
+        assertThat(node.sessions).hasSize(6);
+
+        node.realms.loadRealms(REALMS);
+        node.settle();
+        assertThat(node.sessions).containsExactly(joe);
+    }
+
+    @Test
+    void closesOnlySessionsOfRevokedOrReplacedTickets() {
+        String phone = ticket("phone");
+        String guest = guestTicket();
+        SessionPermissions phonePermissions = login("joe", "ticket", phone).permissions();
+        SessionPermissions guestPermissions = login(null, "ticket", guest).permissions();
+        login("joe", "ticket", ticket("laptop"));
+        Session tablet = login("joe", "ticket", ticket("tablet"));
+
+        revoke(phone);
+        revoke(guest);
+        assertThat(phonePermissions.isCurrent()).isFalse();
+        assertThat(guestPermissions.isCurrent()).isFalse();
+        ticket("laptop");
+        node.settle();
+
+        assertThat(node.sessions).containsExactlyInAnyOrder(joe, tablet);
+    }
+
+    @Test
+    void refreshKeepsSessionAndReuseOfRefreshTokenClosesIt() {
+        var issued =
+                done(node.tokens.grant(REALM, new Grant(joe.identity(), "app", "", true)))
+                        .orElseThrow();
+        Session session = login("joe", "oauth2", issued.accessToken());
+
+        done(node.tokens.refresh(REALM, "app", issued.refreshToken().orElseThrow()));
+        node.settle();
+        assertThat(node.sessions).contains(session);
+
+        done(node.tokens.refresh(REALM, "app", issued.refreshToken().orElseThrow()));
+        node.settle();
+        assertThat(node.sessions).containsExactly(joe);
+    }
+
+    @Test
+    void refusesLoginWhoseTicketIsRevokedAfterVerification() {
+        String ticket = ticket("phone");
+        LoginAttempt attempt = node.begin(REALM, "joe");
+        Identity proven =
+                done(done(attempt.principal("ticket", 0, Dict.EMPTY))
+                                .verifyToken(TokenKind.TICKET, ticket, "ticket"))
+                        .orElseThrow();
+
+        revoke(ticket);
+
+        assertThat(node.join(REALM, attempt, proven)).isEmpty();
+    }
+
+    @Test
+    void appliesRevocationsMissedWithoutTerminator() {
+        String ticket = ticket("phone");
+        login("joe", "ticket", ticket);
+        node.tokenCloser.setTerminator(null);
+        revoke(ticket);
+        node.settle();
+
+        node.tokenCloser.setTerminator(node);
+        node.settle();
+
+        assertThat(node.sessions).containsExactly(joe);
+    }
+}
