@@ -2,7 +2,13 @@ package io.patchbay.itests.distribution;
 
 import static io.patchbay.itests.distribution.RouterProcess.eventually;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.patchbay.itests.client.Caller;
+import io.patchbay.itests.client.Client;
+import io.patchbay.itests.client.Format;
+import io.patchbay.itests.client.RawSocketClientConnection;
+import io.patchbay.itests.client.Wamp;
 
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
@@ -18,7 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Tests the replication of API specifications between two nodes. */
+/** Tests the replication of API specifications and ticket revocations between two nodes. */
 class GatewayClusterIT {
     private static final String API = "bondy.http_gateway.api.";
 
@@ -43,7 +49,7 @@ class GatewayClusterIT {
     }
 
     @Test
-    void replicatesApiLoadAndDelete() throws Exception {
+    void replicatesApiChangesAndTicketRevocation() throws Exception {
         try (ManagedRouter n1 = node("n1", "");
                 ManagedRouter n2 = node("n2", "127.0.0.1:" + n1.process().port("cluster"));
                 Caller admin1 = n1.admin();
@@ -62,6 +68,78 @@ class GatewayClusterIT {
 
             admin2.result(API + "delete", "com.example.shared");
             awaitReplication().until(() -> status(n1) == 404);
+
+            assertRevocationEndsRemoteSession(n1, admin1, n2);
+        }
+    }
+
+    private static void assertRevocationEndsRemoteSession(
+            ManagedRouter issuer, Caller admin, ManagedRouter remote) throws IOException {
+        String realm = "com.tickets";
+        List<String> methods = List.of("trust", "ticket");
+        var sources =
+                methods.stream()
+                        .map(
+                                method ->
+                                        Map.of(
+                                                "usernames",
+                                                "all",
+                                                "authmethod",
+                                                method,
+                                                "cidr",
+                                                "127.0.0.0/8"))
+                        .toList();
+        var grant =
+                Map.of(
+                        "roles",
+                        "all",
+                        "permissions",
+                        List.of("wamp.call", "bondy.issue"),
+                        "uri",
+                        "");
+        admin.result(
+                "bondy.realm.create",
+                Map.of(
+                        "uri",
+                        realm,
+                        "authmethods",
+                        methods,
+                        "users",
+                        List.of(Map.of("username", "joe")),
+                        "sources",
+                        sources,
+                        "grants",
+                        List.of(grant)));
+        try (Caller joe = issuer.caller(realm, "joe");
+                Caller remoteAdmin = remote.admin();
+                Client session =
+                        Client.wrap(
+                                RawSocketClientConnection.connect(
+                                        remote.process().port("rawsocket-default"), Format.JSON),
+                                Format.JSON)) {
+            Object ticket = ((Map<?, ?>) joe.result("bondy.ticket.issue")).get("ticket");
+            awaitReplication()
+                    .until(
+                            () ->
+                                    remoteAdmin.call("bondy.ticket.verify", realm, ticket).error()
+                                            == null);
+            session.send(
+                    Wamp.HELLO,
+                    realm,
+                    Map.of(
+                            "roles",
+                            Map.of("caller", Map.of()),
+                            "authmethods",
+                            List.of("ticket"),
+                            "authid",
+                            "joe"));
+            session.expect(Wamp.CHALLENGE);
+            session.send(Wamp.AUTHENTICATE, ticket, Map.of());
+            session.expect(Wamp.WELCOME);
+
+            joe.result("bondy.ticket.revoke", ticket);
+
+            assertThat(session.expect(Wamp.GOODBYE).get(2)).isEqualTo("wamp.close.killed");
         }
     }
 
