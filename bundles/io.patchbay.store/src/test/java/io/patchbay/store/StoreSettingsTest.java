@@ -81,9 +81,10 @@ class StoreSettingsTest {
     }
 
     private void assertInvalid(String key, String value, String expected) {
+        String problem = value.isEmpty() ? " is not set" : " = " + value + ": ";
         assertThatThrownBy(() -> settings(key, value))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageStartingWith("io.patchbay.store: " + key + " = " + value + ": ")
+                .hasMessageStartingWith("io.patchbay.store: " + key + problem)
                 .hasMessageContaining("expected " + expected);
     }
 

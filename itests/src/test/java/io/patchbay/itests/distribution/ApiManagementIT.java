@@ -154,7 +154,7 @@ class ApiManagementIT {
                         "bondy.realm.update",
                         "com.acme",
                         Map.of("quotas", Map.of("bytes_per_s", 1)));
-                assertThat(get("/count")).contains("args");
+                assertThat(get("/count")).isEqualTo("204");
                 RouterProcess.eventually().until(() -> get("/count").equals("429"));
             } finally {
                 admin.result("bondy.realm.update", "com.acme", none);

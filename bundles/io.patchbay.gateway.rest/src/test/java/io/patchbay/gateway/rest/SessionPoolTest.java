@@ -119,7 +119,9 @@ class SessionPoolTest {
                         LocalSession.class,
                         method -> {
                             calls.add(method);
-                            return null;
+                            return method.equals("identity")
+                                    ? Identity.ofUser("joe", "ticket")
+                                    : null;
                         }));
         acquire("ticket").release();
         now.addAndGet(Duration.ofSeconds(2).toNanos());

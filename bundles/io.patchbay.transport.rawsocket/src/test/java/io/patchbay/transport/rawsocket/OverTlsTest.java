@@ -170,7 +170,8 @@ class OverTlsTest extends RawSocketTransportTest {
     void reportsInvalidTlsSettings(String key, String value, String expectation) {
         assertThat(RawSocketTestServer.startupError(router, tls(key, value)))
                 .startsWith("rawsocket-test to listen: io.patchbay.transport.rawsocket-test.cfg: ")
-                .contains(key + " = " + value + ": expected " + expectation);
+                .contains(key + (value.isEmpty() ? " is not set," : " = " + value + ":"))
+                .contains("expected " + expectation);
     }
 
     @Test
