@@ -15,6 +15,7 @@ import org.osgi.framework.ServiceReference;
 import org.osgi.framework.wiring.BundleWiring;
 
 import java.io.IOException;
+import java.io.ObjectStreamClass;
 import java.io.UncheckedIOException;
 import java.lang.ref.WeakReference;
 import java.net.InetSocketAddress;
@@ -133,6 +134,8 @@ final class Plugins {
                 .pollInterval(Duration.ofMillis(200))
                 .untilAsserted(
                         () -> {
+                            // The serialization cache drops cleared entries only when it is used.
+                            ObjectStreamClass.lookup(String.class);
                             System.gc();
                             assertThat(
                                             REMOVED_LOADERS.stream()
