@@ -3,6 +3,7 @@ package io.patchbay.cluster;
 import io.patchbay.api.cluster.Cluster;
 import io.patchbay.api.cluster.ClusterIdentity;
 import io.patchbay.api.cluster.ClusterProtocol;
+import io.patchbay.api.cluster.Gossip;
 import io.patchbay.api.cluster.Node;
 import io.patchbay.api.cluster.NodeRemovalListener;
 import io.patchbay.api.config.ComponentConfig;
@@ -20,6 +21,7 @@ import io.patchbay.cluster.membership.MembershipListeners;
 import io.patchbay.cluster.membership.MembershipListeners.View;
 import io.patchbay.cluster.membership.MembershipRuntime;
 import io.patchbay.cluster.swim.ReactorThreads;
+import io.patchbay.cluster.swim.SwimGossip;
 import io.patchbay.net.EventLoops;
 import io.patchbay.support.plugin.Providers;
 
@@ -143,6 +145,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     private final Node self;
     private final MembershipListeners listeners;
     private final Providers<ClusterProtocol> protocols = new Providers<>(ClusterProtocol.class);
+    private final SwimGossip gossip = new SwimGossip();
     private final Runnable shutdownAction;
     private final List<String> joinedSeeds = new ArrayList<>();
     private final List<NodeRemovalListener> removalListeners = new CopyOnWriteArrayList<>();
@@ -250,6 +253,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
                             settings,
                             protocols.asMap().values(),
                             listeners,
+                            gossip,
                             this::onNameConflict,
                             this::evict);
         } catch (ConfigException e) {
@@ -460,8 +464,14 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     }
 
     @Override
+    public Gossip gossip() {
+        return gossip;
+    }
+
+    @Override
     public synchronized void collect(Sink sink) {
         if (membership != null) {
+            gossip.collect(sink);
             membership.collect(sink);
         }
     }

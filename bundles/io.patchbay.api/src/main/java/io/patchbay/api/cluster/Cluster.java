@@ -77,6 +77,11 @@ public interface Cluster {
      */
     ListenerRegistration watch(Listener listener);
 
+    /** Returns the cluster-wide gossip facility. */
+    default Gossip gossip() {
+        return Gossip.STANDALONE;
+    }
+
     /** A membership listener. Called by one thread at a time; must not block. */
     @ConsumerType
     @FunctionalInterface

@@ -17,6 +17,7 @@ import io.patchbay.cluster.handshake.InboundHandshake;
 import io.patchbay.cluster.handshake.RejectionReporter;
 import io.patchbay.cluster.link.ClusterLinkManager;
 import io.patchbay.cluster.link.KnownNodesFile;
+import io.patchbay.cluster.swim.SwimGossip;
 import io.patchbay.cluster.swim.SwimProtocol;
 import io.patchbay.cluster.wire.LinkConnection;
 import io.patchbay.cluster.wire.LinkInitializer;
@@ -69,6 +70,7 @@ public final class MembershipRuntime {
             ClusterSettings settings,
             Collection<ClusterProtocol> protocols,
             MembershipListeners listeners,
+            SwimGossip gossip,
             Consumer<String> onConflict,
             Consumer<String> onEviction) {
         this.context = context;
@@ -79,7 +81,11 @@ public final class MembershipRuntime {
         var knownNodes = new KnownNodesFile(context.nodesFile());
         this.links =
                 new ClusterLinkManager(
-                        context, settings, partitionMonitor, knownNodes, SwimProtocol::new);
+                        context,
+                        settings,
+                        partitionMonitor,
+                        knownNodes,
+                        manager -> new SwimProtocol(manager, gossip));
         this.listener =
                 SocketListener.open(
                         context.loops(), settings.listener().orElseThrow(), this::accept);

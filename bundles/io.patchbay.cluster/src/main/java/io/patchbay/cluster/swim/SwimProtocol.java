@@ -7,6 +7,7 @@ import io.scalecube.cluster.ClusterImpl;
 import io.scalecube.cluster.ClusterMessageHandler;
 import io.scalecube.cluster.membership.MembershipEvent;
 import io.scalecube.cluster.metadata.MetadataCodec;
+import io.scalecube.cluster.transport.api.Message;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -14,6 +15,7 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Runs ScaleCube's SWIM membership protocol, through which a node connected to one member discovers
@@ -31,18 +33,17 @@ public final class SwimProtocol implements MembershipProtocol, ClusterMessageHan
 
     private static final int PING_TIMEOUT_MS = 3_000;
 
-    /** Limits gossip traffic when many nodes join at once. Periodic syncs supply missed updates. */
-    private static final int GOSSIP_MS = 500;
-
     private static final int HEXADECIMAL = 16;
 
     private final ClusterLinkManager links;
+    private final SwimGossip gossip;
     private @Nullable ClusterImpl protocol;
     private volatile @Nullable SwimTransport transport;
     private boolean closed;
 
-    public SwimProtocol(ClusterLinkManager links) {
+    public SwimProtocol(ClusterLinkManager links, SwimGossip gossip) {
         this.links = links;
+        this.gossip = gossip;
     }
 
     /** Starts the protocol asynchronously. Idempotent. */
@@ -71,6 +72,7 @@ public final class SwimProtocol implements MembershipProtocol, ClusterMessageHan
     public synchronized void close() {
         closed = true;
         if (protocol != null) {
+            gossip.detach(protocol);
             protocol.shutdown();
         }
     }
@@ -87,9 +89,15 @@ public final class SwimProtocol implements MembershipProtocol, ClusterMessageHan
                 }
                 protocol = created;
             }
-            created.start().subscribe(started -> {}, SwimProtocol::logStartFailure);
+            created.start().subscribe(started -> onStarted(created), SwimProtocol::logStartFailure);
         } catch (RuntimeException e) {
             logStartFailure(e);
+        }
+    }
+
+    private synchronized void onStarted(ClusterImpl started) {
+        if (!closed) {
+            gossip.attach(started);
         }
     }
 
@@ -101,7 +109,7 @@ public final class SwimProtocol implements MembershipProtocol, ClusterMessageHan
         ClusterConfig config =
                 ClusterConfig.defaultLanConfig()
                         .memberAlias(links.self().node().name())
-                        .memberId(Long.toHexString(links.self().node().bootId()))
+                        .memberId(newMemberId())
                         .metadataCodec(new NoMetadata());
         return new ClusterImpl(config)
                 .transport(
@@ -109,14 +117,26 @@ public final class SwimProtocol implements MembershipProtocol, ClusterMessageHan
                 .membership(c -> c.seedMembers(ClusterLinkManager.ANY_NODE))
                 .membership(c -> c.syncInterval(SYNC_MS).namespace("patchbay"))
                 .failureDetector(c -> c.pingInterval(PING_MS).pingTimeout(PING_TIMEOUT_MS))
-                .gossip(c -> c.gossipInterval(GOSSIP_MS).gossipFanout(2).gossipRepeatMult(1))
+                .gossip(SwimGossip::configure)
                 .handler(cluster -> this);
+    }
+
+    /** Unique per instance, because receivers detect duplicate gossip by member ID and counter. */
+    private String newMemberId() {
+        return Long.toHexString(links.self().node().bootId())
+                + "-"
+                + Integer.toHexString(ThreadLocalRandom.current().nextInt());
+    }
+
+    @Override
+    public void onGossip(Message message) {
+        gossip.onGossip(message);
     }
 
     @Override
     public void onMembershipEvent(MembershipEvent event) {
         String name = event.member().alias();
-        long bootId = Long.parseLong(event.member().id(), HEXADECIMAL);
+        long bootId = Long.parseLong(event.member().id().split("-", 2)[0], HEXADECIMAL);
         if (event.isAdded()) {
             links.addNode(name, bootId, event.member().address());
         } else if (event.isLeaving()) {
