@@ -3,18 +3,21 @@ package plugin_package;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.bridge.RecordHeader;
 import io.patchbay.wamp.Dict;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.Properties;
 import java.util.regex.Pattern;
 
-/** The file format of a record: Java properties, with one character per payload byte. */
+/** The file format of a record: Java properties, with one character per byte. */
 final class SpoolFile {
     static final String SUFFIX = ".record";
 
@@ -32,13 +35,26 @@ final class SpoolFile {
         var fields = new Properties();
         fields.put("id", record.id());
         fields.put("timestamp", Long.toString(record.timestamp()));
-        fields.put("payload", new String(record.payload(), ISO_8859_1));
-        if (record.key() != null) {
-            fields.put("key", record.key());
+        putBytes(fields, "payload", record.payload());
+        putBytes(fields, "key", record.key());
+        // Headers are ordered and may repeat. The bridge detects forwarding loops by one of them.
+        for (int i = 0; i < record.headers().size(); i++) {
+            RecordHeader header = record.headers().get(i);
+            fields.put(HEADER_PREFIX + i + ".name", header.name());
+            putBytes(fields, HEADER_PREFIX + i + ".value", header.value());
         }
-        // The bridge detects forwarding loops by a header.
-        record.headers().forEach((name, value) -> fields.put(HEADER_PREFIX + name, value));
         fields.store(out, null);
+    }
+
+    /** Omits a null value, which differs from an empty one. A null payload is a tombstone. */
+    private static void putBytes(Properties fields, String name, byte @Nullable [] value) {
+        if (value != null) {
+            fields.put(name, new String(value, ISO_8859_1));
+        }
+    }
+
+    private static byte @Nullable [] getBytes(Properties fields, String name) {
+        return fields.containsKey(name) ? fields.getProperty(name).getBytes(ISO_8859_1) : null;
     }
 
     /**
@@ -51,18 +67,17 @@ final class SpoolFile {
         try (InputStream in = Files.newInputStream(file)) {
             fields.load(in);
         }
-        var headers = new HashMap<String, String>();
-        for (String name : fields.stringPropertyNames()) {
-            if (name.startsWith(HEADER_PREFIX)) {
-                headers.put(name.substring(HEADER_PREFIX.length()), fields.getProperty(name));
-            }
+        var headers = new ArrayList<RecordHeader>();
+        for (int i = 0; fields.containsKey(HEADER_PREFIX + i + ".name"); i++) {
+            String name = fields.getProperty(HEADER_PREFIX + i + ".name");
+            headers.add(new RecordHeader(name, getBytes(fields, HEADER_PREFIX + i + ".value")));
         }
         return new BridgeRecord(
                 fields.getProperty("id", file.getFileName().toString()),
                 topic,
-                fields.getProperty("key"),
+                getBytes(fields, "key"),
                 headers,
-                fields.getProperty("payload", "").getBytes(ISO_8859_1),
+                getBytes(fields, "payload"),
                 null,
                 Long.parseLong(fields.getProperty("timestamp", "0")),
                 Dict.EMPTY);

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -82,7 +81,7 @@ final class SpoolSource implements Source {
 
     private boolean deadLetter(Path file) throws IOException {
         String name = file.getFileName().toString();
-        var empty = new BridgeRecord(name, topic, null, Map.of(), new byte[0], null, 0, Dict.EMPTY);
+        var empty = new BridgeRecord(name, topic, null, List.of(), null, null, 0, Dict.EMPTY);
         if (!succeeds(handler.deadLetter(empty, "the spool file is malformed"))) {
             return false;
         }

@@ -7,6 +7,7 @@ import io.patchbay.bridge.convert.ConversionContext;
 import io.patchbay.bridge.convert.ConversionException;
 import io.patchbay.bridge.convert.InboundConverter;
 import io.patchbay.bridge.convert.OutboundConverter;
+import io.patchbay.bridge.convert.RecordFields;
 import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.JsonValues;
@@ -21,7 +22,6 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /** Previews how a mapping converts an event or record, without sending anything. */
 record MappingDryRun(MappingSpec spec, ConversionContext context) {
@@ -74,11 +74,16 @@ record MappingDryRun(MappingSpec spec, ConversionContext context) {
         var result = new LinkedHashMap<String, Object>();
         result.put("would_send", true);
         result.put("topic", record.topic());
-        if (record.key() != null) {
-            result.put("key", record.key());
+        Object key = RecordFields.toValue(record.key());
+        if (key != null) {
+            result.put("key", key);
         }
-        result.put("headers", record.headers());
-        result.put("value", formatPayload(record));
+        result.put("headers", RecordFields.toMap(record.headers()));
+        if (record.payload() == null) {
+            result.put("tombstone", true);
+        } else {
+            result.put("value", formatPayload(record));
+        }
         result.put("content_type", String.valueOf(record.contentType()));
         var options = new LinkedHashMap<>(converter.constantOptions().asMap());
         options.putAll(record.options().asMap());
@@ -90,20 +95,21 @@ record MappingDryRun(MappingSpec spec, ConversionContext context) {
         String type = String.valueOf(record.contentType());
         boolean isText = type.startsWith("text/") || type.endsWith("/json");
         return isText
-                ? new String(record.payload(), UTF_8)
-                : Base64.getEncoder().encodeToString(record.payload());
+                ? new String(record.payloadOrEmpty(), UTF_8)
+                : Base64.getEncoder().encodeToString(record.payloadOrEmpty());
     }
 
     private Map<String, Object> previewInbound(Map<String, Object> sample)
             throws InvalidExpressionException, ConversionException {
         var converter = new InboundConverter(spec, context);
+        Object value = sample.get("value");
         var record =
                 new BridgeRecord(
                         "dry-run",
                         String.valueOf(sample.getOrDefault("topic", "topic")),
-                        Objects.toString(sample.get("key"), null),
-                        JsonValues.toMap(sample.get("headers"), String::valueOf),
-                        converter.encoding().write(sample.get("value")),
+                        RecordFields.toBytes(sample.get("key")),
+                        RecordFields.toHeaders(sample.get("headers")),
+                        value == null ? null : converter.encoding().write(value),
                         null,
                         System.currentTimeMillis(),
                         Dict.of(JsonValues.toMap(sample.get("details"))));

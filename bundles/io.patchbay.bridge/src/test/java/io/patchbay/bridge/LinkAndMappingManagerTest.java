@@ -20,6 +20,7 @@ import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.spec.UnknownKeyPolicy;
+import io.patchbay.wamp.Dict;
 
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -117,7 +118,7 @@ class LinkAndMappingManagerTest {
     private final class ListSink implements Sink {
         @Override
         public CompletionStage<SendResult> send(BridgeRecord record) {
-            paths.add(record.headers().get(LoopDetector.HEADER));
+            paths.add(record.headerText(LoopDetector.HEADER));
             received.add(new String(record.payload(), UTF_8));
             return sendResult;
         }
@@ -291,10 +292,11 @@ class LinkAndMappingManagerTest {
         realm.publish(TOPIC, 2);
         awaitRecords(1);
 
+        var consumed = new BridgeRecord("", TOPIC, null, List.of(), null, null, 0, Dict.EMPTY);
         assertThat(paths)
                 .containsExactly(
-                        new LoopDetector(() -> "own", "list").inboundPath(Map.of(), TOPIC),
-                        new LoopDetector(() -> "common", "list").inboundPath(Map.of(), TOPIC));
+                        new LoopDetector(() -> "own", "list").inboundPath(consumed),
+                        new LoopDetector(() -> "common", "list").inboundPath(consumed));
     }
 
     private static void await(BooleanSupplier condition) {

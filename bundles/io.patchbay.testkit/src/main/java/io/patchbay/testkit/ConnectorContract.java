@@ -9,6 +9,7 @@ import io.patchbay.api.bridge.BridgeConnector;
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.BrokerConnection;
 import io.patchbay.api.bridge.RecordHandler;
+import io.patchbay.api.bridge.RecordHeader;
 import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.config.ConfigException;
@@ -94,9 +95,16 @@ public abstract class ConnectorContract {
 
     /** Returns an outbound record with a unique ID, a constant key and a loop detection header. */
     protected static BridgeRecord record(String topic, byte[] payload) {
-        Map<String, String> headers = Map.of("x-bridge-path", "origin");
+        var headers = List.of(RecordHeader.of("x-bridge-path", "origin"));
         return new BridgeRecord(
-                uniqueName(), topic, "key", headers, payload, null, 1_700_000_000_000L, Dict.EMPTY);
+                uniqueName(),
+                topic,
+                "key".getBytes(UTF_8),
+                headers,
+                payload,
+                null,
+                1_700_000_000_000L,
+                Dict.EMPTY);
     }
 
     /** Sends text records with {@link #deliver(Sink, List)}. */
@@ -189,7 +197,7 @@ public abstract class ConnectorContract {
         BridgeRecord received = handler.awaitRecords(1).records.getFirst();
         assertThat(received.payload()).isEqualTo(payload);
         if (supportsHeaders()) {
-            assertThat(received.headers()).containsAllEntriesOf(sent.headers());
+            assertThat(received.headers()).containsAll(sent.headers());
         }
     }
 

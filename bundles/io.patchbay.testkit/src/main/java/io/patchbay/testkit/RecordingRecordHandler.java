@@ -61,7 +61,7 @@ public final class RecordingRecordHandler implements RecordHandler {
 
     /** Returns the payloads as UTF-8 strings. */
     public List<String> payloads() {
-        return records.stream().map(record -> new String(record.payload(), UTF_8)).toList();
+        return records.stream().map(record -> new String(record.payloadOrEmpty(), UTF_8)).toList();
     }
 
     /** Waits until at least {@code count} records have arrived, and fails after one minute. */

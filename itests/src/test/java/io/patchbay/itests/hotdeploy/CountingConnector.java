@@ -10,7 +10,7 @@ import io.patchbay.api.bridge.Source;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.wamp.Dict;
 
-import java.util.Map;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
@@ -62,7 +62,7 @@ final class CountingConnector implements BridgeConnector, BrokerConnection {
                                         value,
                                         "counter",
                                         null,
-                                        Map.of(),
+                                        List.of(),
                                         value.getBytes(UTF_8),
                                         null,
                                         0,

@@ -35,7 +35,7 @@ import org.osgi.annotation.versioning.ConsumerType;
  *             @Override
  *             public Sink sink(String mapping, ConfigReader options) {
  *                 return record ->
- *                         client.send(record.topic(), record.payload())
+ *                         client.send(record.topic(), record.payloadOrEmpty())
  *                                 .thenApply(ack -> SendResult.ACCEPTED);
  *             }
  *

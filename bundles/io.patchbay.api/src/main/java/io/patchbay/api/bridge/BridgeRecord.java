@@ -4,12 +4,12 @@ import io.patchbay.wamp.Dict;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Map;
+import java.util.List;
 
 /**
- * A record sent to or received from an external broker. Its contents must not be modified. Only
- * {@code key} and {@code contentType} may be {@code null}; use an empty map, an empty array or
- * {@link Dict#EMPTY} for the other components.
+ * A record sent to or received from an external broker. Its contents must not be modified. The key,
+ * the header values and the payload are bytes, which a connector must carry unchanged. For each of
+ * them, {@code null} differs from an empty array.
  *
  * <p>If the broker supports headers, the connector must carry them in both directions: the bridge
  * detects forwarding loops by the {@code x-bridge-path} header.
@@ -19,8 +19,9 @@ import java.util.Map;
  * @param topic the broker's topic name
  * @param key the ordering key, or {@code null}; order is preserved per topic and key, and among the
  *     records of a topic that have no key
- * @param headers the headers by name
- * @param payload the encoded payload
+ * @param headers the headers in order; a name may occur more than once
+ * @param payload the encoded payload, or {@code null} for a tombstone, which deletes the key or
+ *     clears the retained message. A protocol without tombstones sends an empty payload instead
  * @param contentType the media type of the payload, for example {@code application/json}, or {@code
  *     null} if unknown
  * @param timestamp the publication time in milliseconds since the epoch
@@ -31,9 +32,35 @@ import java.util.Map;
 public record BridgeRecord(
         String id,
         String topic,
-        @Nullable String key,
-        Map<String, String> headers,
-        byte[] payload,
+        byte @Nullable [] key,
+        List<RecordHeader> headers,
+        byte @Nullable [] payload,
         @Nullable String contentType,
         long timestamp,
-        Dict options) {}
+        Dict options) {
+    private static final byte[] EMPTY = {};
+
+    /** Returns the payload, or an empty array for a tombstone. */
+    public byte[] payloadOrEmpty() {
+        return payload == null ? EMPTY : payload;
+    }
+
+    /** Returns the last header with the given name, or {@code null} if there is none. */
+    public @Nullable RecordHeader lastHeader(String name) {
+        for (int i = headers.size() - 1; i >= 0; i--) {
+            if (headers.get(i).name().equals(name)) {
+                return headers.get(i);
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Returns the value of the last header with the given name as text, or {@code null} if there is
+     * no such header or its value is not {@linkplain RecordHeader#text text}.
+     */
+    public @Nullable String headerText(String name) {
+        RecordHeader header = lastHeader(name);
+        return header == null ? null : header.text();
+    }
+}

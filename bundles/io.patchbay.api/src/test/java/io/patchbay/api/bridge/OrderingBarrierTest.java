@@ -6,7 +6,7 @@ import io.patchbay.wamp.Dict;
 
 import org.junit.jupiter.api.Test;
 
-import java.util.Map;
+import java.util.List;
 
 class OrderingBarrierTest {
     private final OrderingBarrier barrier = new OrderingBarrier();
@@ -35,6 +35,6 @@ class OrderingBarrierTest {
     }
 
     private static BridgeRecord newRecord(String id) {
-        return new BridgeRecord(id, "topic", null, Map.of(), new byte[0], null, 0, Dict.EMPTY);
+        return new BridgeRecord(id, "topic", null, List.of(), new byte[0], null, 0, Dict.EMPTY);
     }
 }

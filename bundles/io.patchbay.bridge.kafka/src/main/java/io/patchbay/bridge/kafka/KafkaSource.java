@@ -1,9 +1,8 @@
 package io.patchbay.bridge.kafka;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.RecordHandler;
+import io.patchbay.api.bridge.RecordHeader;
 import io.patchbay.api.bridge.Source;
 import io.patchbay.wamp.Dict;
 
@@ -15,14 +14,13 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -199,9 +197,13 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     }
 
     private static BridgeRecord toBridgeRecord(ConsumerRecord<byte[], byte[]> record) {
-        var headers = new LinkedHashMap<String, String>();
+        var headers = new ArrayList<RecordHeader>();
+        String contentType = null;
         for (Header header : record.headers()) {
-            headers.put(header.key(), decodeUtf8(header.value()));
+            headers.add(new RecordHeader(header.key(), header.value()));
+            if (header.key().equals(ProducerSession.CONTENT_TYPE)) {
+                contentType = headers.getLast().text();
+            }
         }
         byte[] value = record.value();
         long partition = record.partition();
@@ -211,16 +213,12 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
         return new BridgeRecord(
                 record.topic() + "-" + partition + "-" + offset,
                 record.topic(),
-                record.key() == null ? null : decodeUtf8(record.key()),
+                record.key(),
                 headers,
-                value == null ? new byte[0] : value,
-                headers.get(ProducerSession.CONTENT_TYPE),
+                value,
+                contentType,
                 record.timestamp(),
                 Dict.of(details));
-    }
-
-    private static String decodeUtf8(byte @Nullable [] bytes) {
-        return bytes == null ? "" : new String(bytes, UTF_8);
     }
 
     private void commit(Collection<TopicPartition> partitions) {

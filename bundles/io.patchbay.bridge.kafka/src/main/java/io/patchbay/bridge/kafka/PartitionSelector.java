@@ -67,17 +67,17 @@ record PartitionSelector(@Nullable Long partition, String algorithm, @Nullable S
         if (name.equals(RANDOM)) {
             return ThreadLocalRandom.current().nextInt(partitionCount.getAsInt());
         }
-        String input = name.equals(HASH) ? null : hashInput(record, evaluated.get(VALUE));
-        return input == null
-                ? null
-                : FnvHash.partition(name, input.getBytes(UTF_8), partitionCount.getAsInt());
+        byte[] input = name.equals(HASH) ? null : hashInput(record, evaluated.get(VALUE));
+        return input == null ? null : FnvHash.partition(name, input, partitionCount.getAsInt());
     }
 
     /** Returns the partitioner's value, or the record key if there is none. */
-    private @Nullable String hashInput(BridgeRecord record, @Nullable Object evaluated) {
+    private byte @Nullable [] hashInput(BridgeRecord record, @Nullable Object evaluated) {
         if (evaluated != null) {
-            return String.valueOf(evaluated);
+            return evaluated instanceof byte[] bytes
+                    ? bytes
+                    : String.valueOf(evaluated).getBytes(UTF_8);
         }
-        return value == null ? record.key() : value;
+        return value == null ? record.key() : value.getBytes(UTF_8);
     }
 }

@@ -63,13 +63,13 @@ class ProducerSession {
             BridgeRecord record, PartitionSelector selector) {
         String topic = record.topic();
         Integer partition = selector.select(record, () -> producer.partitionsFor(topic).size());
-        byte[] key = record.key() == null ? null : record.key().getBytes(UTF_8);
+
         var result =
-                new ProducerRecord<>(topic, partition, record.timestamp(), key, record.payload());
-        record.headers()
-                .forEach((name, value) -> result.headers().add(name, value.getBytes(UTF_8)));
+                new ProducerRecord<>(
+                        topic, partition, record.timestamp(), record.key(), record.payload());
+        record.headers().forEach(header -> result.headers().add(header.name(), header.value()));
         String type = record.contentType();
-        if (type != null && !record.headers().containsKey(CONTENT_TYPE)) {
+        if (type != null && record.lastHeader(CONTENT_TYPE) == null) {
             result.headers().add(CONTENT_TYPE, type.getBytes(UTF_8));
         }
         return result;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.bridge.RecordHeader;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.itests.brokers.KafkaBroker;
 import io.patchbay.testkit.TestCertificate;
@@ -68,8 +69,8 @@ final class KafkaFixture {
         return new BridgeRecord(
                 "p" + RECORD_COUNTER.incrementAndGet(),
                 topic,
-                key,
-                Map.of("x-bridge-path", "here"),
+                key == null ? null : key.getBytes(UTF_8),
+                List.of(RecordHeader.of("x-bridge-path", "here")),
                 text.getBytes(UTF_8),
                 "text/plain",
                 1_700_000_000_000L,

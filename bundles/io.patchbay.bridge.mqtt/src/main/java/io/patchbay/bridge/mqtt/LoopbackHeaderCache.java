@@ -1,12 +1,14 @@
 package io.patchbay.bridge.mqtt;
 
 import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.bridge.RecordHeader;
 
 import org.eclipse.paho.client.mqttv3.MqttTopic;
 
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -32,7 +34,7 @@ final class LoopbackHeaderCache {
         }
     }
 
-    private record Entry(Key key, Map<String, String> headers, long sentNanos) {}
+    private record Entry(Key key, List<RecordHeader> headers, long sentNanos) {}
 
     /** Registers a subscribed topic filter. Only messages that match a filter are cached. */
     void addFilter(String filter) {
@@ -45,7 +47,7 @@ final class LoopbackHeaderCache {
         }
         if (subscribedFilters.stream()
                 .anyMatch(filter -> MqttTopic.isMatched(filter, record.topic()))) {
-            var key = new Key(record.topic(), record.payload());
+            var key = new Key(record.topic(), record.payloadOrEmpty());
             add(new Entry(key, record.headers(), System.nanoTime()));
         }
     }
@@ -61,13 +63,13 @@ final class LoopbackHeaderCache {
     }
 
     /**
-     * Removes and returns the cached headers of a message, or an empty map if this link did not
+     * Removes and returns the cached headers of a message, or an empty list if this link did not
      * send it.
      */
-    synchronized Map<String, String> takeHeaders(String topic, byte[] payload) {
+    synchronized List<RecordHeader> takeHeaders(String topic, byte[] payload) {
         ArrayDeque<Entry> matches = entriesByKey.get(new Key(topic, payload));
         if (matches == null) {
-            return Map.of();
+            return List.of();
         }
         Entry first = matches.getFirst();
         remove(first);

@@ -16,7 +16,7 @@ import org.eclipse.paho.client.mqttv3.MqttPersistable;
 import org.eclipse.paho.client.mqttv3.internal.NetworkModule;
 import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
 
-import java.util.Map;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -97,7 +97,7 @@ final class Mqtt3Connection extends PahoConnection implements MqttCallback {
     void sendPublish(BridgeRecord record, int qos, boolean retain, CompletableFuture<Void> future)
             throws MqttException {
         var onComplete = actionListener(future, token -> future.complete(null));
-        client.publish(record.topic(), record.payload(), qos, retain, null, onComplete);
+        client.publish(record.topic(), record.payloadOrEmpty(), qos, retain, null, onComplete);
     }
 
     @Override
@@ -135,7 +135,7 @@ final class Mqtt3Connection extends PahoConnection implements MqttCallback {
                         message.getPayload(),
                         message.getQos(),
                         message.isRetained(),
-                        Map.of(),
+                        List.of(),
                         null,
                         () -> acknowledge(message.getId(), message.getQos())));
     }

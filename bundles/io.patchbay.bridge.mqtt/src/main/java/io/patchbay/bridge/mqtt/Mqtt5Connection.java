@@ -1,6 +1,7 @@
 package io.patchbay.bridge.mqtt;
 
 import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.bridge.RecordHeader;
 import io.patchbay.api.session.WampException;
 
 import org.eclipse.paho.mqttv5.client.IMqttToken;
@@ -24,8 +25,6 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -135,7 +134,7 @@ final class Mqtt5Connection extends PahoConnection implements MqttCallback {
     @Override
     void sendPublish(BridgeRecord record, int qos, boolean retain, CompletableFuture<Void> future)
             throws MqttException {
-        var message = new MqttMessage(record.payload(), qos, retain, properties(record));
+        var message = new MqttMessage(record.payloadOrEmpty(), qos, retain, properties(record));
         checkSize(record.topic(), message);
         client.publish(record.topic(), message, null, checkingReasonCodes(future));
     }
@@ -144,10 +143,15 @@ final class Mqtt5Connection extends PahoConnection implements MqttCallback {
         var properties = new MqttProperties();
         properties.setContentType(record.contentType());
         var headers = new ArrayList<UserProperty>();
-        for (Map.Entry<String, String> header : record.headers().entrySet()) {
-            MqttStringValidator.validate(header.getKey(), header.getKey());
-            MqttStringValidator.validate(header.getKey(), header.getValue());
-            headers.add(new UserProperty(header.getKey(), header.getValue()));
+        for (RecordHeader header : record.headers()) {
+            String text = header.value() == null ? "" : header.text();
+            if (text == null) {
+                throw new IllegalArgumentException(
+                        "header '" + header.name() + "' is not valid UTF-8, which MQTT requires");
+            }
+            MqttStringValidator.validate(header.name(), header.name());
+            MqttStringValidator.validate(header.name(), text);
+            headers.add(new UserProperty(header.name(), text));
         }
         properties.setUserProperties(headers);
         return properties;
@@ -223,10 +227,13 @@ final class Mqtt5Connection extends PahoConnection implements MqttCallback {
 
     @Override
     public void messageArrived(String topic, MqttMessage message) {
-        var headers = new LinkedHashMap<String, String>();
+        var headers = new ArrayList<RecordHeader>();
         message.getProperties()
                 .getUserProperties()
-                .forEach(property -> headers.put(property.getKey(), property.getValue()));
+                .forEach(
+                        property ->
+                                headers.add(
+                                        RecordHeader.of(property.getKey(), property.getValue())));
         listener.onMessage(
                 new MqttListener.InboundMessage(
                         topic,

@@ -1,8 +1,10 @@
 package io.patchbay.bridge.mqtt;
 
+import io.patchbay.api.bridge.RecordHeader;
+
 import org.jspecify.annotations.Nullable;
 
-import java.util.Map;
+import java.util.List;
 
 /** Callbacks of an MQTT connection. They run on the MQTT client's threads and must not block. */
 @FunctionalInterface
@@ -17,7 +19,7 @@ interface MqttListener {
             byte[] payload,
             int qos,
             boolean retain,
-            Map<String, String> properties,
+            List<RecordHeader> properties,
             @Nullable String contentType,
             Runnable acknowledge) {}
 

@@ -2,6 +2,7 @@ package io.patchbay.bridge.mqtt;
 
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.RecordHandler;
+import io.patchbay.api.bridge.RecordHeader;
 import io.patchbay.api.bridge.Source;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.wamp.Dict;
@@ -155,7 +156,7 @@ final class MqttSource implements Source, MqttListener {
     }
 
     private BridgeRecord toRecord(InboundMessage message) {
-        Map<String, String> headers =
+        List<RecordHeader> headers =
                 headerCache == null
                         ? message.properties()
                         : headerCache.takeHeaders(message.topic(), message.payload());

@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.bridge.RecordHeader;
 import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.bridge.Source;
@@ -96,7 +97,8 @@ class MqttConnectorTest {
                 .allSatisfy(
                         record -> {
                             assertThat(record.topic()).isEqualTo(topic + "/a.b/");
-                            assertThat(record.headers()).containsEntry("x-bridge-path", "here");
+                            assertThat(record.headers())
+                                    .contains(RecordHeader.of("x-bridge-path", "here"));
                         });
         // QoS 2 is downgraded to QoS 1 on receipt.
         assertThat(handler.records)
@@ -324,7 +326,14 @@ class MqttConnectorTest {
                     .isEqualTo(SendResult.rejected("qos is 7, expected 0, 1 or 2"));
             var header =
                     new BridgeRecord(
-                            "h", "a", null, Map.of("x", "1\n2"), new byte[0], null, 0, Dict.EMPTY);
+                            "h",
+                            "a",
+                            null,
+                            List.of(RecordHeader.of("x", "1\n2")),
+                            new byte[0],
+                            null,
+                            0,
+                            Dict.EMPTY);
             assertThat(send(sink, header))
                     .isEqualTo(
                             SendResult.rejected("'x' contains U+000A, which MQTT does not allow"));
@@ -390,7 +399,7 @@ class MqttConnectorTest {
                 "p" + SEQUENCE.incrementAndGet(),
                 topic,
                 null,
-                Map.of("x-bridge-path", "here"),
+                List.of(RecordHeader.of("x-bridge-path", "here")),
                 text.getBytes(UTF_8),
                 "text/plain",
                 0,

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.patchbay.api.bridge.BridgeConnector;
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.bridge.RecordHeader;
 import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.config.ConfigReader;
@@ -104,14 +105,22 @@ public final class WebhookConnector implements BridgeConnector {
             String timestamp = Long.toString(record.timestamp());
             var request =
                     HttpRequest.newBuilder(URI.create(url + record.topic()))
-                            .POST(BodyPublishers.ofByteArray(record.payload()));
-            record.headers().forEach(request::setHeader);
+                            .POST(BodyPublishers.ofByteArray(record.payloadOrEmpty()));
+            for (RecordHeader header : record.headers()) {
+                String text = header.value() == null ? "" : header.text();
+                if (text == null) {
+                    throw new IllegalArgumentException(
+                            "header '" + header.name() + "' is not text");
+                }
+                request.header(header.name(), text);
+            }
             Optional.ofNullable(record.contentType())
                     .ifPresent(type -> request.setHeader("content-type", type));
             request.setHeader("x-event-id", record.id());
             request.setHeader("x-event-timestamp", timestamp);
             if (!secret.isEmpty()) {
-                request.setHeader("x-signature", "sha256=" + sign(timestamp, record.payload()));
+                request.setHeader(
+                        "x-signature", "sha256=" + sign(timestamp, record.payloadOrEmpty()));
             }
             return request.build();
         }

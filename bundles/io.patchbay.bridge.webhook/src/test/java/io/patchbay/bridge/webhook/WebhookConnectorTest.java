@@ -10,6 +10,7 @@ import com.sun.net.httpserver.HttpServer;
 
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.bridge.RecordHeader;
 import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.config.ConfigReader;
@@ -84,8 +85,8 @@ class WebhookConnectorTest {
         return new BridgeRecord(
                 "q-1",
                 topic,
-                "7",
-                Map.of("x-bridge-path", "o"),
+                "7".getBytes(UTF_8),
+                List.of(RecordHeader.of("x-bridge-path", "o")),
                 "{\"paid\":true}".getBytes(UTF_8),
                 "application/json",
                 1700000000000L,

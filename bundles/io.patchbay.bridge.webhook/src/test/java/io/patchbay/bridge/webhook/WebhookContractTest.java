@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.patchbay.api.bridge.BridgeConnector;
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.RecordHandler;
+import io.patchbay.api.bridge.RecordHeader;
 import io.patchbay.testkit.ConnectorContract;
 import io.patchbay.wamp.Dict;
 
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.Locale;
 import java.util.Map;
 
@@ -54,11 +55,12 @@ class WebhookContractTest extends ConnectorContract {
         server.createContext(
                 "/" + topic,
                 exchange -> {
-                    var headers = new HashMap<String, String>();
+                    var headers = new ArrayList<RecordHeader>();
                     for (var header : exchange.getRequestHeaders().entrySet()) {
-                        headers.put(
-                                header.getKey().toLowerCase(Locale.ROOT),
-                                header.getValue().getFirst());
+                        headers.add(
+                                RecordHeader.of(
+                                        header.getKey().toLowerCase(Locale.ROOT),
+                                        header.getValue().getFirst()));
                     }
                     byte[] body = exchange.getRequestBody().readAllBytes();
                     handler.accept(

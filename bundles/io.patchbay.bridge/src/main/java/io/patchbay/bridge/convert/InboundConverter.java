@@ -96,7 +96,7 @@ public final class InboundConverter {
 
     /** Converts a record, or returns {@code null} if the filter or loop detection discards it. */
     public @Nullable Request convert(BridgeRecord record) throws ConversionException {
-        if (context.loopDetector().isLoop(record.headers(), record.topic())) {
+        if (context.loopDetector().isLoop(record)) {
             context.stats().looped.increment();
             return null;
         }
@@ -126,7 +126,7 @@ public final class InboundConverter {
         }
         Map<String, Object> requestOptions = JsonValues.toMap(options.evaluate(scope));
         if (!isCall) {
-            String path = context.loopDetector().inboundPath(record.headers(), record.topic());
+            String path = context.loopDetector().inboundPath(record);
             requestOptions.put(LoopDetector.DETAIL, path);
         }
         if (!(args.evaluate(scope) instanceof List<?> positional)) {
@@ -138,12 +138,13 @@ public final class InboundConverter {
 
     /** Returns the value of the {@code record} template variable. */
     private Map<String, Object> templateFields(BridgeRecord record) {
-        var fields = LinkedHashMap.<String, Object>newLinkedHashMap(7);
+        var fields = LinkedHashMap.<String, Object>newLinkedHashMap(8);
         fields.put("id", record.id());
         fields.put("topic", record.topic());
-        put(fields, "key", record.key());
-        fields.put("headers", record.headers());
-        put(fields, "value", encoding.read(record.payload()));
+        put(fields, "key", RecordFields.toValue(record.key()));
+        fields.put("headers", RecordFields.toMap(record.headers()));
+        fields.put("header_list", RecordFields.toList(record.headers()));
+        put(fields, "value", record.payload() == null ? null : encoding.read(record.payload()));
         fields.put("timestamp", record.timestamp());
         fields.put("details", record.options().asMap());
         return fields;

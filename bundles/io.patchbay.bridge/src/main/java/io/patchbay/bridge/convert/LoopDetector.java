@@ -2,13 +2,14 @@ package io.patchbay.bridge.convert;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.bridge.RecordHeader;
 import io.patchbay.wamp.Dict;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 
@@ -30,7 +31,7 @@ public final class LoopDetector {
     private String cachedOrigin = "";
     private String cachedTopic = "";
     private String cachedHopId = "";
-    private Map<String, String> cachedHeaders = Map.of();
+    private List<RecordHeader> cachedHeaders = List.of();
 
     /**
      * Creates a detector.
@@ -49,8 +50,8 @@ public final class LoopDetector {
     }
 
     /** Returns whether this cluster sent the record to the topic that it was consumed from. */
-    boolean isLoop(Map<String, String> headers, String sourceTopic) {
-        return hasVisited(headers.get(HEADER), sourceTopic);
+    boolean isLoop(BridgeRecord record) {
+        return hasVisited(record.headerText(HEADER), record.topic());
     }
 
     private boolean hasVisited(@Nullable String path, String brokerTopic) {
@@ -62,22 +63,24 @@ public final class LoopDetector {
     }
 
     /** Returns the headers of an outbound record, with the target topic appended to the path. */
-    Map<String, String> outboundHeaders(
-            Dict details, Map<String, String> mappingHeaders, String targetTopic) {
+    List<RecordHeader> outboundHeaders(
+            Dict details, List<RecordHeader> mappingHeaders, String targetTopic) {
         String previousPath = details.isEmpty() ? null : path(details);
         String hop = hopId(targetTopic);
         if (previousPath == null && mappingHeaders.isEmpty()) {
             return cachedHeaders;
         }
-        var headers = new LinkedHashMap<>(mappingHeaders);
-        headers.put(HEADER, previousPath == null ? hop : previousPath + "," + hop);
+        var headers = new ArrayList<>(mappingHeaders);
+        headers.removeIf(header -> header.name().equals(HEADER));
+        headers.add(RecordHeader.of(HEADER, previousPath == null ? hop : previousPath + "," + hop));
         return headers;
     }
 
     /** Returns the path of an inbound event, with the source topic appended. */
-    public String inboundPath(Map<String, String> headers, String sourceTopic) {
-        String previousPath = headers.get(HEADER);
-        return previousPath == null ? hopId(sourceTopic) : previousPath + "," + hopId(sourceTopic);
+    public String inboundPath(BridgeRecord record) {
+        String previousPath = record.headerText(HEADER);
+        String hop = hopId(record.topic());
+        return previousPath == null ? hop : previousPath + "," + hop;
     }
 
     private static @Nullable String path(Dict details) {
@@ -98,7 +101,7 @@ public final class LoopDetector {
             cachedHopId =
                     Long.toHexString(
                             checksum.getValue() << 32 | (qualifiedTopic.hashCode() & 0xFFFFFFFFL));
-            cachedHeaders = Map.of(HEADER, cachedHopId);
+            cachedHeaders = List.of(RecordHeader.of(HEADER, cachedHopId));
         }
         return cachedHopId;
     }

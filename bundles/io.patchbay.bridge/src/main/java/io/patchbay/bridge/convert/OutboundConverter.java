@@ -1,12 +1,12 @@
 package io.patchbay.bridge.convert;
 
 import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.bridge.RecordHeader;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.ErrorMessages;
-import io.patchbay.bridge.support.JsonValues;
 import io.patchbay.expression.EvaluationException;
 import io.patchbay.expression.ExpressionCompiler;
 import io.patchbay.expression.InvalidExpressionException;
@@ -29,10 +29,12 @@ public final class OutboundConverter {
     private static final String EVENT = "event";
     private static final String OPTIONS = "options";
     private static final String ENCODING = "encoding";
+    private static final String TOMBSTONES = "tombstones";
 
     private final String realm;
     private final ConversionContext context;
     private final PayloadEncoding encoding;
+    private final boolean writesTombstones;
     private final @Nullable Template filter;
     private final @Nullable Template topic;
     private final Template key;
@@ -65,10 +67,18 @@ public final class OutboundConverter {
         key = expressions.compile(action.value("key"), "/action/key");
         Object valueTemplate = action.has("value") ? action.value("value") : "{{event}}";
         value = expressions.compile(valueTemplate, "/action/value");
-        headers = expressions.compile(action.getSection("headers").asMap(), "/action/headers");
+        headers = expressions.compile(action.value("headers"), "/action/headers");
+        if (headers.isConstant()) {
+            try {
+                RecordFields.toHeaders(headers.evaluate(Map.of()));
+            } catch (IllegalArgumentException e) {
+                throw action.invalid("headers", "an object, or an array of names and values");
+            }
+        }
         ConfigReader options = action.getSection(OPTIONS);
         String encodingName = options.getChoice(ENCODING, PayloadEncoding.NAMES);
         encoding = PayloadEncoding.forName(encodingName, context.formats());
+        writesTombstones = options.getBoolean(TOMBSTONES, true);
         dynamicOptions = splitOptions(options.asMap(), expressions);
     }
 
@@ -89,6 +99,7 @@ public final class OutboundConverter {
             }
         }
         constantOptions.remove(ENCODING);
+        constantOptions.remove(TOMBSTONES);
         return expressions.compile(dynamic, "/action/options");
     }
 
@@ -114,15 +125,17 @@ public final class OutboundConverter {
                 return null;
             }
             Object keyValue = key.evaluate(scope);
-            Map<String, String> headerValues = toHeaders(headers.evaluate(scope));
+            List<RecordHeader> headerValues = RecordFields.toHeaders(headers.evaluate(scope));
+            Object content = value.evaluate(scope);
+            boolean isTombstone = content == null && writesTombstones;
             return new BridgeRecord(
                     id,
                     targetTopic,
-                    keyValue == null ? null : PayloadEncoding.Text.stringify(keyValue),
+                    RecordFields.toBytes(keyValue),
                     context.loopDetector()
                             .outboundHeaders(event.details(), headerValues, targetTopic),
-                    encoding.write(value.evaluate(scope)),
-                    encoding.contentType(),
+                    isTombstone ? null : encoding.write(content),
+                    isTombstone ? null : encoding.contentType(),
                     event.timestamp(),
                     toDict(dynamicOptions.evaluate(scope)));
         } catch (EvaluationException e) {
@@ -133,12 +146,6 @@ public final class OutboundConverter {
             throw new ConversionException(
                     "failed to encode the event: " + ErrorMessages.describe(e));
         }
-    }
-
-    private static Map<String, String> toHeaders(@Nullable Object headers) {
-        return headers instanceof Map<?, ?> map && !map.isEmpty()
-                ? JsonValues.toMap(map, PayloadEncoding.Text::stringify)
-                : Map.of();
     }
 
     private static Dict toDict(@Nullable Object options) {

@@ -120,7 +120,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
 
     @Override
     public CompletionStage<Void> accept(BridgeRecord record) {
-        var key = new KeyedSendQueue.Key(record.topic(), record.key());
+        var key = KeyedSendQueue.Key.of(record);
         var done = new CompletableFuture<Void>();
         KeyedQueue queue;
         synchronized (this) {

@@ -5,6 +5,7 @@ import io.patchbay.bridge.queue.Outbox;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -13,7 +14,12 @@ import java.util.Deque;
  */
 public final class KeyedSendQueue {
     /** The topic and key within which order is preserved. */
-    public record Key(String topic, @Nullable String key) {}
+    public record Key(String topic, @Nullable ByteBuffer key) {
+        public static Key of(BridgeRecord record) {
+            return new Key(
+                    record.topic(), record.key() == null ? null : ByteBuffer.wrap(record.key()));
+        }
+    }
 
     /** A record and its send state. */
     static final class Item {

@@ -169,11 +169,11 @@ final class OutboxDispatcher {
             outbox.acknowledge(entry);
             return;
         }
-        var key = new KeyedSendQueue.Key(record.topic(), record.key());
+        var key = KeyedSendQueue.Key.of(record);
         KeyedSendQueue queue = queues.computeIfAbsent(key, KeyedSendQueue::new);
         queue.pending.addLast(new KeyedSendQueue.Item(entry, record, queue));
         bufferedRecords++;
-        bufferedBytes += record.payload().length;
+        bufferedBytes += record.payloadOrEmpty().length;
         sendReady(queue);
     }
 
@@ -300,7 +300,7 @@ final class OutboxDispatcher {
 
     private void release(KeyedSendQueue.Item item) {
         bufferedRecords--;
-        bufferedBytes -= item.record.payload().length;
+        bufferedBytes -= item.record.payloadOrEmpty().length;
     }
 
     private boolean runDueRetries() {

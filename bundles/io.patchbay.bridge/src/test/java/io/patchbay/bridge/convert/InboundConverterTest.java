@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -47,7 +48,7 @@ class InboundConverterTest {
 
     private static BridgeRecord record(String topic, String value) {
         return new BridgeRecord(
-                "1", topic, null, Map.of(), value.getBytes(UTF_8), null, 0, Dict.EMPTY);
+                "1", topic, null, List.of(), value.getBytes(UTF_8), null, 0, Dict.EMPTY);
     }
 
     /** External producers must not be able to forge meta events or call management procedures. */

@@ -80,7 +80,7 @@ class OutboundConverterTest {
         BridgeRecord record = converter.convert("id", EVENT);
 
         assertThat(record.topic()).isEqualTo("o-1");
-        assertThat(record.key()).isEqualTo("com.example.order.paid/7");
+        assertThat(record.key()).asString(UTF_8).isEqualTo("com.example.order.paid/7");
         assertThat(record.contentType()).isEqualTo("application/json");
         assertThat(record.timestamp()).isEqualTo(1000);
         assertThat(Json.read(record.payload()))
@@ -126,7 +126,7 @@ class OutboundConverterTest {
     @Test
     void discardsEventReturningToSourceTopic() throws Exception {
         OutboundConverter converter = converter(Map.of("topic", "{{event.args |> nth(2)}}"), null);
-        String path = new LoopDetector(() -> "o", "kafka").inboundPath(Map.of(), "two");
+        String path = new LoopDetector(() -> "o", "kafka").inboundPath(consumedFrom("two"));
         Dict details = Dict.of(LoopDetector.DETAIL, path);
 
         QueuedEvent looping = new QueuedEvent("t", 1, 1, details, Payload.of(1L, "two"));
@@ -134,7 +134,7 @@ class OutboundConverterTest {
 
         assertThat(converter.convert("id", looping)).isNull();
         assertThat(stats.looped.sum()).isEqualTo(1);
-        assertThat(converter.convert("id", forwarded).headers().get(LoopDetector.HEADER))
+        assertThat(converter.convert("id", forwarded).headerText(LoopDetector.HEADER))
                 .startsWith(path + ",");
     }
 
@@ -146,5 +146,9 @@ class OutboundConverterTest {
         assertThatThrownBy(() -> converter(Map.of("tpoic", "x"), null))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("tpoic");
+    }
+
+    private static BridgeRecord consumedFrom(String topic) {
+        return new BridgeRecord("id", topic, null, List.of(), null, null, 0, Dict.EMPTY);
     }
 }

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -92,7 +93,7 @@ class InboundPublisherTest {
                                 "1",
                                 "com.example",
                                 null,
-                                Map.of(),
+                                List.of(),
                                 value.getBytes(UTF_8),
                                 null,
                                 0,

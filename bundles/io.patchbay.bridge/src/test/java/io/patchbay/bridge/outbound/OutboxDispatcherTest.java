@@ -10,6 +10,7 @@ import io.patchbay.api.bridge.Sink;
 import io.patchbay.bridge.convert.ConversionContext;
 import io.patchbay.bridge.convert.LoopDetector;
 import io.patchbay.bridge.convert.OutboundConverter;
+import io.patchbay.bridge.convert.RecordFields;
 import io.patchbay.bridge.convert.TemplateContext;
 import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.queue.DeadLetterQueue;
@@ -157,7 +158,9 @@ class OutboxDispatcherTest {
                                                 return SendResult.retry("busy");
                                             }
                                             received.computeIfAbsent(
-                                                            String.valueOf(record.key()),
+                                                            String.valueOf(
+                                                                    RecordFields.toValue(
+                                                                            record.key())),
                                                             key -> new ArrayList<>())
                                                     .add(Integer.valueOf(text(record)));
                                             return SendResult.ACCEPTED;
