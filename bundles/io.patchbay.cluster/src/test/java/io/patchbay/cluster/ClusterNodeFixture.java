@@ -81,8 +81,8 @@ final class ClusterNodeFixture implements ClusterIdentity, AutoCloseable {
         return (int) count("patchbay_cluster_handshakes_rejected_total", reason.label());
     }
 
-    /** Returns the sum of the counter's samples that have the given label. */
-    private double count(String counter, String label) {
+    /** Returns the sum of the metric's samples that have the given label. */
+    double count(String counter, String label) {
         var sum = new DoubleAdder();
         cluster.collect(
                 new Sink() {
@@ -94,7 +94,9 @@ final class ClusterNodeFixture implements ClusterIdentity, AutoCloseable {
                     }
 
                     @Override
-                    public void gauge(String name, String help, double value, String... labels) {}
+                    public void gauge(String name, String help, double value, String... labels) {
+                        counter(name, help, value, labels);
+                    }
                 });
         return sum.sum();
     }

@@ -3,11 +3,14 @@ package io.patchbay.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+
 import io.patchbay.cluster.RecordingProtocol.RecordedChannel;
 import io.patchbay.cluster.handshake.HandshakeRejectedException;
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
 import io.patchbay.cluster.pki.CertificateTool;
 import io.patchbay.cluster.wire.ControlMessage;
+import io.patchbay.support.crypto.Pem;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -17,9 +20,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 @Timeout(300)
 class ClusterTlsTest {
@@ -37,6 +43,7 @@ class ClusterTlsTest {
         var tool = new CertificateTool(trustedBase, System.out, System.err);
         assertThat(tool.run(List.of("cert", "a"))).isZero();
         assertThat(tool.run(List.of("cert", "b"))).isZero();
+        assertThat(tool.run(List.of("cert", "*"))).isZero();
         assertThat(
                         new CertificateTool(untrustedBase, System.out, System.err)
                                 .run(List.of("cert", "mallory")))
@@ -78,6 +85,71 @@ class ClusterTlsTest {
         assertThat(channel.connection().info().secure()).isTrue();
         channel.send(new byte[1_000_000]);
         assertThat(remote.nextChannel().next()).hasSize(1_000_000);
+    }
+
+    @Test
+    void usesReplacedCertificateAndCaInBothDirections() throws Exception {
+        Path rotated = data.resolve("rotated");
+        install(untrustedBase, "mallory", rotated);
+        ClusterNodeFixture node = start(rotated, "b", "node");
+        ClusterNodeFixture a = start(trustedBase, "a", "a", node.address());
+        node.modify("seeds", a.address());
+        awaitRejected(a, Reason.CERTIFICATE);
+        awaitRejected(node, Reason.CERTIFICATE);
+
+        install(trustedBase, "b", rotated);
+
+        a.awaitReachable(node);
+        // Node c has no seeds, so it can only be reached by an outbound connection.
+        ClusterNodeFixture c = start(trustedBase, "c", "any-node");
+        a.close();
+        nodes.remove(a);
+        node.modify("seeds", c.address());
+        c.awaitReachable(node);
+        Map.of("node", "b.crt", "ca", "cluster-ca.crt")
+                .forEach(
+                        (label, file) ->
+                                assertThat(
+                                                node.count(
+                                                        "patchbay_cluster_certificate_expiry_seconds",
+                                                        label))
+                                        .isEqualTo(expirySeconds(file)));
+    }
+
+    @Test
+    void acceptsOldAndNewCaDuringRotation() throws IOException {
+        Path old = data.resolve("old");
+        Path renewed = data.resolve("renewed");
+        install(untrustedBase, "mallory", old);
+        install(trustedBase, "a", renewed);
+        String ca = "etc/tls/cluster-ca.crt";
+        String both = Files.readString(old.resolve(ca)) + Files.readString(renewed.resolve(ca));
+        Files.writeString(old.resolve(ca), both);
+        Files.writeString(renewed.resolve(ca), both);
+
+        ClusterNodeFixture a = start(renewed, "a", "node");
+
+        start(old, "mallory", "node", a.address()).awaitReachable(a);
+    }
+
+    /** Copies a node's certificate, its key and the CA to {@code node.*} in another directory. */
+    private static void install(Path source, String name, Path target) throws IOException {
+        Path from = source.resolve("etc/tls");
+        Path to = Files.createDirectories(target.resolve("etc/tls"));
+        Files.copy(from.resolve(name + ".crt"), to.resolve("node.crt"), REPLACE_EXISTING);
+        Files.copy(from.resolve(name + ".key"), to.resolve("node.key"), REPLACE_EXISTING);
+        Files.copy(from.resolve("cluster-ca.crt"), to.resolve("cluster-ca.crt"), REPLACE_EXISTING);
+    }
+
+    private static double expirySeconds(String file) {
+        try {
+            return Pem.readCertificates(trustedBase.resolve("etc/tls/" + file))[0]
+                    .getNotAfter()
+                    .toInstant()
+                    .getEpochSecond();
+        } catch (IOException | GeneralSecurityException e) {
+            throw new AssertionError(e);
+        }
     }
 
     @Test

@@ -12,7 +12,6 @@ import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
 import io.netty.util.ReferenceCountUtil;
 import io.patchbay.api.config.ConfigException;
-import io.patchbay.support.crypto.Pem;
 import io.patchbay.support.reload.FileWatch;
 
 import org.jspecify.annotations.Nullable;
@@ -20,13 +19,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The TLS context of a listener. A change to a certificate, key or client CA file replaces the
@@ -41,7 +38,10 @@ final class ServerTlsContext implements AutoCloseable {
 
     /** One version of the files. Each BoringSSL connection holds a reference to the context. */
     private record Generation(
-            SslContext context, @Nullable BoringSslExporter exporter, Instant expiry) {}
+            SslContext context,
+            @Nullable BoringSslExporter exporter,
+            Instant expiry,
+            List<X509Certificate> clientCas) {}
 
     private final String source;
     private final TlsSettings settings;
@@ -62,10 +62,7 @@ final class ServerTlsContext implements AutoCloseable {
     ServerTlsContext(String source, TlsSettings settings) {
         this.source = source;
         this.settings = settings;
-        Stream<Path> keyFiles =
-                settings.keys().stream().flatMap(pair -> Stream.of(pair.certificate(), pair.key()));
-        watch = new FileWatch(Stream.concat(keyFiles, settings.clientCa().stream()).toList());
-        watch.hasChanged();
+        watch = TlsContext.watch(settings);
         current = load();
     }
 
@@ -122,6 +119,13 @@ final class ServerTlsContext implements AutoCloseable {
         return current.expiry;
     }
 
+    /** Returns the earliest expiry of the client CAs; empty if there are none. */
+    Optional<Instant> clientCaExpiry() {
+        return current.clientCas.stream()
+                .map(ca -> ca.getNotAfter().toInstant())
+                .min(Instant::compareTo);
+    }
+
     /** Returns the Netty context that new connections use. */
     SslContext context() {
         return current.context;
@@ -139,11 +143,12 @@ final class ServerTlsContext implements AutoCloseable {
     private Generation load() {
         TlsContext.checkFiles(source, settings);
         var keys = new SniCertificateSelector(source, settings.keys());
-        List<X509Certificate> clientCas = settings.clientCa().map(this::readCas).orElse(List.of());
+        List<X509Certificate> clientCas =
+                settings.clientCa().map(file -> TlsContext.readCas(source, file)).orElse(List.of());
         try {
             if (!useBoringSsl(keys, clientCas)) {
                 var builder = SslContextBuilder.forServer(keys).sslProvider(SslProvider.JDK);
-                return new Generation(build(builder, clientCas), null, keys.expiry());
+                return new Generation(build(builder, clientCas), null, keys.expiry(), clientCas);
             }
             // Without the cache, Netty would encode and parse the key for every handshake.
             var cached =
@@ -157,17 +162,9 @@ final class ServerTlsContext implements AutoCloseable {
             context.sessionContext().setTicketKeys();
             context.sessionContext().setSessionCacheEnabled(false);
             var exporter = new BoringSslExporter(context, TlsChannelBindings.EXPORTER);
-            return new Generation(context, exporter, keys.expiry());
+            return new Generation(context, exporter, keys.expiry(), clientCas);
         } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             throw TlsContext.invalid(source, "tls.certificate.file", settings.certificate(), e);
-        }
-    }
-
-    private List<X509Certificate> readCas(Path file) {
-        try {
-            return List.of(Pem.readCertificates(file));
-        } catch (IOException | GeneralSecurityException e) {
-            throw TlsContext.invalid(source, "tls.client.ca.file", file, e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.patchbay.net;
 
+import io.netty.handler.ssl.SslContextBuilder;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.support.crypto.Pem;
 
@@ -67,6 +68,11 @@ final class SniCertificateSelector extends X509ExtendedKeyManager {
     /** Returns the server certificates without their chains. */
     List<X509Certificate> certificates() {
         return entries.stream().map(entry -> entry.chain[0]).toList();
+    }
+
+    /** Makes a client context present the first certificate. */
+    void useDefaultCertificate(SslContextBuilder builder) {
+        builder.keyManager(entries.getFirst().key, entries.getFirst().chain);
     }
 
     /** Returns whether a host name has certificates with different key types. */

@@ -6,7 +6,6 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.ServerChannel;
-import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.transport.ConnectionInfo;
@@ -26,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -43,9 +43,6 @@ public final class SocketListener {
     private static final int MAX_PENDING_REJECTIONS = 64;
 
     private static final int CLOSE_TIMEOUT_S = 5;
-
-    /** The interval between checks for changed certificate files. */
-    private static final int REFRESH_S = 2;
 
     private final EventLoops loops;
     private volatile ListenerSettings settings;
@@ -106,16 +103,9 @@ public final class SocketListener {
         }
     }
 
-    /**
-     * Schedules certificate reloading. The files are read on a virtual thread, off the event loop.
-     */
     private void scheduleCertificateRefresh() {
         if (tls != null) {
-            Runnable refresh = () -> Thread.startVirtualThread(tls::refresh);
-            refreshTask =
-                    loops.workers()
-                            .scheduleWithFixedDelay(
-                                    refresh, REFRESH_S, REFRESH_S, TimeUnit.SECONDS);
+            refreshTask = TlsContext.scheduleRefresh(loops, tls::refresh);
         }
     }
 
@@ -198,6 +188,11 @@ public final class SocketListener {
     /** Returns the earliest certificate expiry; empty without TLS. */
     public Optional<Instant> certificateExpiry() {
         return Optional.ofNullable(tls).map(ServerTlsContext::expiry);
+    }
+
+    /** Returns the earliest expiry of the CAs trusted for client certificates, if there are any. */
+    public Optional<Instant> clientCaExpiry() {
+        return Optional.ofNullable(tls).flatMap(ServerTlsContext::clientCaExpiry);
     }
 
     /**

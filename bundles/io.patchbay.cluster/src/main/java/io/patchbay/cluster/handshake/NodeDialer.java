@@ -17,6 +17,7 @@ import io.patchbay.net.TlsContext;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
 /** Opens connections to other nodes. Thread-safe and non-blocking. */
@@ -25,13 +26,15 @@ public final class NodeDialer {
 
     private final EventLoops loops;
     private final Dialer dialer;
+    private final Optional<TlsContext> tls;
+    private final Optional<Future<?>> tlsRefresh;
     private final boolean secure;
     private final LinkSettings settings;
     private volatile boolean closed;
 
     public NodeDialer(EventLoops loops, ListenerSettings listener, LinkSettings settings) {
-        Optional<TlsContext> tls =
-                listener.tls().map(keys -> TlsContext.forClient(listener.source(), keys));
+        this.tls = listener.tls().map(keys -> TlsContext.forClient(listener.source(), keys));
+        this.tlsRefresh = tls.map(context -> context.scheduleRefresh(loops));
         this.loops = loops;
         this.dialer = new Dialer(loops, listener.name(), tls);
         this.secure = tls.isPresent();
@@ -58,6 +61,7 @@ public final class NodeDialer {
     /** Makes all further connection attempts fail. */
     public void close() {
         closed = true;
+        tlsRefresh.ifPresent(task -> task.cancel(false));
     }
 
     private void dial(NettyLoop loop, String address, Attempt attempt) {
@@ -72,6 +76,7 @@ public final class NodeDialer {
                             "cluster connections to other machines require TLS certificates;"
                                     + " create them with `bin/patchbay cluster`"));
         } else {
+            tls.ifPresent(TlsContext::refresh); // never older than the listener's certificate
             Consumer<Throwable> onFailure =
                     e -> attempt.fail(Reason.NOT_NOW.exception(String.valueOf(e.getMessage())));
             dialer.dial(

@@ -17,6 +17,7 @@ import io.patchbay.cluster.handshake.InboundHandshake;
 import io.patchbay.cluster.handshake.RejectionReporter;
 import io.patchbay.cluster.link.ClusterLinkManager;
 import io.patchbay.cluster.link.KnownNodesFile;
+import io.patchbay.cluster.pki.CertificateExpiryMonitor;
 import io.patchbay.cluster.swim.SwimGossip;
 import io.patchbay.cluster.swim.SwimProtocol;
 import io.patchbay.cluster.wire.LinkConnection;
@@ -50,6 +51,7 @@ public final class MembershipRuntime {
     private final PartitionMonitor partitionMonitor;
     private final RejectionReporter rejections = new RejectionReporter();
     private final SocketListener listener;
+    private final CertificateExpiryMonitor certificates;
     private final ClusterLinkManager links;
     private final NodeDiscovery discovery;
     private final Consumer<String> onConflict;
@@ -89,6 +91,7 @@ public final class MembershipRuntime {
         this.listener =
                 SocketListener.open(
                         context.loops(), settings.listener().orElseThrow(), this::accept);
+        this.certificates = new CertificateExpiryMonitor(listener, timerLoop);
         int port = ((InetSocketAddress) listener.addresses().getFirst()).getPort();
         String address = settings.address();
         links.setAdvertisedAddress(
@@ -129,6 +132,7 @@ public final class MembershipRuntime {
     /** Notifies the other nodes and closes all connections. */
     public void close() {
         closed = true;
+        certificates.close();
         discovery.close();
         links.close();
         listener.close(WampError.SYSTEM_SHUTDOWN, GRACE);
@@ -136,6 +140,7 @@ public final class MembershipRuntime {
 
     public void collect(Sink sink) {
         rejections.collect(sink);
+        certificates.collect(sink);
         partitionMonitor.collect(sink);
         links.all().forEach(link -> link.collect(sink));
     }

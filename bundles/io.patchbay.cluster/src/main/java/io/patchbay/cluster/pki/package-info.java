@@ -1,4 +1,4 @@
-/** The command-line tool that creates the cluster's certificate authority and node certificates. */
+/** The command-line tool that creates the cluster's certificates, and expiry monitoring. */
 @NullMarked
 package io.patchbay.cluster.pki;
 
