@@ -136,6 +136,14 @@ public final class Registration extends RegistryEntry {
         return join(callee);
     }
 
+    /** Returns whether the route has the time that {@link #forceJoin} gives on another node. */
+    boolean isForcedBy(RouteEntry route) {
+        long forcedMicros = route.registeredMicros() + 1;
+        return registeredMicros() == forcedMicros
+                || Arrays.stream(remoteGroups)
+                        .anyMatch(group -> group.registeredMicros == forcedMicros);
+    }
+
     private Callee join(Callee callee) {
         callees = CopyOnWriteArrays.with(callees, callee);
         rebuildTargets();

@@ -21,6 +21,8 @@ import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.List;
 import java.util.Objects;
@@ -33,6 +35,8 @@ import java.util.function.Predicate;
  * "Pattern-based Registrations" and "Shared Registration".
  */
 public final class RegistrationTable {
+    private static final Logger LOG = LoggerFactory.getLogger(RegistrationTable.class);
+
     /** A URI, because some clients accept no other kind of revocation reason. */
     private static final String SUPERSEDED_REASON = WampError.PROCEDURE_ALREADY_EXISTS.toString();
 
@@ -86,7 +90,7 @@ public final class RegistrationTable {
         } else {
             state.registrations().put(callee.registration().id(), callee);
             session.send(new Registered(message.request(), callee.registration().id()));
-            operation.superseded.forEach(this::revokeSuperseded);
+            operation.superseded.forEach(replaced -> revokeSuperseded(replaced, true));
         }
     }
 
@@ -245,8 +249,11 @@ public final class RegistrationTable {
                 route,
                 id -> new Registration(id, route),
                 registration -> {
+                    boolean isForced = registration.isForcedBy(route);
                     if (registration.applyRouteUpdate(remoteRealm, route)) {
-                        registration.callees().forEach(this::revokeSuperseded);
+                        registration
+                                .callees()
+                                .forEach(callee -> revokeSuperseded(callee, isForced));
                     }
                 });
     }
@@ -258,15 +265,37 @@ public final class RegistrationTable {
         }
     }
 
-    /** Revokes a callee that was superseded by a conflicting registration. Thread-safe. */
-    private void revokeSuperseded(Callee callee) {
+    /**
+     * Revokes a callee that was superseded by a conflicting registration. Thread-safe.
+     *
+     * @param isForced whether the other callee used {@code force_reregister}
+     */
+    private void revokeSuperseded(Callee callee, boolean isForced) {
         callee.session().counters().registrationsSuperseded.increment();
-        callee.session().loop().execute(() -> revokeIfRegistered(callee));
+        callee.session().loop().execute(() -> revokeIfRegistered(callee, isForced));
     }
 
-    private void revokeIfRegistered(Callee callee) {
-        if (callee.isRegistered()) {
-            revoke(callee.state(), callee.registration().id(), SUPERSEDED_REASON);
+    /**
+     * Closes the session of a callee that cannot be sent UNREGISTERED, because it would otherwise
+     * never register again. A forced replacement leaves it open: two callees that reconnect and
+     * force their registration would replace each other endlessly.
+     */
+    private void revokeIfRegistered(Callee callee, boolean isForced) {
+        if (!callee.isRegistered()) {
+            return;
+        }
+        RouterSession session = callee.session();
+        revoke(callee.state(), callee.registration().id(), SUPERSEDED_REASON);
+        if (isForced || session.supports(ClientRole.CALLEE, Feature.REGISTRATION_REVOCATION)) {
+            return;
+        }
+        String message =
+                "'" + callee.registration().uri() + "' was registered earlier on another node";
+        if (session.isInProcess()) {
+            // It would lose its other registrations too, and does not reconnect.
+            LOG.warn("Revoked a registration of in-process session {}: {}", session, message);
+        } else {
+            session.shutDown(WampError.PROCEDURE_ALREADY_EXISTS, Dict.of("message", message));
         }
     }
 

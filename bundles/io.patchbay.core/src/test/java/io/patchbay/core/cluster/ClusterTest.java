@@ -322,6 +322,34 @@ class ClusterTest {
         first.next(Message.Invocation.class);
     }
 
+    @Test
+    void closesSupersededCalleeThatDoesNotSupportRevocation() {
+        nodes.disconnectAll();
+        TestClient first = nodes.client(0);
+        first.register(PROCEDURE);
+        TestClient second = nodes.client(1);
+        second.register(PROCEDURE);
+
+        nodes.connectAll();
+
+        assertThat(second.next(Message.Goodbye.class).reason())
+                .isEqualTo(WampError.PROCEDURE_ALREADY_EXISTS);
+        assertThat(first.received()).isEmpty();
+    }
+
+    @Test
+    void keepsSessionOfCalleeReplacedByForceOnAnotherNode() {
+        TestClient original = nodes.client(0);
+        original.register(PROCEDURE);
+        TestClient replacement = nodes.client(1);
+
+        replacement.register(PROCEDURE, Dict.of("force_reregister", true));
+
+        original.call(PROCEDURE);
+        replacement.next(Message.Invocation.class);
+        assertThat(original.received()).isEmpty();
+    }
+
     private TestClient revocable(int node) {
         TestClient client = nodes.get(node).connect();
         client.join(RouterKit.REALM, REVOCABLE);
