@@ -26,12 +26,22 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.IntPredicate;
 
 /** The built-in operators of the expression language. */
 final class BuiltInOperators {
+    /** Tests the condition of a {@link ExpressionNode.Conditional}. */
+    static final Operator IF =
+            Operator.of("if", 2, 2, (value, args) -> !isAbsent(value) && bool(value))
+                    .acceptingEmpty();
+
+    /** Declares the syntax of a {@link ExpressionNode.Fallback}, which evaluates it. */
+    static final Operator DEFAULT = Operator.of("default", 1, 1, (value, args) -> value);
+
     private static final Comparator<Object> VALUE_ORDER = BuiltInOperators::compare;
     private static final Map<String, Operator> BY_NAME = new TreeMap<>();
 
@@ -60,11 +70,18 @@ final class BuiltInOperators {
         register("and", 1, 1, (value, args) -> bool(value) && bool(args.getFirst()));
         register("or", 1, 1, (value, args) -> bool(value) || bool(args.getFirst()));
         register("has", 1, 1, (map, args) -> asMap(map).containsKey(asKey(args.getFirst())));
-        register(
-                "equals", 1, 1, (value, args) -> asString(value).equals(asString(args.getFirst())));
-        register("greater", 1, 1, (value, args) -> compareNumbers(value, args.getFirst()) > 0);
-        register("less", 1, 1, (value, args) -> compareNumbers(value, args.getFirst()) < 0);
-        BY_NAME.put("random", new Operator("random", 1, 1, false, BuiltInOperators::random));
+        register(Operator.of("equals", 1, 1, BuiltInOperators::isEqual).acceptingEmpty());
+        register(Operator.of("empty", 0, 0, (value, args) -> isEmpty(value)).acceptingEmpty());
+        registerComparison("greater", order -> order > 0);
+        registerComparison("less", order -> order < 0);
+        registerComparison("at_least", order -> order >= 0);
+        registerComparison("at_most", order -> order <= 0);
+        register(Operator.of("random", 1, 1, BuiltInOperators::random).impure());
+        register(IF);
+        register(DEFAULT);
+        TextOperators.ALL.forEach(BuiltInOperators::register);
+        ArithmeticOperators.ALL.forEach(BuiltInOperators::register);
+        TimestampOperators.ALL.forEach(BuiltInOperators::register);
     }
 
     private BuiltInOperators() {}
@@ -87,7 +104,33 @@ final class BuiltInOperators {
     }
 
     private static void register(String name, int min, int max, Function function) {
-        BY_NAME.put(name, new Operator(name, min, max, true, function));
+        register(Operator.of(name, min, max, function));
+    }
+
+    private static void register(Operator operator) {
+        BY_NAME.put(operator.name(), operator);
+    }
+
+    private static void registerComparison(String name, IntPredicate test) {
+        Function function = (value, args) -> test.test(compareNumbers(value, args.getFirst()));
+        register(Operator.of(name, 1, 1, function, ValueConversions::asNumber));
+    }
+
+    static boolean isAbsent(@Nullable Object value) {
+        return value == null || "".equals(value);
+    }
+
+    private static boolean isEmpty(@Nullable Object value) {
+        return switch (value) {
+            case Map<?, ?> map -> map.isEmpty();
+            case List<?> list -> list.isEmpty();
+            case byte[] bytes -> bytes.length == 0;
+            case null, default -> isAbsent(value);
+        };
+    }
+
+    private static boolean isEqual(@Nullable Object value, List<@Nullable Object> args) {
+        return asString(value).equals(asString(args.getFirst()));
     }
 
     private static int compareNumbers(@Nullable Object left, @Nullable Object right) {
@@ -117,7 +160,7 @@ final class BuiltInOperators {
 
     private static Object minimum(@Nullable Object value, Comparator<Object> order) {
         List<?> list = asList(value);
-        if (list.contains(null)) {
+        if (list.stream().anyMatch(Objects::isNull)) {
             throw new InvalidOperandException(
                     "expected numbers or strings, but the list contains null");
         }

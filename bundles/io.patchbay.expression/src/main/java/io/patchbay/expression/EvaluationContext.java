@@ -12,6 +12,7 @@ final class EvaluationContext {
 
     private final Map<String, ?> context;
     private int totalCost;
+    private long nowMillis;
 
     EvaluationContext(Map<String, ?> context) {
         this.context = context;
@@ -19,6 +20,14 @@ final class EvaluationContext {
 
     Map<String, ?> context() {
         return context;
+    }
+
+    /** Returns the time of the first call, so that a document sees a single current time. */
+    long nowMillis() {
+        if (nowMillis == 0) {
+            nowMillis = System.currentTimeMillis();
+        }
+        return nowMillis;
     }
 
     int totalCost() {

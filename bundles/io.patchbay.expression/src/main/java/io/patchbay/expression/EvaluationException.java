@@ -9,20 +9,32 @@ public final class EvaluationException extends RuntimeException {
 
     private final String path;
     private final String pointer;
+    private final boolean isMissingField;
 
     EvaluationException(String path, String reason) {
-        this(path, reason, "");
+        this(path, reason, "", false);
     }
 
-    private EvaluationException(String path, String reason, String pointer) {
+    private EvaluationException(
+            String path, String reason, String pointer, boolean isMissingField) {
         super(reason, null, false, false);
         this.path = path;
         this.pointer = pointer;
+        this.isMissingField = isMissingField;
+    }
+
+    static EvaluationException missingField(String path) {
+        return new EvaluationException(path, path + " is missing", "", true);
+    }
+
+    boolean isMissingField() {
+        return isMissingField;
     }
 
     EvaluationException withPointer(String newPointer) {
         return pointer.isEmpty()
-                ? new EvaluationException(path, String.valueOf(getMessage()), newPointer)
+                ? new EvaluationException(
+                        path, String.valueOf(getMessage()), newPointer, isMissingField)
                 : this;
     }
 

@@ -30,6 +30,9 @@ public final class ExpressionCompiler {
     /** The maximum length of a chain of references between constants. */
     private static final int MAX_REFERENCE_DEPTH = 64;
 
+    /** The built-in variable for the current time. Other variables of this name hide it. */
+    private static final String NOW = "now";
+
     private final Map<String, ?> constants;
     private final Set<String> runtimeNames;
     private final Map<String, ExpressionNode> resolved = new HashMap<>();
@@ -127,6 +130,9 @@ public final class ExpressionCompiler {
         if (runtimeNames.contains(first)) {
             runtimePaths.add(path);
             return new ExpressionNode.ContextLookup(path, first, names.subList(1, names.size()));
+        }
+        if (path.equals(NOW) && !constants.containsKey(NOW)) {
+            return new ExpressionNode.CurrentTime();
         }
         ExpressionNode node = resolved.get(path);
         if (node == null) {

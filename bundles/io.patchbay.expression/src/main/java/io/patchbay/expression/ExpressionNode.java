@@ -77,26 +77,87 @@ sealed interface ExpressionNode {
                 return value;
             }
         }
-        throw new EvaluationException(path, path + " is missing");
+        throw EvaluationException.missingField(path);
+    }
+
+    /** The current time in milliseconds since the epoch. */
+    record CurrentTime() implements ExpressionNode {
+        @Override
+        public Object evaluate(EvaluationContext evaluation) {
+            evaluation.charge(1);
+            return evaluation.nowMillis();
+        }
+    }
+
+    /** Evaluates one of two branches. The condition yields a {@code Boolean}. */
+    record Conditional(ExpressionNode condition, ExpressionNode whenTrue, ExpressionNode whenFalse)
+            implements ExpressionNode {
+        @Override
+        public @Nullable Object evaluate(EvaluationContext evaluation) {
+            boolean isTrue = Boolean.TRUE.equals(condition.evaluate(evaluation));
+            return (isTrue ? whenTrue : whenFalse).evaluate(evaluation);
+        }
+
+        @Override
+        public String path() {
+            return whenTrue.path().isEmpty() ? whenFalse.path() : whenTrue.path();
+        }
+
+        @Override
+        public void collectPaths(Set<String> paths) {
+            condition.collectPaths(paths);
+            whenTrue.collectPaths(paths);
+            whenFalse.collectPaths(paths);
+        }
     }
 
     /**
-     * Applies an operator to a piped value. An empty string passes through every operator
-     * unchanged.
+     * Evaluates the fallback if the source reads a missing field, is null or is an empty string.
      */
+    record Fallback(ExpressionNode source, ExpressionNode fallback) implements ExpressionNode {
+        @Override
+        public @Nullable Object evaluate(EvaluationContext evaluation) {
+            Object value = null;
+            try {
+                value = source.evaluate(evaluation);
+            } catch (EvaluationException e) {
+                if (!e.isMissingField()) {
+                    throw e;
+                }
+            }
+            return BuiltInOperators.isAbsent(value) ? fallback.evaluate(evaluation) : value;
+        }
+
+        @Override
+        public String path() {
+            return source.path();
+        }
+
+        @Override
+        public void collectPaths(Set<String> paths) {
+            source.collectPaths(paths);
+            fallback.collectPaths(paths);
+        }
+    }
+
+    /** Applies an operator to a piped value. Constant arguments have already been parsed. */
     record OperatorCall(ExpressionNode source, Operator operator, List<ExpressionNode> arguments)
             implements ExpressionNode {
         @Override
         public @Nullable Object evaluate(EvaluationContext evaluation) {
             Object input = source.evaluate(evaluation);
-            if ("".equals(input)) {
+            if ("".equals(input) && !operator.acceptsEmpty()) {
                 return input;
             }
             var values = new ArrayList<@Nullable Object>(arguments.size());
-            for (ExpressionNode argument : arguments) {
-                values.add(argument.evaluate(evaluation));
-            }
             try {
+                for (ExpressionNode argument : arguments) {
+                    Object value = argument.evaluate(evaluation);
+                    values.add(
+                            argument instanceof Constant
+                                    ? value
+                                    : operator.parseArgument(values.size(), value));
+                }
                 Object result = operator.function().apply(input, values);
                 evaluation.chargeFor(result);
                 return result;

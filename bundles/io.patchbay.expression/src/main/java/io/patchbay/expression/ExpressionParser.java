@@ -136,8 +136,37 @@ final class ExpressionParser {
         }
         var parts = new ArrayList<>(arguments);
         parts.add(source);
-        ExpressionNode call = new ExpressionNode.OperatorCall(source, operator, arguments);
+        ExpressionNode call;
+        try {
+            call = callNode(source, operator, arguments);
+        } catch (Operator.InvalidOperandException e) {
+            position = start;
+            throw syntaxError("invalid argument of " + name + ": " + e.getMessage());
+        }
         return operator.pure() ? foldConstants(call, parts) : call;
+    }
+
+    /** Creates the node of a call. {@code if} and {@code default} evaluate arguments lazily. */
+    private static ExpressionNode callNode(
+            ExpressionNode source, Operator operator, List<ExpressionNode> arguments) {
+        if (operator.equals(BuiltInOperators.IF)) {
+            var condition = new ExpressionNode.OperatorCall(source, operator, List.of());
+            return new ExpressionNode.Conditional(
+                    condition, arguments.getFirst(), arguments.getLast());
+        }
+        if (operator.equals(BuiltInOperators.DEFAULT)) {
+            return new ExpressionNode.Fallback(source, arguments.getFirst());
+        }
+        var parsed = new ArrayList<ExpressionNode>();
+        for (ExpressionNode argument : arguments) {
+            parsed.add(
+                    argument instanceof Constant constant
+                            ? new Constant(
+                                    operator.parseArgument(parsed.size(), constant.value()),
+                                    constant.cost())
+                            : argument);
+        }
+        return new ExpressionNode.OperatorCall(source, operator, parsed);
     }
 
     private List<ExpressionNode> list(String close) throws CompileException {

@@ -69,6 +69,23 @@ final class ValueConversions {
         return value instanceof String text ? text : typeMismatch("a string key", value);
     }
 
+    static String asText(@Nullable Object value) {
+        return value instanceof String text ? text : typeMismatch("text", value);
+    }
+
+    /** Converts a whole number within inclusive bounds. */
+    static int asInt(@Nullable Object value, int min, int max) {
+        try {
+            int number = value instanceof Integer parsed ? parsed : asNumber(value).intValueExact();
+            if (number >= min && number <= max) {
+                return number;
+            }
+        } catch (ArithmeticException e) {
+            // Reported below.
+        }
+        throw new InvalidOperandException("expected a whole number from " + min + " to " + max);
+    }
+
     /** Converts a number or a numeric string. */
     static BigDecimal asNumber(@Nullable Object value) {
         try {
@@ -83,7 +100,8 @@ final class ValueConversions {
                                 new BigDecimal(text.strip());
                         case null, default -> typeMismatch("a number", value);
                     };
-            if (Math.abs((long) number.precision() - number.scale()) <= MAX_DIGITS) {
+            if (Math.abs((long) number.precision() - number.scale()) <= MAX_DIGITS
+                    && number.precision() <= 2 * MAX_DIGITS) {
                 return number;
             }
         } catch (NumberFormatException e) {
