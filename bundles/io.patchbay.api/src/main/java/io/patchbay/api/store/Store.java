@@ -6,6 +6,7 @@ import org.osgi.annotation.versioning.ConsumerType;
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -48,6 +49,33 @@ public interface Store {
     /** Like {@link #commit(List)}, which uses {@link WriteOrigin#USER}, with an explicit origin. */
     default CompletionStage<Void> commit(List<Change> changes, WriteOrigin origin) {
         return commit(changes);
+    }
+
+    /**
+     * Like {@link #commit(List, WriteOrigin)}, but only if the given records still have the
+     * expected values. Use it for read-modify-write: an unconditional commit would silently
+     * overwrite a change that arrived from another node after the read.
+     *
+     * <p>The comparison is atomic with respect to replicated changes. It may miss local commits
+     * that have not completed, so callers must not overlap their own commits to these records.
+     *
+     * @param expected the values that were read; {@code null} for an absent or corrupt record
+     * @return {@code false} if a record differs, in which case nothing was changed
+     */
+    default CompletionStage<Boolean> compareAndCommit(
+            List<Change> expected, List<Change> changes, WriteOrigin origin) {
+        for (Change record : expected) {
+            byte[] current;
+            try {
+                current = map(record.map()).get(record.key()).orElse(null);
+            } catch (CorruptRecordException e) {
+                current = null;
+            }
+            if (!Arrays.equals(current, record.value())) {
+                return CompletableFuture.completedStage(false);
+            }
+        }
+        return commit(changes, origin).thenApply(done -> true);
     }
 
     /**

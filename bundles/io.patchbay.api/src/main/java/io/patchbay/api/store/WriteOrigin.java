@@ -8,6 +8,13 @@ public enum WriteOrigin {
      */
     GENERATED,
 
+    /**
+     * Removes records that have become obsolete. A removal loses to every concurrent change. It is
+     * skipped while this node is missing changes that preceded the record's current value, because
+     * the record might then only appear obsolete.
+     */
+    CLEANUP,
+
     /** Imported from a configuration file. Does not prevent the node from joining a cluster. */
     FILE,
 

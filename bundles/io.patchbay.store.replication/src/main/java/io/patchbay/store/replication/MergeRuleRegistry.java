@@ -6,11 +6,15 @@ import io.patchbay.support.plugin.Providers;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The registered merge rules, by map name. Thread-safe. */
 final class MergeRuleRegistry implements ConflictPriority {
+    private static final MergeRule DELETE_WINS = Set::of;
+
     private final Providers<MergeRule> rules = new Providers<>(MergeRule.class);
 
     void add(MergeRule rule, Map<String, ?> properties) {
@@ -27,6 +31,12 @@ final class MergeRuleRegistry implements ConflictPriority {
     @Override
     public int priorityOf(String map, String key, byte @Nullable [] value) {
         MergeRule rule = rules.get(map);
-        return rule == null ? 0 : rule.priority(map, key, value);
+        return (rule == null ? DELETE_WINS : rule).priority(map, key, value);
+    }
+
+    @Override
+    public byte @Nullable [] merge(String map, String key, List<byte @Nullable []> values) {
+        MergeRule rule = rules.get(map);
+        return (rule == null ? DELETE_WINS : rule).merge(map, key, values);
     }
 }

@@ -62,7 +62,8 @@ final class ReplicatedStore implements Store {
     public CompletionStage<Void> completeBootstrap() {
         return BootstrapMarker.read(local).isEmpty()
                 ? CompletableFuture.completedStage(null)
-                : write(List.of(BootstrapMarker.remove()), WriteOrigin.GENERATED);
+                : write(List.of(), List.of(BootstrapMarker.remove()), WriteOrigin.GENERATED)
+                        .thenAccept(isWritten -> {});
     }
 
     /** Routes subsequent writes through the replicator, ordered after those already submitted. */
@@ -82,6 +83,12 @@ final class ReplicatedStore implements Store {
 
     @Override
     public CompletionStage<Void> commit(List<Change> changes, WriteOrigin origin) {
+        return compareAndCommit(List.of(), changes, origin).thenAccept(isWritten -> {});
+    }
+
+    @Override
+    public CompletionStage<Boolean> compareAndCommit(
+            List<Change> expected, List<Change> changes, WriteOrigin origin) {
         for (Change change : changes) {
             if (Replica.isInternalMap(change.map())) {
                 throw new IllegalArgumentException(
@@ -89,22 +96,24 @@ final class ReplicatedStore implements Store {
             }
         }
         local.validate(changes.stream().map(Replica::metadataChange).toList());
-        return write(changes, origin);
+        return write(expected, changes, origin);
     }
 
-    private CompletionStage<Void> write(List<Change> changes, WriteOrigin origin) {
+    private CompletionStage<Boolean> write(
+            List<Change> expected, List<Change> changes, WriteOrigin origin) {
         boolean isUserData =
                 origin == WriteOrigin.USER
                         && changes.stream().map(Change::map).anyMatch(Replica::isReplicated);
-        return ifWritable(isUserData, () -> submit(changes, origin));
+        return ifWritable(isUserData, () -> submit(expected, changes, origin));
     }
 
-    private CompletionStage<Void> submit(List<Change> changes, WriteOrigin origin) {
+    private CompletionStage<Boolean> submit(
+            List<Change> expected, List<Change> changes, WriteOrigin origin) {
         if (replicator == null) {
-            return local.commit(changes);
+            return local.compareAndCommit(expected, changes, origin);
         }
         local.validate(changes);
-        return replicator.commit(List.copyOf(changes), origin);
+        return replicator.commit(List.copyOf(expected), List.copyOf(changes), origin);
     }
 
     /** User data makes the identity permanent first, so that it can never be discarded. */

@@ -30,6 +30,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
@@ -159,7 +160,11 @@ final class Replicator implements AutoCloseable {
         remaining.forEach(task -> task.fail(stoppedException()));
     }
 
-    CompletionStage<Void> commit(List<Change> changes, WriteOrigin origin) {
+    /**
+     * Commits the changes if the records have the expected values, and returns whether they did.
+     */
+    CompletionStage<Boolean> commit(
+            List<Change> expected, List<Change> changes, WriteOrigin origin) {
         long bytes = estimateBytes(changes);
         if (queuedBytes.addAndGet(bytes) > Math.max(bytes, MAX_QUEUED_BYTES)) {
             queuedBytes.addAndGet(-bytes);
@@ -167,9 +172,17 @@ final class Replicator implements AutoCloseable {
             return CompletableFuture.failedStage(
                     new StoreException(StoreException.Reason.OVERLOADED, message, null));
         }
-        CompletableFuture<Void> done = submitAndCommit(replica -> replica.write(changes, origin));
+        var isWritten = new AtomicBoolean();
+        CompletableFuture<Void> done =
+                submitAndCommit(
+                        replica -> {
+                            if (replica.hasValues(expected)) {
+                                replica.write(changes, origin);
+                                isWritten.set(true);
+                            }
+                        });
         done.whenComplete((ignored, error) -> queuedBytes.addAndGet(-bytes));
-        return done.minimalCompletionStage();
+        return done.minimalCompletionStage().thenApply(ignored -> isWritten.get());
     }
 
     /** Restores a backup and replicates the result to all nodes. */

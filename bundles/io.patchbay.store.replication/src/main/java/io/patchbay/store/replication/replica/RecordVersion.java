@@ -15,6 +15,14 @@ record RecordVersion(VersionDot dot, long timestamp, boolean isTombstone, byte @
     static final Comparator<RecordVersion> BY_TIMESTAMP =
             Comparator.comparingLong(RecordVersion::timestamp).thenComparing(RecordVersion::dot);
 
+    /** The timestamp that marks a change with the origin {@code CLEANUP}. */
+    static final long CLEANUP_TIMESTAMP = Long.MIN_VALUE;
+
+    /** Returns whether this is a removal that loses to every concurrent change. */
+    boolean isCleanup() {
+        return isTombstone && timestamp == CLEANUP_TIMESTAMP;
+    }
+
     /** Returns whether this is a tombstone or has its value attached. */
     boolean isComplete() {
         return isTombstone || value != null;

@@ -3,9 +3,8 @@ package io.patchbay.store.replication.replica;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.WriteOrigin;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -50,10 +49,10 @@ public final class Replica {
             ConflictPriority priority,
             int pageBytes,
             ReplicaCounters counters) {
-        private int priorityOf(String map, String key, byte @Nullable [] value) {
+        private ConflictPriority ruleOf(String map) {
             return map.equals(ReplicaMembership.MAP)
-                    ? ReplicaMembership.priority(value)
-                    : priority.priorityOf(map, key, value);
+                    ? (membersMap, key, value) -> ReplicaMembership.priority(value)
+                    : priority;
         }
     }
 
@@ -68,8 +67,7 @@ public final class Replica {
         ReplicaStorage storage = context.storage();
         this.batch = new WriteBatch(storage);
         var clock = new HybridLogicalClock(context.millis());
-        this.store =
-                new VersionedRecordStore(batch, clock, context::priorityOf, context.counters());
+        this.store = new VersionedRecordStore(batch, clock, context::ruleOf, context.counters());
         this.members = new ReplicaMembership(storage, batch);
         this.bootstrapSources = new BootstrapSources(batch);
         this.protocol = new AntiEntropyProtocol(this);
@@ -218,6 +216,13 @@ public final class Replica {
     /** Applies local changes with an explicit origin. */
     public void write(List<Change> changes, WriteOrigin origin) {
         store.write(identity.actor(), changes, origin);
+    }
+
+    /** Returns whether the records, including uncommitted changes, have the given values. */
+    public boolean hasValues(List<Change> expected) {
+        return expected.stream()
+                .allMatch(
+                        record -> Arrays.equals(batch.value(RecordKey.of(record)), record.value()));
     }
 
     /**

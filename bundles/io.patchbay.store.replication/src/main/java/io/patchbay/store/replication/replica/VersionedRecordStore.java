@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
@@ -33,7 +33,7 @@ final class VersionedRecordStore {
 
     private final WriteBatch batch;
     private final HybridLogicalClock hybridClock;
-    private final ConflictPriority priority;
+    private final Function<String, ConflictPriority> rules;
     private final ReplicaCounters counters;
     private final DotIndex index = new DotIndex();
     private final ReplicaDigest digest = new ReplicaDigest();
@@ -49,11 +49,11 @@ final class VersionedRecordStore {
     VersionedRecordStore(
             WriteBatch batch,
             HybridLogicalClock hybridClock,
-            ConflictPriority priority,
+            Function<String, ConflictPriority> rules,
             ReplicaCounters counters) {
         this.batch = batch;
         this.hybridClock = hybridClock;
-        this.priority = priority;
+        this.rules = rules;
         this.counters = counters;
     }
 
@@ -143,6 +143,10 @@ final class VersionedRecordStore {
     void write(ActorId self, List<Change> changes, WriteOrigin origin) {
         for (Change change : changes) {
             RecordKey recordKey = RecordKey.of(change);
+            if (origin == WriteOrigin.CLEANUP
+                    && !context.covers(batch.entry(recordKey).extraContext())) {
+                continue; // changes that preceded this value are still in transit
+            }
             batch.put(recordKey, change.value());
             if (isReplicated(recordKey.map())) {
                 RecordVersions before = batch.entry(recordKey);
@@ -156,11 +160,17 @@ final class VersionedRecordStore {
 
     /** A generated value is no newer than the value it replaces, so concurrent edits win. */
     private long timestamp(WriteOrigin origin, RecordVersions replaced) {
+        if (origin == WriteOrigin.CLEANUP) {
+            return RecordVersion.CLEANUP_TIMESTAMP;
+        }
         if (origin != WriteOrigin.GENERATED) {
             return hybridClock.next();
         }
         LongStream timestamps = replaced.versions().stream().mapToLong(RecordVersion::timestamp);
-        return timestamps.max().orElseGet(hybridClock::importTimestamp);
+        return timestamps
+                .filter(time -> time != RecordVersion.CLEANUP_TIMESTAMP)
+                .max()
+                .orElseGet(hybridClock::importTimestamp);
     }
 
     private void writeVersion(
@@ -283,8 +293,8 @@ final class VersionedRecordStore {
     }
 
     /**
-     * Makes the winning version visible to readers and stores the values of its siblings in the
-     * metadata.
+     * Makes the merged value visible to readers. The values of versions that differ from it are
+     * stored in the metadata.
      */
     private void resolve(
             RecordKey recordKey,
@@ -294,13 +304,14 @@ final class VersionedRecordStore {
         byte[] visibleValue = batch.value(recordKey);
         List<RecordVersion> withValues =
                 attachValues(versions, visibleValue).stream().filter(this::checkReadable).toList();
-        RecordVersion winner = winner(recordKey, withValues);
-        byte[] value = winner == null ? null : winner.value();
+        byte[] value = mergeValues(recordKey, withValues);
         if (!Arrays.equals(visibleValue, value)) {
             batch.put(recordKey, value);
         }
         List<RecordVersion> stored =
-                withValues.stream().map(v -> v == winner ? v.withValue(null) : v).toList();
+                withValues.stream()
+                        .map(v -> Arrays.equals(v.value(), value) ? v.withValue(null) : v)
+                        .toList();
         put(recordKey, before, new RecordVersions(stored, extraContext));
     }
 
@@ -333,13 +344,16 @@ final class VersionedRecordStore {
         return conflicted.size();
     }
 
-    private @Nullable RecordVersion winner(RecordKey recordKey, List<RecordVersion> versions) {
-        Comparator<RecordVersion> byPriority =
-                Comparator.comparingInt(
-                        v -> priority.priorityOf(recordKey.map(), recordKey.key(), v.value()));
-        return versions.stream()
-                .max(byPriority.thenComparing(RecordVersion.BY_TIMESTAMP))
-                .orElse(null);
+    private byte @Nullable [] mergeValues(RecordKey recordKey, List<RecordVersion> versions) {
+        List<byte @Nullable []> values = new ArrayList<>();
+        versions.stream()
+                .filter(version -> !version.isCleanup())
+                .sorted(RecordVersion.BY_TIMESTAMP)
+                .forEach(version -> values.add(version.value()));
+        if (values.size() < 2) {
+            return values.isEmpty() ? null : values.getFirst();
+        }
+        return rules.apply(recordKey.map()).merge(recordKey.map(), recordKey.key(), values);
     }
 
     private void put(RecordKey recordKey, RecordVersions before, RecordVersions after) {

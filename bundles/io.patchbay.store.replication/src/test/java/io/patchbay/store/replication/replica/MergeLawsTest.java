@@ -38,7 +38,7 @@ class MergeLawsTest {
                     new VersionedRecordStore(
                             new WriteBatch(storage),
                             new HybridLogicalClock(() -> 1),
-                            (map, key, value) -> value == null ? 1 : 0,
+                            ruleMap -> (map, key, value) -> value == null ? 1 : 0,
                             new ReplicaCounters());
             store.load(storage);
         }
