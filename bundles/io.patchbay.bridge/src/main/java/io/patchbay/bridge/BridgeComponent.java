@@ -296,7 +296,7 @@ public final class BridgeComponent
         }
         settings = changed;
         reloader.retryIfRejected();
-        reloader.poll();
+        reloader.reloadIfAccepted();
         applyConfiguration();
     }
 
@@ -317,6 +317,7 @@ public final class BridgeComponent
             LOG.info("Loaded bridge file {} with {} mappings", path, loaded.mappings().size());
         }
         file = loaded;
+        specs.declare(settings.links(), loaded);
         applyConfiguration();
     }
 
@@ -363,6 +364,9 @@ public final class BridgeComponent
     private void runMaintenance() {
         try {
             reloader.poll();
+            if (store != null) {
+                specs.compareFiles();
+            }
             replicator.tick();
             stateEvents.publishChanges(bridges, events);
             for (RunningMapping mapping : bridges.mappings()) {
@@ -469,6 +473,7 @@ public final class BridgeComponent
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
     void addStore(Store added) {
+        specs.attach(added);
         store = added;
         storeRegistration =
                 added.listen(
@@ -556,6 +561,7 @@ public final class BridgeComponent
     @Override
     public void collect(Sink sink) {
         BridgeMetrics.collect(bridges, sink);
+        specs.collect(sink);
     }
 
     /** Requires a valid configuration, and no errors in the mappings that set {@code ready}. */

@@ -404,7 +404,11 @@ public final class SecurityComponent
      * otherwise silently cancel the periodic task.
      */
     private void poll() {
-        watcher.reloadIfChanged();
+        try {
+            watcher.reloadIfChanged();
+        } catch (RuntimeException e) {
+            LOG.error("Failed to compare the realm file with the cluster; will retry", e);
+        }
         try {
             adminBootstrap.runIfNeeded(
                     settings.adminPasswordFile().map(baseDir::resolve),
@@ -483,6 +487,7 @@ public final class SecurityComponent
 
     @Override
     public void collect(Sink sink) {
+        watcher.collect(sink);
         loginService.collect(sink);
         procedureClient.collect(sink);
         tokenSessionCloser.collect(sink);

@@ -8,6 +8,7 @@ import org.osgi.annotation.versioning.ProviderType;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -93,6 +94,19 @@ public interface Store {
      */
     default boolean isDiscarded() {
         return false;
+    }
+
+    /** Returns the name of this node in its cluster, which is empty without the cluster bundle. */
+    default String nodeName() {
+        return "";
+    }
+
+    /**
+     * Returns the names of the other nodes that replicate this store. A stopped or unreachable node
+     * is included until it is removed from the cluster.
+     */
+    default Set<String> peerNames() {
+        return Set.of();
     }
 
     /** Adds a listener that is notified of each subsequent commit, in order, once it is durable. */

@@ -1,8 +1,11 @@
 package io.patchbay.bridge.config;
 
+import static io.patchbay.support.reload.FileManifests.digest;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.Store;
 import io.patchbay.api.store.WriteOrigin;
@@ -12,8 +15,10 @@ import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.support.io.PrivateFiles;
+import io.patchbay.support.reload.FileManifests;
 import io.patchbay.support.spec.SpecRepository;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,9 +30,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Merges the link and mapping specifications from the configuration with those created through the
@@ -44,6 +51,8 @@ public final class BridgeSpecRepository {
     public static final String PAUSED = "bridge.paused";
 
     private static final String ORIGIN = "bridge.origin";
+    private static final String LINK_KEY = "link ";
+    private static final String MAPPING_KEY = "mapping ";
     private static final Logger LOG = LoggerFactory.getLogger(BridgeSpecRepository.class);
 
     private final Path cacheFile;
@@ -55,6 +64,11 @@ public final class BridgeSpecRepository {
             new SpecRepository<>("paused flag", PAUSED, (flag, ignored) -> flag.asBoolean(false));
     private final Map<String, SpecRepository<?>> repositories =
             Map.of(LINKS, links, MAPPINGS, mappings, PAUSED, paused);
+    private volatile @Nullable FileManifests manifests;
+
+    /** The digests of the configured specifications, or null until the file has been accepted. */
+    private @Nullable Map<String, byte[]> digests;
+
     private volatile String origin = Long.toHexString(ThreadLocalRandom.current().nextLong());
 
     /**
@@ -89,6 +103,35 @@ public final class BridgeSpecRepository {
         mappings.configure(
                 file.mappings().stream()
                         .collect(Collectors.toMap(MappingSpec::name, spec -> spec)));
+    }
+
+    /** Sets the specifications that {@link #compareFiles} compares with those of other nodes. */
+    public synchronized void declare(Collection<LinkSpec> propertyLinks, BridgeSpecFile file) {
+        var declared = new TreeMap<String, byte[]>();
+        Stream.concat(propertyLinks.stream(), file.links().stream())
+                .forEach(link -> declared.put(LINK_KEY + link.name(), digest(link.toJson())));
+        file.mappings()
+                .forEach(spec -> declared.put(MAPPING_KEY + spec.name(), digest(spec.json())));
+        digests = declared;
+        Optional.ofNullable(manifests).ifPresent(current -> current.declare(declared));
+    }
+
+    /** Starts comparing the configuration with that of the other nodes that share the store. */
+    public synchronized void attach(Store store) {
+        var attached = new FileManifests(store, "bridges");
+        Optional.ofNullable(digests).ifPresent(attached::declare);
+        links.setDeclaringNodes(name -> attached.declaringNodes(LINK_KEY + name));
+        mappings.setDeclaringNodes(name -> attached.declaringNodes(MAPPING_KEY + name));
+        manifests = attached;
+    }
+
+    /** Raises or clears the alarm about files that differ between nodes. Call it periodically. */
+    public void compareFiles() {
+        Optional.ofNullable(manifests).ifPresent(FileManifests::poll);
+    }
+
+    public void collect(Sink sink) {
+        Optional.ofNullable(manifests).ifPresent(current -> current.collect(sink));
     }
 
     /** Loads all stored specifications and updates the cache file. */

@@ -1,7 +1,14 @@
 package io.patchbay.bridge.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.patchbay.api.session.WampException;
+import io.patchbay.api.store.Store;
+import io.patchbay.bridge.spec.BridgeSpecFile;
+import io.patchbay.bridge.spec.LinkSpec;
+import io.patchbay.support.spec.UnknownKeyPolicy;
+import io.patchbay.testkit.MemoryCluster;
 import io.patchbay.testkit.MemoryStore;
 
 import org.junit.jupiter.api.Test;
@@ -11,12 +18,35 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
 
 class BridgeSpecRepositoryTest {
     @TempDir Path base;
 
     private static String permissions(Path file) throws IOException {
         return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
+    }
+
+    @Test
+    void refusesToChangeLinkWhileAnotherNodeDeclaresIt() {
+        var cluster = new MemoryCluster();
+        var declaring = new BridgeSpecRepository(base.resolve("a"));
+        declaring.attach(cluster.addNode("a"));
+        var link = new LinkSpec("broker", "http", Map.of(), UnknownKeyPolicy.REJECT);
+        declaring.declare(List.of(link), BridgeSpecFile.EMPTY);
+        declaring.compareFiles();
+        Store store = cluster.addNode("b");
+        var other = new BridgeSpecRepository(base.resolve("b"));
+        other.attach(store);
+
+        assertThatThrownBy(() -> other.linkRepository().add(store, "broker", link.toJson()))
+                .isInstanceOfSatisfying(
+                        WampException.class,
+                        e -> assertThat(e.payload().args().toString()).contains("of nodes [a]"));
+
+        cluster.removeNode("a");
+        assertThat(other.linkRepository().add(store, "broker", link.toJson())).isCompleted();
     }
 
     /** Link specifications may contain passwords. */

@@ -2,10 +2,14 @@ package io.patchbay.gateway.rest;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.store.Change;
+import io.patchbay.api.store.Store;
 import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.gateway.rest.spec.CompiledApi;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
+import io.patchbay.support.reload.FileManifests;
+import io.patchbay.support.reload.FileOwnership;
 import io.patchbay.support.reload.FileReloader;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 
@@ -16,28 +20,36 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * Loads a file with one API specification or a list of them. If any is invalid, none is stored.
- * APIs removed from the file stay loaded.
+ * Loads a file with one API specification or a list of them, and applies the edits that {@link
+ * FileOwnership} selects. If any specification is invalid, nothing changes.
  */
 final class ApiFileLoader implements FileReloader.Loader {
     private static final Logger LOG = LoggerFactory.getLogger(ApiFileLoader.class);
+    private static final String AUTHOR = "file";
 
     private final ApiRegistry registry;
     private final ApiSpecRepository repository;
-    private final ApiManagementProcedures procedures;
+    private final FileOwnership ownership;
     private List<String> loadedIds = List.of();
 
-    ApiFileLoader(
-            ApiRegistry registry,
-            ApiSpecRepository repository,
-            ApiManagementProcedures procedures) {
+    ApiFileLoader(ApiRegistry registry, ApiSpecRepository repository, Store store) {
         this.registry = registry;
         this.repository = repository;
-        this.procedures = procedures;
+        this.ownership =
+                new FileOwnership(
+                        store,
+                        "apis",
+                        "local.gateway.file",
+                        changes -> store.commit(changes, WriteOrigin.FILE));
+    }
+
+    FileOwnership ownership() {
+        return ownership;
     }
 
     @Override
@@ -49,6 +61,7 @@ final class ApiFileLoader implements FileReloader.Loader {
                         file,
                         loadedIds);
             }
+            ownership.withdraw();
             return;
         }
         ConfigReader document = ConfigReader.of("", Json.read(Files.readAllBytes(file)));
@@ -56,24 +69,68 @@ final class ApiFileLoader implements FileReloader.Loader {
                 document.value() instanceof Map
                         ? List.of(document)
                         : document.items("an API or an array of APIs");
-        var apis = new ArrayList<CompiledApi>();
+        var apis = new LinkedHashMap<String, Declaration>();
+        var digests = new LinkedHashMap<String, byte[]>();
         for (ConfigReader spec : specs) {
             CompiledApi api = compile(spec);
-            if (apis.stream().anyMatch(other -> other.id().equals(api.id()))) {
+            if (apis.put(api.id(), new Declaration(api, spec.asMap())) != null) {
                 throw spec.invalid("id", "a unique ID");
             }
-            apis.add(api);
+            digests.put(api.id(), FileManifests.digest(spec.asMap()));
         }
-        registry.checkConflicts(apis);
-        for (int i = 0; i < apis.size(); i++) {
-            CompiledApi api = apis.get(i);
-            Map<String, Object> spec = specs.get(i).asMap();
-            // A restart must not create a new revision.
-            if (repository.get(api.id()).filter(stored -> stored.spec().equals(spec)).isEmpty()) {
-                procedures.store(api, spec, "file", WriteOrigin.FILE).toCompletableFuture().join();
-            }
+        boolean isFirstLoad = ownership.isFirstLoad();
+        FileOwnership.Plan plan =
+                ownership.plan(
+                        digests, id -> isFirstLoad && isChangedByApi(id), FileOwnership.Veto.NONE);
+        apply(plan, apis);
+        loadedIds = List.copyOf(apis.keySet());
+        List<String> overridden =
+                apis.values().stream()
+                        .filter(each -> !isStored(each))
+                        .map(each -> each.api.id())
+                        .toList();
+        if (!overridden.isEmpty()) {
+            LOG.warn("APIs {} differ from their declaration in {}", overridden, file);
         }
-        loadedIds = apis.stream().map(CompiledApi::id).toList();
+    }
+
+    private record Declaration(CompiledApi api, Map<String, Object> spec) {}
+
+    private void apply(FileOwnership.Plan plan, Map<String, Declaration> apis) {
+        var changes = new ArrayList<Change>();
+        var written = new ArrayList<CompiledApi>();
+        apis.forEach(
+                (id, declared) -> {
+                    boolean isDue = plan.writes().contains(id) || repository.isCorrupt(id);
+                    if (isDue && !isStored(declared)) {
+                        written.add(declared.api);
+                        repository.addRevision(id, declared.spec, AUTHOR, changes);
+                    }
+                });
+        // An API that was replaced through the management API is no longer the file's.
+        List<String> removed = plan.removals().stream().filter(id -> !isChangedByApi(id)).toList();
+        removed.forEach(id -> changes.add(Change.remove(ApiSpecRepository.CURRENT_MAP, id)));
+        registry.checkConflicts(written, removed);
+        written.forEach(ApiManagementProcedures::logWarnings);
+        ownership.commit(plan, changes);
+        if (!changes.isEmpty()) {
+            registry.refresh(false);
+        }
+    }
+
+    private boolean isStored(Declaration declared) {
+        return repository
+                .get(declared.api.id())
+                .filter(stored -> stored.spec().equals(declared.spec))
+                .isPresent();
+    }
+
+    /** Returns whether the API was deleted, or last loaded through the management API. */
+    private boolean isChangedByApi(String id) {
+        return repository
+                .get(id)
+                .map(stored -> !stored.author().equals(AUTHOR))
+                .orElseGet(() -> !repository.history(id).isEmpty());
     }
 
     private CompiledApi compile(ConfigReader spec) {

@@ -20,6 +20,7 @@ import io.patchbay.gateway.rest.action.WampPublishAction;
 import io.patchbay.gateway.rest.traffic.CircuitBreakerRegistry;
 import io.patchbay.http.client.HttpClient;
 import io.patchbay.support.plugin.Providers;
+import io.patchbay.support.reload.FileOwnership;
 import io.patchbay.support.reload.FileReloader;
 
 import org.jspecify.annotations.Nullable;
@@ -75,6 +76,7 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
     private final ApiRegistry registry;
     private final ApiManagementProcedures procedures;
     private final FileReloader apiFile;
+    private final FileOwnership fileOwnership;
     private final ListenerRegistration storeListener;
     private volatile @Nullable Cluster cluster;
     private @Nullable ServiceRegistration<HttpRoute> registration;
@@ -119,7 +121,8 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
                         this::setRouteEnabled);
         procedures = new ApiManagementProcedures(registry, repository, realmTracker);
         storeListener = store.listen(this::onCommit);
-        var loader = new ApiFileLoader(registry, repository, procedures);
+        var loader = new ApiFileLoader(registry, repository, store);
+        fileOwnership = loader.ownership();
         apiFile =
                 new FileReloader(
                         base.resolve(settings.apisFile()),
@@ -135,9 +138,17 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
         isStarted = true;
         registry.refresh(true);
         apiFile.poll();
-        worker.scheduleWithFixedDelay(apiFile::poll, 1, 1, TimeUnit.SECONDS);
+        worker.scheduleWithFixedDelay(
+                () -> runLoggingErrors(this::pollFile), 1, 1, TimeUnit.SECONDS);
         worker.scheduleWithFixedDelay(
                 () -> runLoggingErrors(sessionPool::evictExpired), 1, 1, TimeUnit.SECONDS);
+    }
+
+    private void pollFile() {
+        apiFile.poll();
+        if (fileOwnership.poll()) {
+            apiFile.reloadIfAccepted();
+        }
     }
 
     private void onCommit(List<Change> committed) {
@@ -230,6 +241,7 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
     @Override
     public void collect(Sink sink) {
         metrics.collect(sink);
+        fileOwnership.collect(sink);
         sink.gauge(
                 "patchbay_gateway_apis_failed",
                 "Stored APIs that failed to deploy, fully or partially",

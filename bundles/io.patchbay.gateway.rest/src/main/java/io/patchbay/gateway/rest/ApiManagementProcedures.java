@@ -8,7 +8,6 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
-import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.gateway.rest.ApiSpecRepository.SpecRevision;
 import io.patchbay.gateway.rest.openapi.OpenApiExporter;
 import io.patchbay.gateway.rest.openapi.OpenApiImporter;
@@ -85,7 +84,8 @@ final class ApiManagementProcedures {
     private CompletionStage<Payload> load(
             Map<String, Object> spec, UnknownKeyPolicy unknownKeys, String author) {
         CompiledApi api = compileAndValidate(spec, unknownKeys);
-        return store(api, spec, author, WriteOrigin.USER)
+        logWarnings(api);
+        return thenRefresh(repository.put(api.id(), spec, author))
                 .thenApply(stored -> loadResult(api, stored));
     }
 
@@ -95,14 +95,11 @@ final class ApiManagementProcedures {
         return Payload.of(summary);
     }
 
-    /** Stores a new revision. The API is active on this node when the returned stage completes. */
-    CompletionStage<SpecRevision> store(
-            CompiledApi api, Map<String, Object> spec, String author, WriteOrigin origin) {
+    static void logWarnings(CompiledApi api) {
         warnings(api)
                 .forEach(
                         warning ->
                                 LOG.warn("Loading API {} with a warning: {}", api.id(), warning));
-        return thenRefresh(repository.put(api.id(), spec, author, origin));
     }
 
     private <T> CompletionStage<T> thenRefresh(CompletionStage<T> commit) {
@@ -122,7 +119,7 @@ final class ApiManagementProcedures {
     private CompiledApi compileAndValidate(Map<String, Object> spec, UnknownKeyPolicy unknownKeys) {
         try {
             CompiledApi api = registry.compile(spec, unknownKeys);
-            registry.checkConflicts(List.of(api));
+            registry.checkConflicts(List.of(api), List.of());
             realmTracker.requireRealm(api);
             return api;
         } catch (ConfigException e) {

@@ -122,9 +122,13 @@ final class ApiRegistry {
         return new ApiCompiler(actionTypes.get(), nodeCount).compile(spec, unknownKeys);
     }
 
-    /** Rejects path conflicts among new API revisions and with the other APIs. */
-    synchronized void checkConflicts(List<CompiledApi> apis) {
+    /**
+     * Rejects path conflicts among new API revisions and with the other APIs that are not being
+     * removed.
+     */
+    synchronized void checkConflicts(List<CompiledApi> apis, List<String> removedIds) {
         var others = new HashMap<>(compiled);
+        removedIds.forEach(others::remove);
         apis.forEach(api -> others.remove(api.id()));
         ApiRouteTableBuilder routes = addRoutes(others.values());
         for (CompiledApi api : apis) {

@@ -4,7 +4,6 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.CorruptRecordException;
 import io.patchbay.api.store.Store;
-import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 
@@ -105,6 +104,10 @@ final class ApiSpecRepository {
         return read(CURRENT_MAP, id);
     }
 
+    boolean isCorrupt(String id) {
+        return store.map(CURRENT_MAP).corruptKeys().contains(id);
+    }
+
     private Optional<SpecRevision> read(String map, String key) {
         try {
             Optional<byte[]> bytes = store.map(map).get(key);
@@ -138,18 +141,24 @@ final class ApiSpecRepository {
         return prefix(id) + "%012d".formatted(revision);
     }
 
-    CompletionStage<SpecRevision> put(
-            String id, Map<String, Object> spec, String author, WriteOrigin origin) {
+    CompletionStage<SpecRevision> put(String id, Map<String, Object> spec, String author) {
+        var changes = new ArrayList<Change>();
+        SpecRevision newRevision = addRevision(id, spec, author, changes);
+        return store.commit(changes).thenApply(done -> newRevision);
+    }
+
+    /** Appends the changes that store the next revision, and returns that revision. */
+    SpecRevision addRevision(
+            String id, Map<String, Object> spec, String author, List<Change> changes) {
         List<SpecRevision> previous = history(id);
         long revision = previous.isEmpty() ? 1 : previous.getFirst().revision() + 1;
         var newRevision = new SpecRevision(spec, revision, author, System.currentTimeMillis());
-        var changes = new ArrayList<Change>();
         changes.add(Change.put(CURRENT_MAP, id, newRevision.encode()));
         changes.add(Change.put(HISTORY_MAP, key(id, revision), newRevision.encode()));
         previous.stream()
                 .skip(MAX_REVISIONS - 1)
                 .forEach(old -> changes.add(Change.remove(HISTORY_MAP, key(id, old.revision()))));
-        return store.commit(changes, origin).thenApply(done -> newRevision);
+        return newRevision;
     }
 
     /** Removes an API but retains its history, so that a rollback can restore it. */

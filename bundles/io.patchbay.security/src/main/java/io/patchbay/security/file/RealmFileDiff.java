@@ -11,6 +11,7 @@ import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.security.record.UserDefinition;
 import io.patchbay.security.record.UserRecordBuilder;
 import io.patchbay.support.crypto.Hashes;
+import io.patchbay.support.reload.FileOwnership;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
@@ -26,15 +27,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Computes the changes that apply the edits of the static realm file since this node last loaded
- * it. A record is written only if its declaration changed, so an unchanged file never reverts other
- * changes. Records removed from the file are deleted.
+ * Computes the record changes for the edits of the static realm file that {@link FileOwnership}
+ * selects.
  */
 final class RealmFileDiff {
     private static final Logger LOG = LoggerFactory.getLogger(RealmFileDiff.class);
     private static final int MAX_LOGGED_RECORDS = 10;
 
     private final SecurityRepository repository;
+    private final FileOwnership ownership;
     private final BlockingPasswordHasher hasher;
     private final Map<List<Object>, Map<String, Object>> hashCache = new HashMap<>();
     private final UserRecordBuilder userChanges;
@@ -49,8 +50,13 @@ final class RealmFileDiff {
     private final Set<RecordId> previousIds = new HashSet<>();
     private final Map<Uri, RealmRecord> realms = new HashMap<>();
 
-    private RealmFileDiff(SecurityRepository repository, BlockingPasswordHasher hasher) {
+    /** The edits of the file and the record changes that carry them out. */
+    record Result(FileOwnership.Plan plan, List<Change> changes) {}
+
+    private RealmFileDiff(
+            SecurityRepository repository, FileOwnership ownership, BlockingPasswordHasher hasher) {
         this.repository = repository;
+        this.ownership = ownership;
         this.hasher = hasher;
         this.userChanges = new UserRecordBuilder(repository, this::hash);
         this.userDeclarations = new UserRecordBuilder(RecordView.EMPTY, this::hash);
@@ -61,17 +67,19 @@ final class RealmFileDiff {
      *
      * @param baselineOnly whether to record the declarations without applying them
      */
-    static List<Change> of(
+    static Result of(
             SecurityRepository repository,
+            FileOwnership ownership,
             BlockingPasswordHasher hasher,
             List<RealmDefinition> definitions,
             boolean baselineOnly) {
-        var diff = new RealmFileDiff(repository, hasher);
+        var diff = new RealmFileDiff(repository, ownership, hasher);
         diff.previousIds.addAll(repository.fileRecordIds());
         definitions.forEach(
                 definition -> diff.realms.put(definition.realm().uri(), definition.realm()));
         definitions.forEach(diff::addDesired);
-        return diff.changes(baselineOnly);
+        FileOwnership.Plan plan = diff.plan(baselineOnly);
+        return new Result(plan, diff.changes(plan));
     }
 
     /** Hashes each password once, although it is needed for the declaration and for the record. */
@@ -126,7 +134,7 @@ final class RealmFileDiff {
     }
 
     private boolean isEdited(RecordId id) {
-        return !repository.hasValue(id.fileMarker(), digest(id));
+        return !ownership.isLoaded(id.fileKey(), digest(id));
     }
 
     /** Preserves the realm's stored keys if the file specifies none. */
@@ -147,33 +155,32 @@ final class RealmFileDiff {
         return declared == null ? repository.realm(uri).orElse(null) : declared;
     }
 
-    private List<Change> changes(boolean baselineOnly) {
+    private FileOwnership.Plan plan(boolean baselineOnly) {
+        var digests = new LinkedHashMap<String, byte[]>();
+        desired.keySet().forEach(id -> digests.put(id.fileKey(), digest(id)));
+        var guard = new RealmGuard(repository, ownership, Set.copyOf(realms.keySet()));
+        return ownership.plan(digests, key -> baselineOnly, guard);
+    }
+
+    private List<Change> changes(FileOwnership.Plan plan) {
         var changes = new ArrayList<Change>();
-        for (RecordId id : previousIds) {
-            if (!desired.containsKey(id)) {
-                changes.add(id.fileMarker().remove());
-                changes.addAll(removal(id));
-            }
-        }
+        plan.removals().forEach(key -> changes.addAll(removal(RecordId.ofFileKey(key))));
         var newRealms = new HashSet<Uri>(); // an edit in a missing realm creates the whole realm
-        for (RecordId id : desired.keySet()) {
-            if (isEdited(id)) {
-                changes.add(id.fileMarker().put(digest(id)));
-                if (repository.bytes(RecordId.realm(id.realm())).isEmpty()) {
-                    newRealms.add(id.realm());
-                }
+        for (String key : plan.writes()) {
+            Uri realm = RecordId.ofFileKey(key).realm();
+            if (repository.bytes(RecordId.realm(realm)).isEmpty()) {
+                newRealms.add(realm);
             }
         }
         var skipped = new ArrayList<RecordId>();
         desired.forEach(
                 (id, value) -> {
-                    if (repository.hasValue(id, value)) {
+                    if (repository.hasValue(id, value) || plan.deferred().contains(id.fileKey())) {
                         return;
                     }
-                    if (!baselineOnly
-                            && (isEdited(id)
-                                    || newRealms.contains(id.realm())
-                                    || repository.corruptIds(id.map()).contains(id))) {
+                    if (plan.writes().contains(id.fileKey())
+                            || newRealms.contains(id.realm())
+                            || repository.corruptIds(id.map()).contains(id)) {
                         changes.add(id.put(value));
                     } else {
                         skipped.add(id);

@@ -1,5 +1,6 @@
 package io.patchbay.security.file;
 
+import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.security.record.BlockingPasswordHasher;
@@ -8,6 +9,7 @@ import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.security.record.UserRecord;
+import io.patchbay.support.reload.FileOwnership;
 import io.patchbay.support.reload.FileReloader;
 import io.patchbay.wamp.Uri;
 
@@ -29,6 +31,7 @@ public final class RealmFileWatcher {
     private static final Logger LOG = LoggerFactory.getLogger(RealmFileWatcher.class);
 
     private final FileReloader reloader;
+    private final FileOwnership ownership;
     private final boolean isRequired;
     private final SecurityRepository repository;
     private final BlockingPasswordHasher hasher;
@@ -54,7 +57,12 @@ public final class RealmFileWatcher {
             SecurityRepository repository,
             BlockingPasswordHasher hasher) {
         this.isRequired = isRequired;
-
+        this.ownership =
+                new FileOwnership(
+                        repository.store(),
+                        "realms",
+                        RecordId.FILE_MARKERS,
+                        changes -> repository.commit(changes, WriteOrigin.FILE));
         this.repository = repository;
         this.hasher = hasher;
         this.isJoining =
@@ -72,8 +80,17 @@ public final class RealmFileWatcher {
         listener = credentialsListener;
     }
 
+    /** Applies new edits of the file, and deferred ones that have become due. */
     public void reloadIfChanged() {
         reloader.poll();
+        if (ownership.poll()) {
+            reloader.reloadIfAccepted();
+        }
+    }
+
+    /** Reports the alarms about this file. Thread-safe. */
+    public void collect(Sink sink) {
+        ownership.collect(sink);
     }
 
     /** Returns the error until a valid file has been applied. Thread-safe. */
@@ -84,6 +101,7 @@ public final class RealmFileWatcher {
     private void load(Path file) {
         if (!isRequired && Files.notExists(file)) {
             LOG.error("Realm file {} does not exist; realms are unchanged", file);
+            ownership.withdraw();
             markBaseline();
             return;
         }
@@ -93,7 +111,7 @@ public final class RealmFileWatcher {
         FileReloader.requireExists(file, "realms.file");
         var lookup = new RecordsOutsideRealmFile(repository, repository.fileRecordIds());
         List<RealmDefinition> definitions = new RealmFile(file).read(lookup);
-        apply(RealmFileDiff.of(repository, hasher, definitions, isJoining));
+        apply(RealmFileDiff.of(repository, ownership, hasher, definitions, isJoining));
         markBaseline();
         List<Uri> realms = definitions.stream().map(each -> each.realm().uri()).toList();
         LOG.info("Loaded realm file {}: {}", file, realms);
@@ -101,17 +119,16 @@ public final class RealmFileWatcher {
 
     private void markBaseline() {
         if (repository.bytes(RecordId.FILE_BASELINE).isEmpty()) {
-            apply(List.of(RecordId.FILE_BASELINE.put(new byte[] {'1'})));
+            Change marker = RecordId.FILE_BASELINE.put(new byte[] {'1'});
+            repository.commit(List.of(marker), WriteOrigin.FILE).toCompletableFuture().join();
         }
         isJoining = false;
     }
 
-    private void apply(List<Change> changes) {
-        if (!changes.isEmpty()) {
-            List<RecordId> users = usersWithChangedCredentials(changes);
-            repository.commit(changes, WriteOrigin.FILE).toCompletableFuture().join();
-            users.forEach(user -> listener.accept(user.realm(), user.name()));
-        }
+    private void apply(RealmFileDiff.Result diff) {
+        List<RecordId> users = usersWithChangedCredentials(diff.changes());
+        ownership.commit(diff.plan(), diff.changes());
+        users.forEach(user -> listener.accept(user.realm(), user.name()));
     }
 
     private List<RecordId> usersWithChangedCredentials(List<Change> changes) {

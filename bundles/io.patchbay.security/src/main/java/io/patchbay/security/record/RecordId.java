@@ -118,17 +118,15 @@ public record RecordId(String map, String key) {
         return realm.toString() + SEPARATOR;
     }
 
-    static RecordId ofFileKey(String key) {
+    /** Parses the result of {@link #fileKey}. */
+    public static RecordId ofFileKey(String key) {
         int end = key.indexOf(SEPARATOR);
         return new RecordId(key.substring(0, end), key.substring(end + 1));
     }
 
-    /**
-     * Returns the ID of the marker that identifies this record as loaded from the static realm
-     * file.
-     */
-    public RecordId fileMarker() {
-        return new RecordId(FILE_MARKERS, map + SEPARATOR + key);
+    /** Returns the key that identifies this record among the declarations of the realm file. */
+    public String fileKey() {
+        return map + SEPARATOR + key;
     }
 
     public Uri realm() {

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -31,10 +32,12 @@ final class ReplicatedStore implements Store {
     private final LocalStore local;
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
     private final StoredClusterIdentity identity;
+    private final Supplier<String> nodeName;
     private @Nullable Replicator replicator;
     private volatile boolean isDiscarded;
 
-    ReplicatedStore(LocalStore local, StoredClusterIdentity identity) {
+    ReplicatedStore(LocalStore local, StoredClusterIdentity identity, Supplier<String> nodeName) {
+        this.nodeName = nodeName;
         this.local = local;
         this.identity = identity;
     }
@@ -149,6 +152,18 @@ final class ReplicatedStore implements Store {
         if (!visible.isEmpty() || changes.isEmpty()) {
             listener.committed(visible);
         }
+    }
+
+    @Override
+    public String nodeName() {
+        return nodeName.get();
+    }
+
+    @Override
+    public Set<String> peerNames() {
+        Set<String> names = Replica.memberNames(new LocalReplicaStorage(local));
+        names.remove(nodeName());
+        return names;
     }
 
     @Override

@@ -83,7 +83,7 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
         this.rules = rules;
         this.context = context;
         this.identity = new StoredClusterIdentity(local);
-        this.store = new ReplicatedStore(local, identity);
+        this.store = new ReplicatedStore(local, identity, () -> this.node);
         var storage = new LocalReplicaStorage(local);
         this.node = node.isEmpty() ? Replica.storedNodeName(storage) : node;
         boolean wasReplicated = Replica.wasReplicated(storage);
@@ -199,7 +199,7 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
             local.commit(List.of()).toCompletableFuture().join(); // flush earlier writes
             identity.discardRecords().toCompletableFuture().join();
             synchronized (this) {
-                store = new ReplicatedStore(local, identity);
+                store = new ReplicatedStore(local, identity, () -> this.node);
                 isOpen = false;
                 isResetting = false;
             }

@@ -99,6 +99,12 @@ public final class FileReloader implements ReadyCheck {
         isRetryDue = !lastError.isEmpty();
     }
 
+    /** Loads the unchanged file again, unless it was rejected. Blocks, and logs any failure. */
+    public void reloadIfAccepted() {
+        isRetryDue |= lastError.isEmpty();
+        poll();
+    }
+
     @Override
     public Optional<String> unmetCondition() {
         return startupError;

@@ -20,10 +20,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -43,6 +46,8 @@ public final class SpecRepository<T> implements ReadyCheck {
     private volatile Map<String, T> configured = Map.of();
     private volatile Map<String, T> stored = Map.of();
     private volatile Map<String, Object> documents = Map.of();
+    private volatile Function<String, List<String>> declaringNodes = name -> List.of();
+    private Set<String> shadowed = Set.of();
     private volatile Optional<String> startupError =
             Optional.of("the configuration has not been loaded yet");
 
@@ -64,6 +69,25 @@ public final class SpecRepository<T> implements ReadyCheck {
     public void configure(Map<String, T> specs) {
         configured = Map.copyOf(specs);
         startupError = Optional.empty();
+        reportShadowed();
+    }
+
+    /**
+     * Makes the specifications in other nodes' files read-only too.
+     *
+     * @param lookup returns the other nodes whose file declares a name
+     */
+    public void setDeclaringNodes(Function<String, List<String>> lookup) {
+        declaringNodes = lookup;
+    }
+
+    private synchronized void reportShadowed() {
+        var names = new TreeSet<>(configured.keySet());
+        names.retainAll(stored.keySet());
+        if (!names.isEmpty() && !names.equals(shadowed)) {
+            LOG.warn("A file in etc/ overrides the stored {} {} on this node", kind, names);
+        }
+        shadowed = names;
     }
 
     /**
@@ -141,6 +165,7 @@ public final class SpecRepository<T> implements ReadyCheck {
         }
         documents = Collections.unmodifiableMap(json);
         stored = specs;
+        reportShadowed();
     }
 
     /** Returns the stored JSON documents by name, including invalid ones. */
@@ -212,6 +237,15 @@ public final class SpecRepository<T> implements ReadyCheck {
                     ManagementError.INVALID_VALUE,
                     name,
                     "is defined in a file in etc/ and can be changed only there");
+        }
+        List<String> nodes = declaringNodes.apply(name);
+        if (!nodes.isEmpty()) {
+            throw error(
+                    ManagementError.INVALID_VALUE,
+                    name,
+                    "is defined in a file in etc/ of nodes "
+                            + nodes
+                            + " and can be changed only there");
         }
     }
 

@@ -131,6 +131,11 @@ public final class Replica {
         return identity == null ? "" : identity.actor().node();
     }
 
+    /** Returns the names of the nodes that are members and have not been expelled. */
+    public static Set<String> memberNames(ReplicaStorage storage) {
+        return ReplicaMembership.activeNodeNames(storage);
+    }
+
     /** Returns whether the storage contains any records that would be replicated. */
     public static boolean hasRecords(ReplicaStorage storage) {
         return storage.maps().stream()

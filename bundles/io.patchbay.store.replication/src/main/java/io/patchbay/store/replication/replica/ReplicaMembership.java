@@ -42,6 +42,19 @@ final class ReplicaMembership {
         return value == null || value.length == 0 ? 0 : 2 - value[0];
     }
 
+    /** Reads the node names of the active members, bypassing the cache. */
+    static Set<String> activeNodeNames(ReplicaStorage storage) {
+        var names = new LinkedHashSet<String>();
+        storage.forEach(
+                MAP,
+                (key, value) -> {
+                    if (priority(value) < 2) {
+                        names.add(VersionedRecordStore.parseActor(key).node());
+                    }
+                });
+        return names;
+    }
+
     /** Returns the changes that rewrite all membership records. */
     List<Change> snapshot() {
         var copy = new ArrayList<Change>();

@@ -1,0 +1,79 @@
+package io.patchbay.gateway.rest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.patchbay.api.store.Store;
+import io.patchbay.json.Json;
+import io.patchbay.testkit.MemoryCluster;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+class ApiFileLoaderTest {
+    private final MemoryCluster cluster = new MemoryCluster();
+    private final Store a = cluster.addNode("a");
+    private final ApiSpecRepository repository = new ApiSpecRepository(a);
+    @TempDir Path directory;
+
+    private static Map<String, Object> api(String id, String name) {
+        Map<String, Object> version = Map.of("base_path", "/" + id, "paths", Map.of());
+        return Map.of(
+                "id", id, "name", name, "realm_uri", "shop", "versions", Map.of("1", version));
+    }
+
+    /** Starts a node with a file. The APIs have no paths, so they need no request services. */
+    private void start(Store store, Object... apis) throws Exception {
+        var specs = new ApiSpecRepository(store);
+        var registry = new ApiRegistry(specs, Map::of, List::of, null, () -> 1, enabled -> {});
+        Path file = Files.write(directory.resolve("apis.json"), Json.write(List.of(apis)));
+        new ApiFileLoader(registry, specs, store).load(file);
+    }
+
+    private Object name(String id) {
+        return repository.get(id).map(stored -> stored.spec().get("name")).orElse("deleted");
+    }
+
+    @Test
+    void managementChangesSurviveRestartsAndJoins() throws Exception {
+        Object[] file = {api("changed", "file"), api("gone", "file")};
+        start(a, file);
+        repository.put("changed", api("changed", "managed"), "admin");
+        repository.remove("gone");
+
+        start(a, file);
+        start(cluster.addNode("b"), file);
+
+        assertThat(List.of(name("changed"), name("gone"))).containsExactly("managed", "deleted");
+        start(a, api("changed", "edited"), api("gone", "file"));
+        assertThat(List.of(name("changed"), name("gone"))).containsExactly("edited", "deleted");
+    }
+
+    @Test
+    void joiningNodeDoesNotReplaceTheVersionThatAnotherNodeDeclares() throws Exception {
+        start(a, api("shop", "current"));
+
+        start(cluster.addNode("b"), api("shop", "outdated"));
+
+        assertThat(name("shop")).isEqualTo("current");
+    }
+
+    @Test
+    void deletesApiWhenNoFileDeclaresItUnlessItWasReplaced() throws Exception {
+        Store b = cluster.addNode("b");
+        Object[] file = {api("shop", "file"), api("replaced", "file")};
+        start(a, file);
+        start(b, file);
+        repository.put("replaced", api("replaced", "managed"), "admin");
+
+        start(b);
+        assertThat(name("shop")).isEqualTo("file");
+        start(a);
+
+        assertThat(List.of(name("shop"), name("replaced"))).containsExactly("deleted", "managed");
+    }
+}
