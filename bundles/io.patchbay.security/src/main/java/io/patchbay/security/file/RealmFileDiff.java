@@ -36,6 +36,7 @@ final class RealmFileDiff {
 
     private final SecurityRepository repository;
     private final FileOwnership ownership;
+    private final DeclarationMerger merger;
     private final BlockingPasswordHasher hasher;
     private final Map<List<Object>, Map<String, Object>> hashCache = new HashMap<>();
     private final UserRecordBuilder userChanges;
@@ -57,6 +58,7 @@ final class RealmFileDiff {
             SecurityRepository repository, FileOwnership ownership, BlockingPasswordHasher hasher) {
         this.repository = repository;
         this.ownership = ownership;
+        this.merger = new DeclarationMerger(repository);
         this.hasher = hasher;
         this.userChanges = new UserRecordBuilder(repository, this::hash);
         this.userDeclarations = new UserRecordBuilder(RecordView.EMPTY, this::hash);
@@ -130,7 +132,11 @@ final class RealmFileDiff {
     }
 
     private byte[] digest(RecordId id) {
-        return Hashes.sha256(declarations.getOrDefault(id, new byte[0]));
+        return Hashes.sha256(declaration(id));
+    }
+
+    private byte[] declaration(RecordId id) {
+        return declarations.getOrDefault(id, new byte[0]);
     }
 
     private boolean isEdited(RecordId id) {
@@ -164,7 +170,10 @@ final class RealmFileDiff {
 
     private List<Change> changes(FileOwnership.Plan plan) {
         var changes = new ArrayList<Change>();
-        plan.removals().forEach(key -> changes.addAll(removal(RecordId.ofFileKey(key))));
+        for (String key : plan.removals()) {
+            changes.addAll(removal(RecordId.ofFileKey(key)));
+            changes.addAll(merger.removeBase(RecordId.ofFileKey(key)));
+        }
         var newRealms = new HashSet<Uri>(); // an edit in a missing realm creates the whole realm
         for (String key : plan.writes()) {
             Uri realm = RecordId.ofFileKey(key).realm();
@@ -175,13 +184,19 @@ final class RealmFileDiff {
         var skipped = new ArrayList<RecordId>();
         desired.forEach(
                 (id, value) -> {
-                    if (repository.hasValue(id, value) || plan.deferred().contains(id.fileKey())) {
+                    if (plan.deferred().contains(id.fileKey())) {
                         return;
                     }
-                    if (plan.writes().contains(id.fileKey())
-                            || newRealms.contains(id.realm())
+                    boolean isWrite = plan.writes().contains(id.fileKey());
+                    changes.addAll(baseChanges(id, isWrite));
+                    if (repository.hasValue(id, value)) {
+                        return;
+                    }
+                    if (newRealms.contains(id.realm())
                             || repository.corruptIds(id.map()).contains(id)) {
                         changes.add(id.put(value));
+                    } else if (isWrite) {
+                        changes.add(id.put(merger.merge(id, declaration(id), value)));
                     } else {
                         skipped.add(id);
                     }
@@ -194,6 +209,13 @@ final class RealmFileDiff {
                     skipped.stream().limit(MAX_LOGGED_RECORDS).toList());
         }
         return changes;
+    }
+
+    /** Also adds the base of a declaration that an earlier release applied without storing one. */
+    private List<Change> baseChanges(RecordId id, boolean isWrite) {
+        boolean lacksBase =
+                !isEdited(id) && ownership.isFileOwned(id.fileKey()) && !merger.hasBase(id);
+        return isWrite || lacksBase ? merger.putBase(id, declaration(id)) : List.of();
     }
 
     /**

@@ -3,6 +3,7 @@ package io.patchbay.security.record;
 import io.patchbay.api.config.ConfigReader;
 
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The fields of a stored user that the router maintains. Clients can neither read nor set them.
@@ -16,6 +17,9 @@ public record UserRevision(String id, String credentials, long changedBy) {
     private static final String ID = "account_id";
     private static final String CREDENTIALS = "credentials_version";
     private static final String CHANGED_BY = "credentials_changed_by";
+
+    /** The stored fields that describe the current credentials. */
+    static final Set<String> CREDENTIAL_FIELDS = Set.of(CREDENTIALS, CHANGED_BY);
 
     public static UserRevision of(String id) {
         return new UserRevision(id, "", 0);

@@ -80,6 +80,39 @@ class RealmFileDiffTest {
     }
 
     @Test
+    void editOfOneFieldKeepsManagementChangesToTheOthers() {
+        Map<String, Object> revoked =
+                user(REALM, "joe").withPassword(Map.of("kept", "changed by API")).toJson();
+        revoked.put("enabled", false);
+        revoked.remove("groups");
+        Map<String, Object> locked = fixture.repository().realm(REALM).orElseThrow().toJson();
+        locked.put("allow_connections", false);
+        fixture.repository()
+                .commit(
+                        List.of(
+                                RecordId.user(REALM, "joe").put(RecordJsonCodec.write(revoked)),
+                                RecordId.realm(REALM).put(RecordJsonCodec.write(locked))));
+        String edited =
+                REALMS.replace("[{\"name\"", "[{\"name\": \"staff\"}, {\"name\"")
+                        .replace("[\"ops\"],", "[\"ops\", \"staff\"],")
+                        .replace("\"com.realm\",", "\"com.realm\", \"description\": \"edited\",");
+
+        fixture.loadRealms(edited);
+
+        assertThat(user(REALM, "joe").isEnabled()).isFalse();
+        assertThat(user(REALM, "joe").groups()).containsExactly("staff");
+        assertThat(user(REALM, "joe").passwordHash()).containsEntry("kept", "changed by API");
+        assertThat(fixture.repository().realm(REALM).orElseThrow().toJson())
+                .containsEntry("description", "edited")
+                .containsEntry("allow_connections", false);
+
+        fixture.loadRealms(edited.replace("correct horse", "edited in file"));
+
+        assertThat(user(REALM, "joe").passwordHash()).containsEntry("kept", "edited in file");
+        assertThat(user(REALM, "joe").isEnabled()).isFalse();
+    }
+
+    @Test
     void deletesRecordsRemovedFromFile() {
         assertThat(mayCall("joe", "com.a")).isTrue();
 
