@@ -85,6 +85,8 @@ final class CertificateAuthority {
         command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
         command.addAll(List.of("-genkeypair", "-alias", alias, "-dname", "CN=" + name));
         command.addAll(List.of("-keyalg", "EC", "-groupname", "secp256r1", "-validity", days));
+        // A node whose clock is behind would reject a certificate that starts now.
+        command.addAll(List.of("-startdate", "-1d"));
         command.addAll(List.of("-storetype", "PKCS12", "-keystore", store.toString()));
         command.addAll(List.of("-storepass:env", PASSWORD_VARIABLE));
         command.addAll(options);
