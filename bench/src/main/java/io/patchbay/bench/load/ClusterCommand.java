@@ -13,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -168,6 +169,7 @@ public final class ClusterCommand implements Callable<Integer> {
             clients.add(new ClusterClient(loop, node));
         }
         List<Long> nanos = new ArrayList<>();
+        List<Long> slowestNanos = new ArrayList<>();
         int warmup = rounds / 4;
         for (int round = 0; round < warmup + rounds; round++) {
             String uri = "com.bench." + name + "." + round;
@@ -179,10 +181,13 @@ public final class ClusterCommand implements Callable<Integer> {
                     loop, uri, () -> probes.stream().filter(Probe::poll).count() == probes.size());
             if (round >= warmup) {
                 probes.forEach(probe -> nanos.add(probe.replyNanos() - start));
+                slowestNanos.add(
+                        Collections.max(nanos.subList(nanos.size() - probes.size(), nanos.size())));
             }
         }
         clients.forEach(client -> client.session().disconnect());
         reportLatency(name, nanos);
+        reportLatency(name + "_everywhere", slowestNanos);
     }
 
     /** Measures from a fault of the last node until a pending call from the first node fails. */
