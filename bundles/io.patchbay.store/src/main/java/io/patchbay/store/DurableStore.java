@@ -30,17 +30,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
  * The local store. Reads are served from memory, and a single writer thread persists changes with
- * group commit. An I/O failure is permanent, because the file's state after a failed fsync is
- * unknown.
+ * group commit. After an I/O failure the state of the data file is unknown, so commits fail until
+ * the records in memory have been written to a new file.
  */
 final class DurableStore implements LocalStore, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DurableStore.class);
     private static final long IDLE_MILLIS = 1000;
+    private static final long MAX_RECOVERY_DELAY_MILLIS = 5_000;
 
     private final StoreFiles directory;
     private final ConcurrentHashMap<String, DurableMap> maps;
@@ -55,6 +57,8 @@ final class DurableStore implements LocalStore, AutoCloseable {
     private volatile long fileBytes;
     private volatile long liveBytes;
     private volatile @Nullable Throwable failure;
+    private long recoveryDelayMillis;
+    private long nextRecoveryNanos;
 
     private DurableStore(StoreSettings settings, StoreFiles directory, StoreLoader loader) {
         this.settings = settings;
@@ -128,6 +132,11 @@ final class DurableStore implements LocalStore, AutoCloseable {
         return commit(new PendingCommit(changes, Integer.MAX_VALUE));
     }
 
+    @Override
+    public CompletionStage<Void> commitOrRetain(List<Change> changes) {
+        return commit(new PendingCommit(changes, Integer.MAX_VALUE, true));
+    }
+
     private CompletionStage<Void> commit(PendingCommit commit) {
         switch (queue.offer(commit)) {
             case ACCEPTED -> {}
@@ -143,7 +152,7 @@ final class DurableStore implements LocalStore, AutoCloseable {
     private StoreException overloadedException() {
         return new StoreException(
                 StoreException.Reason.OVERLOADED,
-                "the write queue is full with %d bytes; write.queue.limit.bytes is %d"
+                "the write queue is full with %d bytes; the effective write.queue.limit.bytes is %d"
                         .formatted(queue.bytes(), settings.writeQueueLimit()),
                 null);
     }
@@ -154,7 +163,7 @@ final class DurableStore implements LocalStore, AutoCloseable {
                 StoreException.Reason.STOPPED,
                 cause == null
                         ? "the store is closed"
-                        : "the store has failed: " + cause.getMessage(),
+                        : "the store cannot be written: " + cause.getMessage(),
                 cause);
     }
 
@@ -174,13 +183,19 @@ final class DurableStore implements LocalStore, AutoCloseable {
         try {
             while (!queue.isTerminated()) {
                 tasks = queue.take(IDLE_MILLIS);
+                if (failure != null && System.nanoTime() - nextRecoveryNanos >= 0) {
+                    tryRecovery();
+                }
                 process(tasks);
-                compactIfDue(tasks.isEmpty());
-                updateSizes();
+                maintain(tasks.isEmpty());
             }
-            directory.close();
+            if (failure == null) {
+                directory.close();
+            } else {
+                directory.closeImmediately();
+            }
         } catch (Throwable e) {
-            // After any failure, the state of the file is unknown.
+            // After anything but an I/O error, even the records in memory may be inconsistent.
             fail(e, tasks);
         }
     }
@@ -190,7 +205,7 @@ final class DurableStore implements LocalStore, AutoCloseable {
         for (StoreTask task : tasks) {
             switch (task) {
                 case PendingCommit commit -> commits.add(commit);
-                case ExclusiveTask<?> exclusiveTask -> exclusiveTask.run();
+                case ExclusiveTask<?> exclusiveTask -> run(exclusiveTask);
             }
         }
         if (!commits.isEmpty()) {
@@ -198,16 +213,85 @@ final class DurableStore implements LocalStore, AutoCloseable {
         }
     }
 
-    private void write(List<PendingCommit> commits) throws IOException {
-        var changes = new LinkedHashMap<String, byte @Nullable []>();
-        commits.forEach(commit -> changes.putAll(commit.contents()));
-        StoreLoader.releaseQuarantined(changes, maps);
-        directory.commit(changes);
+    private void run(ExclusiveTask<?> task) throws Exception {
+        try {
+            task.run();
+        } catch (IOException e) {
+            onDiskFailure(e);
+            task.reject(stoppedException());
+        }
+    }
+
+    private void write(List<PendingCommit> commits) {
+        if (failure == null) {
+            var changes = new LinkedHashMap<String, byte @Nullable []>();
+            commits.forEach(commit -> changes.putAll(commit.contents()));
+            StoreLoader.releaseQuarantined(changes, maps);
+            try {
+                directory.commit(changes);
+            } catch (IOException e) {
+                onDiskFailure(e);
+            }
+        }
         for (PendingCommit commit : commits) {
+            if (failure != null && !commit.isRetainedOnFailure()) {
+                commit.reject(stoppedException());
+                continue;
+            }
             applyToMemory(commit.contents());
             counters.recordCommit(commit);
             notifyListeners(commit.changes());
             commit.done().complete(null);
+        }
+    }
+
+    private void maintain(boolean idle) {
+        if (failure == null) {
+            try {
+                compactIfDue(idle);
+                updateSizes();
+            } catch (IOException e) {
+                onDiskFailure(e);
+            }
+        }
+    }
+
+    private void onDiskFailure(IOException cause) {
+        if (failure == null) {
+            failure = cause;
+            counters.diskFailures.increment();
+            LOG.error(
+                    "The store cannot be written; commits fail until the disk is usable again",
+                    cause);
+            recoveryDelayMillis = 0;
+            scheduleRecovery();
+        }
+    }
+
+    private void scheduleRecovery() {
+        recoveryDelayMillis =
+                Math.min(recoveryDelayMillis + IDLE_MILLIS, MAX_RECOVERY_DELAY_MILLIS);
+        nextRecoveryNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(recoveryDelayMillis);
+    }
+
+    /** Replaces the data file with the records in memory, which exclude all failed commits. */
+    private void tryRecovery() {
+        var records = new ArrayList<StoredRecord>();
+        snapshot(records);
+        for (DurableMap map : maps.values()) {
+            for (String key : map.corruptKeys()) {
+                var lost = new StoredRecord(StoredRecord.name(map.name(), key), new byte[0]);
+                records.add(lost.quarantined());
+            }
+        }
+        try {
+            directory.replaceFile(records, incarnation);
+            failure = null;
+            LOG.info("The store has recovered and accepts commits again");
+        } catch (IOException e) {
+            failure = e;
+            LOG.debug("The store still cannot be written; will retry", e);
+            scheduleRecovery();
         }
     }
 
@@ -318,6 +402,9 @@ final class DurableStore implements LocalStore, AutoCloseable {
 
     /** Replaces all records in one commit and starts a new incarnation. */
     private void replaceAll(Map<String, byte @Nullable []> records) throws IOException {
+        if (failure != null) {
+            throw new IOException("the store has not recovered yet");
+        }
         var changes = new LinkedHashMap<String, byte @Nullable []>();
         var current = new ArrayList<StoredRecord>();
         snapshot(current);
@@ -382,8 +469,9 @@ final class DurableStore implements LocalStore, AutoCloseable {
         return maps.values().stream().mapToLong(DurableMap::corruptCount).sum();
     }
 
-    Optional<Throwable> failure() {
-        return Optional.ofNullable(failure);
+    @Override
+    public Optional<StoreException> failure() {
+        return failure == null ? Optional.empty() : Optional.of(stoppedException());
     }
 
     /** Writes the queued commits and closes the file, blocking until that is done. */

@@ -23,12 +23,21 @@ final class PendingCommit implements StoreTask {
     private final Map<String, byte @Nullable []> contents = new LinkedHashMap<>();
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private final long startNanos = System.nanoTime();
+    private final boolean isRetainedOnFailure;
     private long bytes;
 
     /**
      * @throws IllegalArgumentException if a map name, key or value is invalid
      */
     PendingCommit(List<Change> changes, int valueLimit) {
+        this(changes, valueLimit, false);
+    }
+
+    /**
+     * @param isRetainedOnFailure whether to apply the changes in memory if the disk fails
+     */
+    PendingCommit(List<Change> changes, int valueLimit, boolean isRetainedOnFailure) {
+        this.isRetainedOnFailure = isRetainedOnFailure;
         this.changes = List.copyOf(changes);
         for (Change change : this.changes) {
             add(change, valueLimit);
@@ -73,6 +82,10 @@ final class PendingCommit implements StoreTask {
             throw new IllegalArgumentException(
                     "invalid map name %s; it must match %s".formatted(name, MAP_NAME_PATTERN));
         }
+    }
+
+    boolean isRetainedOnFailure() {
+        return isRetainedOnFailure;
     }
 
     List<Change> changes() {

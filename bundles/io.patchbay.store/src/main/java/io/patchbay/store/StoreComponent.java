@@ -48,7 +48,9 @@ public final class StoreComponent implements ReadyCheck, MetricSource {
         @AttributeDefinition(description = "Maximum size of a value, in bytes")
         int value_limit_bytes() default 4 << 20;
 
-        @AttributeDefinition(description = "Maximum size of the write queue, in bytes")
+        @AttributeDefinition(
+                description =
+                        "Maximum size of the write queue, in bytes; at most 1/32 of the heap is used")
         long write_queue_limit_bytes() default 64 << 20;
 
         @AttributeDefinition(
@@ -147,7 +149,7 @@ public final class StoreComponent implements ReadyCheck, MetricSource {
     public Optional<String> unmetCondition() {
         DurableStore opened = store;
         if (opened != null) {
-            return opened.failure().map(e -> "the store has failed: " + e.getMessage());
+            return opened.failure().map(Throwable::getMessage);
         }
         return Optional.ofNullable(notReadyReason);
     }

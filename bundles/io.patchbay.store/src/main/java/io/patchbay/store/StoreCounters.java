@@ -7,6 +7,7 @@ final class StoreCounters {
     final LongAdder commits = new LongAdder();
     final LongAdder commitNanos = new LongAdder();
     final LongAdder changedBytes = new LongAdder();
+    final LongAdder diskFailures = new LongAdder();
     final LongAdder overloaded = new LongAdder();
     final LongAdder compactions = new LongAdder();
     final LongAdder quarantined = new LongAdder();

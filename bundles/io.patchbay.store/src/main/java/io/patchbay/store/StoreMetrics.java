@@ -39,6 +39,14 @@ final class StoreMetrics {
                 "patchbay_store_changed_bytes_total",
                 "Bytes of keys and values committed",
                 counters.changedBytes.sum());
+        sink.gauge(
+                "patchbay_store_writable",
+                "1 unless the disk is failing",
+                store.failure().isEmpty() ? 1 : 0);
+        sink.counter(
+                "patchbay_store_disk_failures_total",
+                "Times that the store became unwritable",
+                counters.diskFailures.sum());
         sink.counter(
                 "patchbay_store_overloaded_total",
                 "Commits rejected because the write queue was full",

@@ -32,6 +32,9 @@ record StoreSettings(
 
     private static final long MAX_WRITE_QUEUE_LIMIT = 1L << 40;
 
+    /** A queued commit holds its values twice, so the queue uses at most 1/16 of the heap. */
+    static final long HEAP_SHARE = Runtime.getRuntime().maxMemory() / 32;
+
     /**
      * Parses and validates the configuration.
      *
@@ -44,7 +47,10 @@ record StoreSettings(
         return new StoreSettings(
                 base.resolve(requirePath(settings, "data.dir")),
                 settings.getInt("value.limit.bytes", MIN_LIMIT, MAX_VALUE_LIMIT),
-                settings.getLong("write.queue.limit.bytes", MIN_LIMIT, MAX_WRITE_QUEUE_LIMIT),
+                Math.min(
+                        settings.getLong(
+                                "write.queue.limit.bytes", MIN_LIMIT, MAX_WRITE_QUEUE_LIMIT),
+                        HEAP_SHARE),
                 base.resolve(requirePath(settings, "backup.dir")),
                 settings.getPath(KEY_FILE).map(file -> readKey(base.resolve(file), settings)));
     }

@@ -2,6 +2,7 @@ package io.patchbay.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.StoreException;
@@ -16,6 +17,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletionException;
@@ -28,6 +31,7 @@ class FailingDiskTest {
 
     @BeforeEach
     void open() throws IOException {
+        LossyDisk.reset(); // also registers the file system
         store = DurableStore.open(DurableStoreTest.settings(directory), LossyDisk.SCHEME);
         put("kept").toCompletableFuture().join();
         store.backup(directory.resolve("backup")).toCompletableFuture().join();
@@ -63,6 +67,31 @@ class FailingDiskTest {
             assertThat(reopened.map("m").get("kept")).isPresent();
             put(reopened, "next").toCompletableFuture().join();
             assertThat(reopened.map("m").get("next")).isPresent();
+        }
+    }
+
+    @Test
+    void recoversWithRetainedChangesOnceDiskIsWritable() throws IOException {
+        String incarnation = store.incarnation();
+        assertStopped(put("lost"));
+        store.commitOrRetain(
+                        List.of(Change.remove("m", "kept"), Change.put("m", "remote", new byte[1])))
+                .toCompletableFuture()
+                .join();
+        assertThat(store.map("m").get("kept")).isEmpty();
+
+        LossyDisk.losePowerAfter(Integer.MAX_VALUE);
+        await().atMost(Duration.ofSeconds(60)).until(() -> store.failure().isEmpty());
+        put("next").toCompletableFuture().join();
+        store.close();
+        LossyDisk.flushAll();
+
+        assertThat(CorruptionTest.dataFiles(directory)).hasSize(1);
+        try (var reopened = DurableStore.open(DurableStoreTest.settings(directory))) {
+            var keys = new ArrayList<String>();
+            reopened.map("m").forEach("", (key, value) -> keys.add(key));
+            assertThat(keys).containsExactly("next", "remote");
+            assertThat(reopened.incarnation()).isEqualTo(incarnation);
         }
     }
 

@@ -24,7 +24,8 @@ class StoreSettingsTest {
 
         assertThat(settings.directory()).isEqualTo(base.resolve("data/store"));
         assertThat(settings.valueLimit()).isEqualTo(4 << 20);
-        assertThat(settings.writeQueueLimit()).isEqualTo(64 << 20);
+        assertThat(settings.writeQueueLimit())
+                .isEqualTo(Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 32));
         assertThat(settings.backupKey()).isEmpty();
     }
 

@@ -28,6 +28,8 @@ public final class MemoryStore implements LocalStore {
     private final Map<Path, List<Change>> backups = new ConcurrentHashMap<>();
     private volatile int commits;
     private volatile int restores;
+    private volatile Optional<StoreException> failure = Optional.empty();
+    private volatile boolean isDiskFull;
 
     @Override
     public RecordMap map(String name) {
@@ -66,8 +68,30 @@ public final class MemoryStore implements LocalStore {
         return commit(changes);
     }
 
+    /** Simulates a full disk, which the store notices at the next commit, or its recovery. */
+    public synchronized void setDiskFull(boolean full) {
+        isDiskFull = full;
+        failure = Optional.empty();
+    }
+
+    @Override
+    public Optional<StoreException> failure() {
+        return failure;
+    }
+
     @Override
     public synchronized CompletionStage<Void> commit(List<Change> changes) {
+        validate(changes);
+        if (isDiskFull) {
+            var cause = new StoreException(StoreException.Reason.STOPPED, "the disk is full", null);
+            failure = Optional.of(cause);
+            return CompletableFuture.failedStage(cause);
+        }
+        return commitOrRetain(changes);
+    }
+
+    @Override
+    public synchronized CompletionStage<Void> commitOrRetain(List<Change> changes) {
         validate(changes);
         for (Change change : changes) {
             byte[] value = change.value();

@@ -3,6 +3,7 @@ package io.patchbay.api.store;
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
@@ -27,4 +28,14 @@ public interface LocalStore extends Store {
      * the local size limit.
      */
     CompletionStage<Void> commitPrevalidated(List<Change> changes);
+
+    /**
+     * Like {@link #commitPrevalidated}, but succeeds even if the disk cannot be written. The
+     * changes are then visible and reported to listeners, and become durable when the store
+     * recovers. Only for changes that are durable on another node.
+     */
+    CompletionStage<Void> commitOrRetain(List<Change> changes);
+
+    /** Returns the error with which commits currently fail, or empty if the disk is usable. */
+    Optional<StoreException> failure();
 }

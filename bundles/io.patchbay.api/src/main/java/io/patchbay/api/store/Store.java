@@ -109,7 +109,10 @@ public interface Store {
         return Set.of();
     }
 
-    /** Adds a listener that is notified of each subsequent commit, in order, once it is durable. */
+    /**
+     * Adds a listener that is notified of each subsequent commit, in order, once it is durable.
+     * While the local disk cannot be written, commits of other nodes are durable only there.
+     */
     ListenerRegistration listen(ChangeListener listener);
 
     /**

@@ -23,7 +23,10 @@ public final class StoreException extends RuntimeException {
         OVERLOADED,
         /** A backup could not be written or read; nothing was changed. */
         BACKUP,
-        /** The disk failed or the store was closed. It rejects all changes until it is reopened. */
+        /**
+         * The store is closed, or its disk cannot be written. It recovers from the latter by
+         * itself.
+         */
         STOPPED
     }
 }

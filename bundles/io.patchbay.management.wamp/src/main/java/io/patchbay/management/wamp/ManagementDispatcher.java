@@ -7,6 +7,7 @@ import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.session.WampException;
+import io.patchbay.api.store.StoreException;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
@@ -146,9 +147,22 @@ final class ManagementDispatcher {
         }
         Throwable cause = WampException.unwrap(failure);
         response.completeExceptionally(
-                cause instanceof WampException wampException
-                        ? wampException
-                        : internalError(procedure.name(), cause));
+                switch (cause) {
+                    case WampException wampException -> wampException;
+                    case StoreException e when e.reason() != StoreException.Reason.BACKUP ->
+                            storeUnavailable(e);
+                    case null, default -> internalError(procedure.name(), cause);
+                });
+    }
+
+    /** Omits the store's own message, which contains file names. */
+    private static WampException storeUnavailable(StoreException cause) {
+        String reason =
+                cause.reason() == StoreException.Reason.OVERLOADED
+                        ? "the store is overloaded"
+                        : "the store of this node cannot be written, for example because its disk is full";
+        return ManagementError.exception(
+                WampError.UNAVAILABLE, "the change was not saved: " + reason);
     }
 
     private static WampException internalError(String procedure, @Nullable Throwable cause) {

@@ -20,6 +20,11 @@ import java.util.function.Consumer;
  * processes.
  */
 public final class StoreFiles implements AutoCloseable {
+    /**
+     * Free space beyond the records that recovery requires, so that the next commit can succeed.
+     */
+    private static final long RESERVE_BYTES = 256 << 10;
+
     private final StoreDirectory directory;
     private final IoStats ioStats;
     private ManifestFile manifest;
@@ -227,6 +232,51 @@ public final class StoreFiles implements AutoCloseable {
         manifest = ManifestFile.open(directory.path(), fileNumber);
         directory.deleteObsoleteFiles(fileNumber);
         return Optional.empty();
+    }
+
+    /**
+     * Abandons the data file after an I/O failure, and switches to a new one with the given
+     * records. May be called again if it fails.
+     *
+     * @param incarnation the last {@link #incarnation} that was committed
+     */
+    public void replaceFile(List<StoredRecord> records, String incarnation) throws IOException {
+        file.closeImmediately();
+        manifest.close();
+        Position last = currentPosition();
+        long needed =
+                RESERVE_BYTES + records.stream().mapToLong(StoredRecord::estimatedBytes).sum();
+        long usable = Files.getFileStore(directory.path()).getUsableSpace();
+        if (usable < needed) {
+            throw new IOException(
+                    "no space left in %s: %d bytes are free, but recovery needs at least %d"
+                            .formatted(directory.path(), usable, needed));
+        }
+        long sequence = Math.max(last.sequence(), file.commitRecord().sequence());
+        var previous =
+                new CommitRecord(
+                        CommitRecord.FORMAT,
+                        Long.parseUnsignedLong(incarnation, 16),
+                        sequence,
+                        RecordDigest.EMPTY);
+        long next = last.fileNumber() + 1;
+        try {
+            file = rewrite(directory, next, new ScanResult(previous, records, List.of()), ioStats);
+        } catch (IOException e) {
+            if (currentPosition().fileNumber() != next) {
+                Files.deleteIfExists(directory.file(next));
+            }
+            throw e;
+        }
+        fileNumber = next;
+        manifest = ManifestFile.open(directory.path(), fileNumber);
+        directory.deleteObsoleteFiles(fileNumber);
+    }
+
+    /** Fails if the manifest is gone, for example because the volume was unmounted. */
+    private Position currentPosition() throws IOException {
+        return ManifestFile.read(directory.path())
+                .orElseThrow(() -> new IOException(ManifestFile.FILE_NAME + " is corrupt"));
     }
 
     @Override

@@ -28,7 +28,7 @@ public final class LossyDisk extends FilePathWrapper {
     private static final int SECTOR = 512;
 
     private static final Map<String, FileState> FILES = new HashMap<>();
-    private static int writesLeft = Integer.MAX_VALUE;
+    private static volatile int writesLeft = Integer.MAX_VALUE;
 
     private record Write(long position, byte[] bytes) {}
 
@@ -75,6 +75,15 @@ public final class LossyDisk extends FilePathWrapper {
             Files.write(file, surviving);
         }
         reset();
+    }
+
+    /** Writes the current content of all existing files to the real files. */
+    public static void flushAll() throws IOException {
+        for (var file : FILES.entrySet()) {
+            if (Files.exists(Path.of(file.getKey()))) {
+                Files.write(Path.of(file.getKey()), file.getValue().current);
+            }
+        }
     }
 
     public static void reset() {
