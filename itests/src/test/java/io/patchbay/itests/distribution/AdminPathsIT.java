@@ -645,6 +645,7 @@ class AdminPathsIT {
         "GET /cluster",
         "GET /cluster/members",
         "GET /cluster/connections",
+        "GET /cluster/conflicts",
         "POST /cluster/members",
         "DELETE /cluster/members/{node}",
         "POST /services/leave_cluster"
@@ -658,6 +659,7 @@ class AdminPathsIT {
             RouterProcess.eventually()
                     .until(() -> getList("/cluster/members").containsAll(List.of(name, "second")));
             assertThat(listField("/cluster/connections", "address")).containsExactly(address);
+            assertThat(getList("/cluster/conflicts")).isEmpty();
             second.kill();
         }
         RouterProcess.eventually().until(() -> getList("/cluster/members").size() == 1);

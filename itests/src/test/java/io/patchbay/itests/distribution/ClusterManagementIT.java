@@ -27,6 +27,7 @@ class ClusterManagementIT {
         "bondy.cluster.members",
         "bondy.cluster.info",
         "bondy.cluster.connections",
+        "bondy.cluster.conflicts",
         "bondy.cluster.join",
         "bondy.cluster.leave",
         "bondy.cluster.forget"
@@ -52,6 +53,7 @@ class ClusterManagementIT {
                                             .containsEntry("node", "n2")
                                             .containsEntry("address", address)
                                             .containsEntry("connected", true));
+            assertThat(Caller.list(admin.result("bondy.cluster.conflicts"))).isEmpty();
             assertRejected(
                     admin, "bondy.error.invalid_value", "name", "bondy.cluster.forget", "n2");
 

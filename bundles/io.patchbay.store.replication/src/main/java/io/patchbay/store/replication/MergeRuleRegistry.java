@@ -5,6 +5,8 @@ import io.patchbay.store.replication.replica.ConflictPriority;
 import io.patchbay.support.plugin.Providers;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.List;
 import java.util.Map;
@@ -13,6 +15,7 @@ import java.util.stream.Collectors;
 
 /** The registered merge rules, by map name. Thread-safe. */
 final class MergeRuleRegistry implements ConflictPriority {
+    private static final Logger LOG = LoggerFactory.getLogger(MergeRuleRegistry.class);
     private static final MergeRule DELETE_WINS = Set::of;
 
     private final Providers<MergeRule> rules = new Providers<>(MergeRule.class);
@@ -37,6 +40,12 @@ final class MergeRuleRegistry implements ConflictPriority {
     @Override
     public byte @Nullable [] merge(String map, String key, List<byte @Nullable []> values) {
         MergeRule rule = rules.get(map);
-        return (rule == null ? DELETE_WINS : rule).merge(map, key, values);
+        try {
+            return (rule == null ? DELETE_WINS : rule).merge(map, key, values);
+        } catch (RuntimeException | LinkageError e) {
+            // Every node merges the same values, so the error would stop the whole cluster.
+            LOG.error("The merge rule for {} failed; using the default rule", map, e);
+            return DELETE_WINS.merge(map, key, values);
+        }
     }
 }

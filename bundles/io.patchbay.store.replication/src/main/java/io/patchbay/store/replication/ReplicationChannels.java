@@ -25,8 +25,6 @@ import java.util.concurrent.atomic.LongAdder;
  */
 final class ReplicationChannels {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationChannels.class);
-    private static final long MAX_INBOUND_BYTES = 8 << 20;
-    private static final long MAX_OUTBOUND_BYTES = 16 << 20;
 
     private final Map<String, ReplicaChannel> channelsByNode = new ConcurrentHashMap<>();
     private final LongAdder dropped = new LongAdder();
@@ -48,6 +46,11 @@ final class ReplicationChannels {
 
     int size() {
         return channelsByNode.size();
+    }
+
+    /** Returns one channel's share of a limit. A channel may exceed it by one message. */
+    private long shareOf(long limitBytes) {
+        return limitBytes / Math.max(1, channelsByNode.size());
     }
 
     /** Registers a channel and returns the handler that passes its messages to the replicator. */
@@ -92,6 +95,7 @@ final class ReplicationChannels {
         private final Replicator replicator;
         private final int maxMessageBytes;
         private final AtomicLong inboundBytes = new AtomicLong();
+        private volatile boolean isPaused;
 
         ReplicaChannel(Connection connection, String node, Replicator replicator) {
             this.connection = connection;
@@ -112,7 +116,7 @@ final class ReplicationChannels {
                                 + " node {}; dropping it",
                         message.length,
                         node);
-            } else if (connection.pendingBytes() > MAX_OUTBOUND_BYTES) {
+            } else if (connection.pendingBytes() > shareOf(ReplicationLimits.OUTBOUND_BYTES)) {
                 dropped.increment();
             } else {
                 connection.send(message, message.length, message, 0, 0);
@@ -134,17 +138,24 @@ final class ReplicationChannels {
                 connection.close(CloseReason.PROTOCOL_VIOLATION);
                 return;
             }
-            if (inboundBytes.addAndGet(length) > MAX_INBOUND_BYTES) {
+            if (inboundBytes.addAndGet(length) > shareOf(ReplicationLimits.INBOUND_BYTES)) {
+                isPaused = true;
                 connection.setReading(false);
             }
-            replicator.submit(replica -> process(replica, message, length));
+            replicator.submitMessage(
+                    replica -> replica.onMessage(node, message), () -> onProcessed(length));
         }
 
-        private void process(Replica replica, ReplicationMessage message, int length) {
-            replica.onMessage(node, message);
-            long before = inboundBytes.getAndAdd(-length);
-            if (before > MAX_INBOUND_BYTES && before - length <= MAX_INBOUND_BYTES) {
-                connection.loop().execute(() -> connection.setReading(true));
+        private void onProcessed(int length) {
+            if (inboundBytes.addAndGet(-length) == 0 && isPaused) {
+                connection.loop().execute(this::resumeIfDrained);
+            }
+        }
+
+        private void resumeIfDrained() {
+            if (isPaused && inboundBytes.get() == 0) {
+                isPaused = false;
+                connection.setReading(true);
             }
         }
 

@@ -7,12 +7,15 @@ import io.patchbay.api.cluster.Node;
 import io.patchbay.api.cluster.NodeRemovalListener;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.listener.ListenerRegistration;
+import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.store.LocalStore;
 import io.patchbay.api.store.MergeRule;
 import io.patchbay.api.store.Store;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.store.replication.replica.DisseminationSettings;
 import io.patchbay.support.deploy.BundleAbsenceWatcher;
 import io.patchbay.support.deploy.PendingStart;
 
@@ -27,7 +30,9 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
+import java.util.Collection;
 import java.util.Hashtable;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -45,12 +50,17 @@ import java.util.stream.Stream;
         property = ReadyCheck.ROUTING,
         service = {
             ClusterProtocol.class,
+            ManagementProcedures.class,
             NodeRemovalListener.class,
             MetricSource.class,
             ReadyCheck.class
         })
 public final class ReplicationComponent
-        implements ClusterProtocol, NodeRemovalListener, MetricSource, ReadyCheck {
+        implements ClusterProtocol,
+                ManagementProcedures,
+                NodeRemovalListener,
+                MetricSource,
+                ReadyCheck {
     private final BundleContext bundle;
     private final LocalStore local;
     private final MergeRuleRegistry rules = new MergeRuleRegistry();
@@ -88,7 +98,9 @@ public final class ReplicationComponent
     private synchronized ReplicationLifecycle ensureStarted(String node) {
         ReplicationLifecycle started = replication;
         if (started == null) {
-            started = new ReplicationLifecycle(local, rules, node, new Context());
+            started =
+                    new ReplicationLifecycle(
+                            local, rules, DisseminationSettings.DEFAULT, node, new Context());
             replication = started;
             identityRegistration =
                     bundle.registerService(ClusterIdentity.class, started, new Hashtable<>());
@@ -150,7 +162,14 @@ public final class ReplicationComponent
                 nodes ->
                         started.updateMembership(
                                 peerNames(cluster, nodes), cluster.isDiscovering());
-        clusterRegistrations.put(cluster, cluster.watch(listener));
+        ListenerRegistration gossip = started.bindGossip(cluster.gossip());
+        ListenerRegistration membership = cluster.watch(listener);
+        clusterRegistrations.put(
+                cluster,
+                () -> {
+                    membership.close();
+                    gossip.close();
+                });
     }
 
     private static Set<String> peerNames(Cluster cluster, Set<Node> nodes) {
@@ -188,6 +207,11 @@ public final class ReplicationComponent
     @Override
     public ConnectionHandler open(Connection channel, Node node, int index) {
         return currentReplication().orElseThrow().openChannel(channel, node.name());
+    }
+
+    @Override
+    public Collection<ManagementProcedure> procedures() {
+        return List.of(ConflictProcedure.of(this::currentReplication));
     }
 
     @Override

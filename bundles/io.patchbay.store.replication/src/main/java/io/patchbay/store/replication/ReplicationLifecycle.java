@@ -1,10 +1,14 @@
 package io.patchbay.store.replication;
 
 import io.patchbay.api.cluster.ClusterIdentity;
+import io.patchbay.api.cluster.Gossip;
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.store.LocalStore;
 import io.patchbay.api.store.Store;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.store.replication.replica.DisseminationSettings;
+import io.patchbay.store.replication.replica.RecordConflict;
 import io.patchbay.store.replication.replica.Replica;
 import io.patchbay.store.replication.replica.ReplicaState;
 
@@ -15,6 +19,8 @@ import org.slf4j.LoggerFactory;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
@@ -66,6 +72,8 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
     private boolean awaitsDefaults;
 
     private final ReplicationChannels channels = new ReplicationChannels();
+    private final ReplicationGossip gossip = new ReplicationGossip();
+    private final DisseminationSettings dissemination;
     private final CatchUpCheck catchUp;
     private volatile boolean isOpen;
     private boolean isOpening;
@@ -78,7 +86,12 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
      * @param node the name of this node, or an empty string without a cluster bundle
      */
     ReplicationLifecycle(
-            LocalStore local, MergeRuleRegistry rules, String node, BootstrapContext context) {
+            LocalStore local,
+            MergeRuleRegistry rules,
+            DisseminationSettings dissemination,
+            String node,
+            BootstrapContext context) {
+        this.dissemination = dissemination;
         this.local = local;
         this.rules = rules;
         this.context = context;
@@ -240,7 +253,13 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
             identity.markLinked();
             running =
                     new Replicator(
-                            local, rules, channels, node, this::bootstrapReplica, this::afterStep);
+                            local,
+                            rules,
+                            channels,
+                            gossip,
+                            dissemination,
+                            node,
+                            new ReplicatorObserver());
             running.submit(replica -> replica.setBootstrapCondition(this::mayBootstrap));
             replicator = running;
             store.enableReplication(running);
@@ -249,8 +268,27 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
         return running;
     }
 
+    private final class ReplicatorObserver implements Replicator.Observer {
+        @Override
+        public void beforeCommit(Replica replica) {
+            bootstrapReplica(replica);
+        }
+
+        @Override
+        public void afterStep(Replica replica) {
+            updateState(replica);
+        }
+
+        @Override
+        public void onFatalError(String reason) {
+            if (!isClosed && (isOpening || isOpen)) {
+                context.shutdownNode(reason);
+            }
+        }
+    }
+
     /** Updates the state after a replica step. Runs on the replicator thread. */
-    private void afterStep(Replica replica) {
+    private void updateState(Replica replica) {
         boolean wasExpelled = state.isExpelled();
         state = replica.state();
         if (!catchUp.isDone()) {
@@ -313,6 +351,22 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
     /** Registers a channel to another node. Runs on the channel's event loop. */
     ConnectionHandler openChannel(Connection channel, String remoteNode) {
         return channels.open(channel, remoteNode, ensureReplicator());
+    }
+
+    /** Spreads and receives changes through the given gossip until the registration is closed. */
+    ListenerRegistration bindGossip(Gossip clusterGossip) {
+        return gossip.bind(clusterGossip, this::replicator);
+    }
+
+    ReplicationGossip gossip() {
+        return gossip;
+    }
+
+    /** Returns up to {@code limit} records whose concurrent versions differ. */
+    CompletionStage<List<RecordConflict>> conflicts(int limit) {
+        return replicator()
+                .map(running -> running.conflicts(limit))
+                .orElseGet(() -> CompletableFuture.completedStage(List.of()));
     }
 
     ReplicaState state() {

@@ -35,9 +35,10 @@ final class ReplicationMetrics {
         sink.gauge("channels", "Open replication channels", channels.size());
         sink.counter(
                 "dropped_total",
-                "Messages dropped because of a slow peer, which later pulls what it missed",
-                channels.dropped());
-        sink.counter(ALARMS, ALARMS_HELP, channels.malformed(), "kind", "malformed");
+                "Messages dropped because of a slow node, which later pulls what it missed",
+                channels.dropped() + replication.gossip().dropped());
+        long malformed = channels.malformed() + replication.gossip().malformed();
+        sink.counter(ALARMS, ALARMS_HELP, malformed, "kind", "malformed");
         replication.replicator().ifPresent(running -> collect(running.counters(), sink));
     }
 
@@ -47,6 +48,14 @@ final class ReplicationMetrics {
         sink.counter(EXCHANGED, EXCHANGED_HELP, counters.pushed.sum(), "operation", "sent");
         sink.counter(EXCHANGED, EXCHANGED_HELP, counters.served.sum(), "operation", "served");
         sink.counter(EXCHANGED, EXCHANGED_HELP, counters.repaired.sum(), "operation", "repaired");
+        sink.counter(
+                "announcements_total",
+                "Batches of changes spread by gossip",
+                counters.announced.sum());
+        sink.counter(
+                "conflicts_detected_total",
+                "Merges of concurrent versions that differ",
+                counters.conflicts.sum());
         sink.counter("pulls_total", "Pulls started to fetch missing changes", counters.pulls.sum());
         sink.counter("pulls_aborted_total", "Pulls that were aborted", counters.pullsAborted.sum());
         for (ReplicationAnomaly anomaly : ReplicationAnomaly.values()) {

@@ -6,11 +6,14 @@ import io.patchbay.api.store.Change;
 import io.patchbay.api.store.LocalStore;
 import io.patchbay.api.store.StoreException;
 import io.patchbay.api.store.WriteOrigin;
+import io.patchbay.store.replication.replica.DisseminationSettings;
+import io.patchbay.store.replication.replica.RecordConflict;
 import io.patchbay.store.replication.replica.Replica;
 import io.patchbay.store.replication.replica.ReplicaCounters;
 import io.patchbay.store.replication.replica.ReplicaEffects;
 import io.patchbay.store.replication.replica.ReplicationAnomaly;
 import io.patchbay.store.replication.replica.ReplicationMessage;
+import io.patchbay.store.replication.replica.ReplicationMessage.Announcement;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,30 +31,37 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
  * Runs the local replica on a dedicated thread. Each iteration applies a batch of tasks, persists
  * the resulting changes in one commit, and only then sends messages to peers.
+ *
+ * <p>While the disk cannot be written, local commits fail, but changes from peers are still applied
+ * in memory, so that revocations take effect.
  */
 final class Replicator implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Replicator.class);
     private static final long TICK_MS = 1000;
     private static final int MAX_BATCH_SIZE = 512;
-    private static final long MAX_QUEUED_BYTES = 64 << 20;
+    private static final int MAX_STALLED_SECONDS = 60;
     private static final int CHANGE_OVERHEAD_BYTES = 200;
     private static final int PAGE_BYTES = 128 << 10;
 
     private final LocalStore store;
     private final MergeRuleRegistry rules;
     private final ReplicationChannels channels;
+    private final ReplicationGossip gossip;
+    private final DisseminationSettings dissemination;
     private final String node;
-    private final Consumer<Replica> observer;
-    private final Consumer<Replica> beforeCommit;
+    private final Observer observer;
     private final ReplicaCounters counters = new ReplicaCounters();
     private final long[] loggedAnomalies = new long[ReplicationAnomaly.values().length];
     private final BlockingQueue<Task> tasks = new LinkedBlockingQueue<>();
@@ -60,17 +70,43 @@ final class Replicator implements AutoCloseable {
     private final AtomicLong queuedBytes = new AtomicLong();
     private final Thread thread =
             Thread.ofPlatform().name("patchbay-replication").daemon().unstarted(this::run);
+    private long loggedConflicts;
     private boolean isInUse;
     private long nextTick = System.nanoTime();
     private volatile boolean isClosed;
     private @Nullable Replica replica;
     private volatile @Nullable Throwable failure;
 
+    /** Receives the events of the replicator, on its thread. */
+    interface Observer {
+        /** May add changes to the current step. */
+        void beforeCommit(Replica replica);
+
+        void afterStep(Replica replica);
+
+        /** Called if changes from peers can no longer be applied. */
+        void onFatalError(String reason);
+    }
+
+    private enum TaskType {
+        /** A local change, which fails if it cannot be made durable. */
+        WRITE,
+        /** A received message, which the protocol recovers if it is lost. */
+        MESSAGE,
+        /** An idempotent action, which is repeated if its step is discarded. */
+        CONTROL
+    }
+
     /**
      * An action on the replica, with an optional future that completes once its changes are
      * durable.
      */
-    private record Task(Consumer<Replica> action, @Nullable CompletableFuture<Void> done) {
+    private record Task(
+            TaskType type, Consumer<Replica> action, @Nullable CompletableFuture<Void> done) {
+        boolean isWrite() {
+            return type == TaskType.WRITE;
+        }
+
         /** Returns whether the task must wait until pre-existing records have been imported. */
         boolean awaitsImport() {
             return done == null;
@@ -89,22 +125,20 @@ final class Replicator implements AutoCloseable {
         }
     }
 
-    /**
-     * @param beforeCommit may add changes to each step, on the replicator thread
-     * @param observer receives the replica after each step, on the replicator thread
-     */
     Replicator(
             LocalStore store,
             MergeRuleRegistry rules,
             ReplicationChannels channels,
+            ReplicationGossip gossip,
+            DisseminationSettings dissemination,
             String node,
-            Consumer<Replica> beforeCommit,
-            Consumer<Replica> observer) {
+            Observer observer) {
         this.store = store;
         this.rules = rules;
         this.channels = channels;
+        this.gossip = gossip;
+        this.dissemination = dissemination;
         this.node = node;
-        this.beforeCommit = beforeCommit;
         this.observer = observer;
     }
 
@@ -136,14 +170,27 @@ final class Replicator implements AutoCloseable {
         store.validate(changes.stream().map(Replica::metadataChange).toList());
     }
 
-    /** Queues an action on the replica. Actions run in submission order. */
+    /** Queues an idempotent action on the replica. Actions run in submission order. */
     void submit(Consumer<Replica> action) {
-        add(new Task(action, null));
+        add(new Task(TaskType.CONTROL, action, null));
+    }
+
+    /** Queues the handling of a received message, followed by the release of its buffer space. */
+    void submitMessage(Consumer<Replica> handler, Runnable release) {
+        add(new Task(TaskType.MESSAGE, handler.andThen(replica -> release.run()), null));
+    }
+
+    /** Returns up to {@code limit} records whose concurrent versions differ. */
+    CompletionStage<List<RecordConflict>> conflicts(int limit) {
+        var result = new AtomicReference<List<RecordConflict>>(List.of());
+        var done = new CompletableFuture<Void>();
+        add(new Task(TaskType.CONTROL, replica -> result.set(replica.conflicts(limit)), done));
+        return done.thenApply(ignored -> result.get());
     }
 
     private CompletableFuture<Void> submitAndCommit(Consumer<Replica> action) {
         var done = new CompletableFuture<Void>();
-        add(new Task(action, done));
+        add(new Task(TaskType.WRITE, action, done));
         return done;
     }
 
@@ -166,7 +213,7 @@ final class Replicator implements AutoCloseable {
     CompletionStage<Boolean> commit(
             List<Change> expected, List<Change> changes, WriteOrigin origin) {
         long bytes = estimateBytes(changes);
-        if (queuedBytes.addAndGet(bytes) > Math.max(bytes, MAX_QUEUED_BYTES)) {
+        if (queuedBytes.addAndGet(bytes) > Math.max(bytes, ReplicationLimits.WRITE_QUEUE_BYTES)) {
             queuedBytes.addAndGet(-bytes);
             String message = "the replication write queue is full with " + queuedBytes + " bytes";
             return CompletableFuture.failedStage(
@@ -211,11 +258,19 @@ final class Replicator implements AutoCloseable {
         }
         Replica after = createReplica(true);
         after.onRestored(snapshot, List.copyOf(changes));
+        after.inheritMembership(before);
         channels.registerWith(after);
         replica = after;
         // Report success only after the new versions are durable; until then, peers would
         // overwrite the restored records.
-        applyEffects(after, () -> request.done().complete(summary));
+        applyEffects(after, false, () -> completeRestore(request, summary));
+    }
+
+    private void completeRestore(RestoreRequest request, BackupSummary summary) {
+        store.failure()
+                .ifPresentOrElse(
+                        request.done()::completeExceptionally,
+                        () -> request.done().complete(summary));
     }
 
     private static long estimateBytes(List<Change> changes) {
@@ -239,7 +294,8 @@ final class Replicator implements AutoCloseable {
     private void run() {
         var batch = new ArrayList<Task>();
         try {
-            store.commit(List.of()).toCompletableFuture().join(); // await earlier commits
+            // Awaits earlier commits.
+            store.commitOrRetain(List.of()).toCompletableFuture().join();
             replica = createReplica(isInUse);
             while (!isClosed || !tasks.isEmpty()) {
                 runIteration(replica, batch);
@@ -253,10 +309,9 @@ final class Replicator implements AutoCloseable {
             LOG.debug("The replicator thread was interrupted; stopping", e);
         } catch (RuntimeException | Error e) {
             failure = e;
-            LOG.error(
-                    "Store replication stopped after an unexpected error; writes to"
-                            + " replicated records will fail until this node is restarted",
-                    e);
+            LOG.error("Store replication stopped after an unexpected error", e);
+            observer.onFatalError(
+                    "store replication failed, so this node would miss revocations: " + e);
         }
         isClosed = true;
         batch.forEach(task -> task.fail(stoppedException()));
@@ -274,7 +329,8 @@ final class Replicator implements AutoCloseable {
                         new SecureRandom(),
                         rules,
                         PAGE_BYTES,
-                        counters),
+                        counters,
+                        dissemination),
                 isInUse);
     }
 
@@ -282,7 +338,10 @@ final class Replicator implements AutoCloseable {
         if (replica.isImporting()) {
             replica.importBatch();
         } else if (tasks.isEmpty() && postponed.isEmpty()) {
-            Task next = tasks.poll(nextTick - System.nanoTime(), TimeUnit.NANOSECONDS);
+            long untilAnnouncement =
+                    TimeUnit.MILLISECONDS.toNanos(replica.millisUntilAnnouncement());
+            long timeout = Math.min(nextTick - System.nanoTime(), untilAnnouncement);
+            Task next = tasks.poll(timeout, TimeUnit.NANOSECONDS);
             if (next != null) {
                 batch.add(next);
             }
@@ -294,13 +353,61 @@ final class Replicator implements AutoCloseable {
             batch.stream().filter(Task::awaitsImport).forEach(postponed::add);
             batch.removeIf(Task::awaitsImport);
         }
+        store.failure().ifPresent(cause -> failWrites(batch, cause));
         batch.forEach(task -> task.action().accept(replica));
         if (nextTick - System.nanoTime() <= 0) {
             nextTick = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TICK_MS);
             replica.tick();
             logNewAnomalies();
+            logNewConflicts(replica);
         }
-        applyEffects(replica, () -> batch.forEach(Task::succeed));
+        boolean hasWrites = batch.stream().anyMatch(Task::isWrite);
+        try {
+            applyEffects(replica, hasWrites, () -> batch.forEach(Task::succeed));
+        } catch (StoreException e) {
+            if (!hasWrites) {
+                throw e;
+            }
+            discardStep(replica, batch, e);
+        }
+    }
+
+    private static void failWrites(List<Task> batch, StoreException cause) {
+        batch.stream().filter(Task::isWrite).forEach(task -> task.fail(cause));
+        batch.removeIf(Task::isWrite);
+    }
+
+    /**
+     * Reloads the replica after its changes could not be stored. It then exchanges a status with
+     * each peer, and pulls the remote changes of the discarded step again.
+     */
+    private void discardStep(Replica failed, List<Task> batch, StoreException cause) {
+        failWrites(batch, cause);
+        restores.forEach(request -> request.done().completeExceptionally(cause));
+        restores.clear();
+        batch.stream().filter(task -> task.type() == TaskType.CONTROL).forEach(postponed::add);
+        Replica reloaded = createReplica(isInUse);
+        reloaded.inheritMembership(failed);
+        postponed.add(new Task(TaskType.CONTROL, channels::registerWith, null));
+        replica = reloaded;
+    }
+
+    private void logNewConflicts(Replica replica) {
+        List<RecordConflict> conflicts = replica.drainNewConflicts();
+        for (RecordConflict conflict : conflicts) {
+            LOG.warn(
+                    "Replication conflict in {} on key {}: {}",
+                    conflict.map(),
+                    conflict.key().replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "/"),
+                    conflict.versions());
+        }
+        long total = counters.conflicts.sum();
+        if (total - loggedConflicts > conflicts.size()) {
+            LOG.warn(
+                    "Replication conflict in {} more records; bondy.cluster.conflicts lists them",
+                    total - loggedConflicts - conflicts.size());
+        }
+        loggedConflicts = total;
     }
 
     private void logNewAnomalies() {
@@ -316,29 +423,69 @@ final class Replicator implements AutoCloseable {
     /**
      * Persists the replica's pending changes, then sends its messages.
      *
-     * @param onDurable runs once the changes are durable
+     * @param requiresDurability whether to fail if the disk cannot be written, instead of keeping
+     *     the changes in memory
+     * @param onCommitted runs once the changes are committed
+     * @throws StoreException if the changes were not committed
      */
-    private void applyEffects(Replica replica, Runnable onDurable) throws InterruptedException {
-        beforeCommit.accept(replica);
+    private void applyEffects(Replica replica, boolean requiresDurability, Runnable onCommitted)
+            throws InterruptedException {
+        observer.beforeCommit(replica);
         ReplicaEffects effects = replica.drainEffects();
-        persist(effects.changes());
-        onDurable.run();
+        persist(effects.changes(), requiresDurability);
+        onCommitted.run();
         channels.send(effects.messages());
-        observer.accept(replica);
+        effects.announcement().ifPresent(announcement -> announce(replica, announcement));
+        observer.afterStep(replica);
     }
 
-    /** Blocks until the changes are durable, retrying while the store is overloaded. */
-    private void persist(List<Change> changes) throws InterruptedException {
+    private void announce(Replica replica, Announcement announcement) {
+        if (gossip.spread(announcement)) {
+            counters.announced.increment();
+        } else {
+            replica.retryAnnouncement(announcement);
+        }
+    }
+
+    /** Blocks until the changes are committed, retrying while the store is overloaded. */
+    private void persist(List<Change> changes, boolean requiresDurability)
+            throws InterruptedException {
         while (!changes.isEmpty()) {
             try {
-                store.commitPrevalidated(changes).toCompletableFuture().join();
+                awaitCommit(
+                        requiresDurability
+                                ? store.commitPrevalidated(changes)
+                                : store.commitOrRetain(changes));
                 return;
-            } catch (CompletionException e) {
-                if (!(e.getCause() instanceof StoreException failure)
-                        || failure.reason() != StoreException.Reason.OVERLOADED) {
+            } catch (StoreException e) {
+                if (e.reason() != StoreException.Reason.OVERLOADED) {
                     throw e;
                 }
                 Thread.sleep(10);
+            }
+        }
+    }
+
+    /**
+     * Waits in steps of a second, so that a pause of the whole process is not taken for a stall.
+     */
+    private void awaitCommit(CompletionStage<Void> commit) throws InterruptedException {
+        CompletableFuture<Void> done = commit.toCompletableFuture();
+        for (int seconds = 1; ; seconds++) {
+            try {
+                done.get(1, TimeUnit.SECONDS);
+                return;
+            } catch (ExecutionException e) {
+                throw e.getCause() instanceof StoreException cause
+                        ? cause
+                        : new CompletionException(e.getCause());
+            } catch (TimeoutException e) {
+                if (seconds % MAX_STALLED_SECONDS == 0 && channels.size() > 0) {
+                    observer.onFatalError(
+                            "a write to the store has not completed in "
+                                    + seconds
+                                    + " s, so this node would miss revocations");
+                }
             }
         }
     }

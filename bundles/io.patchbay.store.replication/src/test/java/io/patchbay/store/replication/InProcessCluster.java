@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.patchbay.api.cluster.ClusterIdentity.Verdict;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.Store;
+import io.patchbay.store.replication.replica.DisseminationSettings;
 import io.patchbay.testkit.MemoryStore;
 
 import org.jspecify.annotations.Nullable;
@@ -45,7 +46,12 @@ final class InProcessCluster implements AutoCloseable {
             this.name = name;
             this.localStore = localStore;
             this.replication =
-                    new ReplicationLifecycle(localStore, new MergeRuleRegistry(), name, this);
+                    new ReplicationLifecycle(
+                            localStore,
+                            new MergeRuleRegistry(),
+                            DisseminationSettings.DEFAULT,
+                            name,
+                            this);
         }
 
         @Override

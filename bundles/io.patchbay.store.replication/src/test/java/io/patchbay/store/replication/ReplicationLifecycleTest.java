@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+
 import io.patchbay.api.store.Change;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.store.replication.InProcessCluster.Member;
@@ -13,12 +17,13 @@ import io.patchbay.testkit.MemoryStore;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -240,10 +245,8 @@ class ReplicationLifecycleTest {
         await().atMost(InProcessCluster.TIMEOUT)
                 .until(() -> mismatches(a) + mismatches(restarted) > 0);
         await().atMost(InProcessCluster.TIMEOUT)
-                .until(
-                        () ->
-                                Objects.equals(
-                                        a.get("users", "alice"), restarted.get("users", "alice")));
+                .until(() -> "1".equals(restarted.get("users", "alice")));
+        assertThat(a.get("users", "alice")).isEqualTo("1");
     }
 
     @Test
@@ -417,7 +420,7 @@ class ReplicationLifecycleTest {
                 },
                 connection -> b.replication().openChannel(connection, "a"));
         String key = "8108" + "6b".repeat(1025);
-        byte[] page = HexFormat.of().parseHex("0500000001" + "016d" + key + "00000001");
+        byte[] page = HexFormat.of().parseHex("0500000001" + "016d" + key + "000000000001");
 
         opened.get().receive(page, 0, page.length);
 
@@ -425,6 +428,64 @@ class ReplicationLifecycleTest {
         await().until(() -> a.replication().channels().size() == 0);
         a.put("users", "alice", "1");
         assertThat(a.replication().unmetCondition()).isEmpty();
+    }
+
+    @Test
+    void appliesRemoteChangesAndRejectsWritesWhileDiskIsFull() throws Exception {
+        startPartitionedPair();
+        nodes.connectAll();
+        b.localStore().setDiskFull(true);
+
+        for (int i = 0; i < 2; i++) {
+            assertThatThrownBy(() -> b.put("users", "rejected", "1"))
+                    .hasMessageContaining("the disk is full");
+        }
+        a.remove("users", "alice");
+        b.awaitValue("users", "alice", null);
+
+        b.localStore().setDiskFull(false);
+        b.put("users", "bob", "1");
+        a.awaitValue("users", "bob", "1");
+        assertThat(a.get("users", "rejected")).isNull();
+        assertThat(b.get("users", "rejected")).isNull();
+        assertThat(b.isShutdownRequested()).isFalse();
+    }
+
+    @Test
+    void logsAndListsConflictWithoutValues() throws Exception {
+        var log = new ListAppender<ILoggingEvent>();
+        log.list = new CopyOnWriteArrayList<>();
+        log.start();
+        var logger = (Logger) LoggerFactory.getLogger(Replicator.class);
+        logger.addAppender(log);
+        try {
+            startPartitionedPair();
+            a.put("users", "realm\0eve", "secret of a");
+            b.put("users", "realm\0eve", "secret of b");
+            nodes.connectAll();
+
+            await().atMost(InProcessCluster.TIMEOUT)
+                    .until(
+                            () ->
+                                    log.list
+                                            .toString()
+                                            .contains("conflict in users on key realm/eve"));
+        } finally {
+            logger.detachAppender(log);
+        }
+        assertThat(log.list.toString())
+                .contains("update by a", "(winner)")
+                .doesNotContain("secret");
+        await().atMost(InProcessCluster.TIMEOUT)
+                .until(() -> a.replication().state().conflicts() > 0);
+        assertThat(
+                        ConflictProcedure.list(Optional.of(a.replication()))
+                                .toCompletableFuture()
+                                .get()
+                                .args()
+                                .toString())
+                .contains("eve", "node=a", "node=b", "winner=true", "winner=false")
+                .doesNotContain("secret");
     }
 
     @Test
@@ -446,6 +507,7 @@ class ReplicationLifecycleTest {
         }
 
         assertThat(a.replication().unmetCondition().orElseThrow()).contains("the disk is gone");
+        assertThat(a.isShutdownRequested()).isTrue();
         assertThat(a.store().restore(Path.of("backup")))
                 .failsWithin(InProcessCluster.TIMEOUT)
                 .withThrowableThat()

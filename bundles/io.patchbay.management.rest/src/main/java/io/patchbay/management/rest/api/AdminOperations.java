@@ -279,6 +279,10 @@ final class AdminOperations {
     private static List<AdminOperation> cluster() {
         return List.of(
                 get("/cluster", "bondy.cluster.info", "Get the cluster status of this node"),
+                get(
+                        "/cluster/conflicts",
+                        "bondy.cluster.conflicts",
+                        "List the replication conflicts"),
                 get("/cluster/members", "bondy.cluster.members", "List the cluster members"),
                 get(
                         "/cluster/connections",

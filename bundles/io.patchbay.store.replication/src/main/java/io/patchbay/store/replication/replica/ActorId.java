@@ -3,8 +3,8 @@ package io.patchbay.store.replication.replica;
 /**
  * The writer identity under which a node numbers its changes.
  *
- * @param epoch a random value, replaced whenever the store may have lost changes, so that sequence
- *     numbers are never reused
+ * @param epoch a random value, replaced when the store is known to have lost changes; see {@link
+ *     DotAllocator} for losses that the node cannot detect
  */
 public record ActorId(String node, long epoch) implements Comparable<ActorId> {
     @Override

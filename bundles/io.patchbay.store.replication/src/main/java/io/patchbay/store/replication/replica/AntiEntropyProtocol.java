@@ -1,10 +1,12 @@
 package io.patchbay.store.replication.replica;
 
 import io.patchbay.store.replication.replica.ReplicaEffects.OutboundMessage;
+import io.patchbay.store.replication.replica.ReplicationMessage.Announcement;
 import io.patchbay.store.replication.replica.ReplicationMessage.BucketDigests;
 import io.patchbay.store.replication.replica.ReplicationMessage.Expelled;
 import io.patchbay.store.replication.replica.ReplicationMessage.NextPage;
 import io.patchbay.store.replication.replica.ReplicationMessage.Page;
+import io.patchbay.store.replication.replica.ReplicationMessage.Probe;
 import io.patchbay.store.replication.replica.ReplicationMessage.Pull;
 import io.patchbay.store.replication.replica.ReplicationMessage.Push;
 import io.patchbay.store.replication.replica.ReplicationMessage.Status;
@@ -13,27 +15,40 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
- * The anti-entropy protocol between replicas. Pushes local changes, exchanges causal contexts
- * periodically, pulls missing records in pages, and repairs divergence by comparing digests.
+ * The protocol between replicas. Changes are announced by gossip and pushed to a few peers. Missing
+ * records are pulled in pages. A periodic poll of one peer finds what both have missed, and digests
+ * reveal divergence.
  */
 final class AntiEntropyProtocol {
     private static final long INTERVAL_MS = 10_000;
     private static final long JITTER_MS = 4_000;
     private static final long PULL_TIMEOUT_MS = 30_000;
 
-    /** Every peer is polled within this many rounds, regardless of the cluster size. */
-    private static final int MAX_ROUNDS_PER_CYCLE = 60;
+    /** The wait for the first page of a pull if another peer could be asked instead. */
+    private static final long PULL_FAILOVER_MS = 5_000;
 
+    /** Purging needs a status from every member, so more peers are polled while it is pending. */
+    private static final int POLLS_WITH_TOMBSTONES = 4;
+
+    /** The number of peers, one per tick, that are asked for changes of an unreachable writer. */
+    private static final int MAX_FALLBACK_POLLS = 10;
+
+    final ChangeAnnouncer announcer;
+    private final RollbackGuard rollbackGuard;
     private final Replica replica;
     private final Replica.Context context;
     private final VersionedRecordStore store;
@@ -49,6 +64,14 @@ final class AntiEntropyProtocol {
     private String lastPolledNode;
     private @Nullable PendingPull pendingPull;
 
+    /** The changes that were announced by gossip but could not be applied from the announcement. */
+    private CausalContext announcedChanges = CausalContext.EMPTY;
+
+    private int fallbackPolls;
+
+    /** A peer that has been sent local changes and is asked at the next tick to confirm them. */
+    private @Nullable String nodeToConfirm;
+
     AntiEntropyProtocol(Replica replica) {
         this.replica = replica;
         this.context = replica.context;
@@ -56,6 +79,8 @@ final class AntiEntropyProtocol {
         this.members = replica.members;
         this.counters = context.counters();
         this.lastPolledNode = context.node();
+        this.announcer = new ChangeAnnouncer(replica);
+        this.rollbackGuard = new RollbackGuard(replica);
     }
 
     /** The state of a node with an open channel. */
@@ -66,6 +91,9 @@ final class AntiEntropyProtocol {
 
         /** The latest context reported by the peer that the local context covered. */
         private CausalContext syncedContext = CausalContext.EMPTY;
+
+        /** The changes that the peer has announced since the last pull from it. */
+        private CausalContext announced = CausalContext.EMPTY;
 
         private @Nullable PullCursor cursor;
 
@@ -144,21 +172,34 @@ final class AntiEntropyProtocol {
         tryBootstrap();
     }
 
+    void inheritMembership(AntiEntropyProtocol previous) {
+        reachableNodes = previous.reachableNodes;
+        isDiscovering = previous.isDiscovering;
+        bootstrapGuard = previous.bootstrapGuard;
+    }
+
     void setBootstrapCondition(Predicate<Set<String>> guard) {
         bootstrapGuard = guard;
     }
 
     void onChannelOpened(String node, int maxMessageBytes) {
+        replica.allocator.abandonRange();
         peers.put(node, new PeerState(maxMessageBytes));
         send(node, localStatus(true));
+        abortPullFrom(node); // the channel may replace one that was not reported as closed
     }
 
     void onChannelClosed(String node) {
+        replica.allocator.abandonRange();
         peers.remove(node);
-        if (pendingPull != null && pendingPull.node().equals(node)) {
-            abortPull();
-        }
+        abortPullFrom(node);
         tryBootstrap();
+    }
+
+    private void abortPullFrom(String node) {
+        if (pendingPull != null && pendingPull.node().equals(node)) {
+            abortPull(node);
+        }
     }
 
     private void send(String node, ReplicationMessage message) {
@@ -171,6 +212,7 @@ final class AntiEntropyProtocol {
                 replica.isBootstrapped(),
                 store.size(),
                 store.context(),
+                store.purgeHorizon(),
                 store.digest().total(),
                 replyRequested);
     }
@@ -182,6 +224,8 @@ final class AntiEntropyProtocol {
         }
         switch (message) {
             case Status status -> onStatus(node, peer, status);
+            case Probe probe -> onProbe(node, peer, probe);
+            case Announcement announcement -> onAnnouncement(announcement);
             case Push push -> onPush(push);
             case Pull pull -> onPull(node, peer, pull);
             case NextPage nextPage -> sendNextPage(node, peer, nextPage);
@@ -198,26 +242,100 @@ final class AntiEntropyProtocol {
     private boolean isAcceptable(PeerState peer, ReplicationMessage message) {
         return switch (message) {
             case Status status -> true;
+            case Probe probe -> true;
             case Expelled expelled -> true;
             default -> peer.status != null && !members.isExpelled(peer.status.actor());
         };
     }
 
+    private Probe localProbe(boolean replyRequested) {
+        long fingerprint = store.context().fingerprint();
+        return new Probe(replica.actor(), fingerprint, store.digest().total(), replyRequested);
+    }
+
+    /** Requests the status of a peer, in the short form if it is likely to equal the local one. */
+    private void poll(String node) {
+        PeerState peer = peers.get(node);
+        if (peer != null) {
+            boolean isRoutine = replica.isBootstrapped() && peer.isBootstrapped();
+            send(node, isRoutine ? localProbe(true) : localStatus(true));
+        }
+    }
+
+    private void onProbe(String node, PeerState peer, Probe probe) {
+        if (!replica.isBootstrapped()
+                || probe.contextFingerprint() != store.context().fingerprint()
+                || probe.digest() != store.digest().total()) {
+            send(node, localStatus(true));
+            return;
+        }
+        if (probe.replyRequested()) {
+            send(node, localProbe(false));
+        }
+        var status =
+                new Status(
+                        probe.actor(),
+                        true,
+                        store.size(),
+                        store.context(),
+                        CausalContext.EMPTY,
+                        probe.digest(),
+                        false);
+        onStatus(node, peer, status);
+    }
+
+    void onAnnouncement(Announcement announcement) {
+        if (!replica.isBootstrapped()
+                || isExpelled
+                || announcement.actor().node().equals(context.node())
+                || members.isExpelled(announcement.actor())
+                || announcer.apply(announcement)) {
+            return;
+        }
+        announcedChanges = announcedChanges.without(store.context()).with(announcement.dots());
+        fallbackPolls = MAX_FALLBACK_POLLS;
+        String node = announcement.actor().node();
+        PeerState writer = peers.get(node);
+        if (writer == null) {
+            pollNextPeer();
+        } else if (!writer.isBootstrapped()) {
+            poll(node);
+        } else {
+            writer.announced = writer.announced.with(announcement.dots());
+            pull(node, null);
+        }
+    }
+
+    /** Returns the announcement that is due, if any. */
+    Optional<Announcement> pollAnnouncement() {
+        if (isExpelled || (peers.isEmpty() && reachableNodes.isEmpty())) {
+            announcer.skipPending();
+        }
+        return announcer.poll();
+    }
+
     private void onStatus(String node, PeerState peer, Status reported) {
-        Status status = reported.internContext(store.context());
+        Status status = reported.compact(store.context());
         if (members.isExpelled(status.actor())) {
             counters.increment(ReplicationAnomaly.EXPELLED);
             send(node, new Expelled(status.actor()));
             return;
         }
         peer.status = status;
+        if (replica.isBootstrapped() && status.isBootstrapped()) {
+            rollbackGuard.check(status.context(), reported.purgeHorizon());
+            peer.isSynced |= !isAhead(peer);
+            if (peer.isSynced) {
+                rollbackGuard.confirm(status.context());
+            }
+        }
         if (status.replyRequested()) {
             send(node, localStatus(false));
         }
         if (!replica.isBootstrapped()) {
             replica.bootstrapSources.update(node, status.isBootstrapped());
             if (status.isBootstrapped()) {
-                pull(node, PendingPull.allBuckets());
+                pull(node, null);
             } else {
                 bootstrapIfFirst();
             }
@@ -227,12 +345,8 @@ final class AntiEntropyProtocol {
     }
 
     private void reconcile(String node, Status status) {
-        ActorId self = replica.actor();
         CausalContext context = store.context();
-        if (status.context().of(self).last() > context.of(self).last()) {
-            replica.rotateActor();
-            pull(node, PendingPull.allBuckets());
-        } else if (!context.covers(status.context())) {
+        if (!context.covers(status.context())) {
             pull(node, null);
         } else if (status.context().covers(context) && status.digest() != store.digest().total()) {
             counters.increment(ReplicationAnomaly.MISMATCH);
@@ -241,7 +355,7 @@ final class AntiEntropyProtocol {
     }
 
     private void onBucketDigests(String node, BucketDigests digests) {
-        if (digests.context().equals(store.context())) {
+        if (replica.isBootstrapped() && digests.context().equals(store.context())) {
             BitSet differences = store.digest().differingBuckets(digests.hashes());
             if (!differences.isEmpty()) {
                 pull(node, differences);
@@ -258,7 +372,7 @@ final class AntiEntropyProtocol {
         }
         for (var other : peers.entrySet()) {
             if (other.getValue().isBootstrapped()) {
-                pull(other.getKey(), PendingPull.allBuckets());
+                pull(other.getKey(), null);
                 return;
             }
         }
@@ -296,23 +410,41 @@ final class AntiEntropyProtocol {
     }
 
     /**
-     * Pushes local changes to all bootstrapped peers. If the changes are too large, sends a status
-     * so that the peer pulls them.
+     * Pushes local changes to the next few peers in name order, ahead of the gossip. If the changes
+     * are too large, sends a status so that the peers pull them.
      */
-    void pushChanges(Optional<List<RecordTransfer>> items) {
+    void pushChanges(Supplier<Optional<List<RecordTransfer>>> changes) {
+        List<String> targets =
+                peersAfter(context.node())
+                        .filter(peer -> peer.getValue().isBootstrapped())
+                        .limit(context.dissemination().directPeers())
+                        .map(Map.Entry::getKey)
+                        .toList();
+        if (targets.isEmpty()) {
+            return;
+        }
+        nodeToConfirm = targets.getFirst();
+        Optional<List<RecordTransfer>> items = changes.get();
         List<RecordTransfer> changed = items.orElse(List.of());
         int bytes = changed.stream().mapToInt(PullCursor::estimateBytes).sum();
         ReplicationMessage push = new Push(store.context(), changed);
         ReplicationMessage hint = localStatus(false);
-        for (Map.Entry<String, PeerState> entry : peers.entrySet()) {
-            PeerState peer = entry.getValue();
-            if (peer.isBootstrapped() && items.isPresent() && bytes <= peer.maxRecordBytes()) {
-                send(entry.getKey(), push);
+        for (String node : targets) {
+            PeerState peer = Objects.requireNonNull(peers.get(node));
+            if (items.isPresent() && bytes <= peer.maxRecordBytes()) {
+                send(node, push);
                 counters.pushed.add(changed.size());
-            } else if (peer.isBootstrapped()) {
-                send(entry.getKey(), hint);
+            } else {
+                send(node, hint);
             }
         }
+    }
+
+    /** Returns all peers in name order, starting after the given name and wrapping around. */
+    private Stream<Map.Entry<String, PeerState>> peersAfter(String node) {
+        return Stream.concat(
+                peers.tailMap(node, false).entrySet().stream(),
+                peers.headMap(node, true).entrySet().stream());
     }
 
     private void onPush(Push push) {
@@ -331,9 +463,15 @@ final class AntiEntropyProtocol {
             replica.write(members.registrationChanges(status.actor()));
         }
         BitSet buckets = pull.buckets();
-        Set<RecordKey> recordKeys =
-                buckets == null ? store.keysMissingFrom(pull.context()) : store.keysIn(buckets);
-        peer.cursor = new PullCursor(pull.id(), recordKeys, store.context());
+        boolean isFull = buckets == null && (pull.isInitial() || store.isStale(pull.context()));
+        Set<RecordKey> recordKeys;
+        if (isFull) {
+            recordKeys = store.keysIn(PendingPull.allBuckets());
+        } else {
+            recordKeys =
+                    buckets == null ? store.keysMissingFrom(pull.context()) : store.keysIn(buckets);
+        }
+        peer.cursor = new PullCursor(pull.id(), recordKeys, store.context(), isFull);
         sendNextPage(node, peer, new NextPage(pull.id(), 0));
     }
 
@@ -351,19 +489,22 @@ final class AntiEntropyProtocol {
     /**
      * Starts a pull unless one is in progress.
      *
-     * @param buckets the digest buckets to fetch in full, or {@code null} for the changes that the
-     *     local context does not cover
+     * @param buckets the digest buckets to repair, or {@code null} for the changes that the local
+     *     context does not cover
      */
     private void pull(String node, @Nullable BitSet buckets) {
-        if (pendingPull == null) {
+        PeerState peer = peers.get(node);
+        if (pendingPull == null && peer != null) {
             counters.pulls.increment();
-            Set<RecordKey> unconfirmed = buckets == null ? Set.of() : store.keysIn(buckets);
             long id = context.random().nextLong();
             long now = context.millis().getAsLong();
-            PeerState peer = peers.get(node);
-            CausalContext targetContext = peer == null ? CausalContext.EMPTY : peer.context();
-            pendingPull = new PendingPull(node, id, targetContext, unconfirmed, now, 0);
-            send(node, new Pull(id, store.context(), buckets));
+            boolean isRepair = buckets != null;
+            if (!isRepair) {
+                peer.announced = CausalContext.EMPTY;
+            }
+            pendingPull =
+                    new PendingPull(node, id, peer.context(), isRepair, new HashSet<>(), now, 0);
+            send(node, new Pull(id, store.context(), !replica.isBootstrapped(), buckets));
         }
     }
 
@@ -371,6 +512,30 @@ final class AntiEntropyProtocol {
         PendingPull current = pendingPull;
         if (current == null || !current.isNext(node, page)) {
             return;
+        }
+        if (!current.isRepair()) {
+            mergePage(current, page);
+        } else if (!store.isStale(page.context())) {
+            page.items().forEach(item -> store.repair(replica.actor(), item, page.context()));
+        }
+        if (!page.isLast()) {
+            pendingPull = current.next(context.millis().getAsLong());
+            send(node, new NextPage(page.id(), page.number() + 1));
+            return;
+        }
+        pendingPull = null;
+        if (!current.isRepair()) {
+            completePull(current, page);
+        }
+        pullNext(node);
+    }
+
+    private void mergePage(PendingPull current, Page page) {
+        if (page.isFull() && page.number() == 0) {
+            if (replica.isBootstrapped()) {
+                counters.increment(ReplicationAnomaly.STALE);
+            }
+            current.unconfirmed().addAll(store.keysIn(PendingPull.allBuckets()));
         }
         if (store.isEmpty()) {
             store.assumeContext(page.coveredContext());
@@ -381,19 +546,14 @@ final class AntiEntropyProtocol {
                 counters.repaired.increment();
             }
         }
-        if (page.isLast()) {
-            completePull(current, page.coveredContext());
-        } else {
-            pendingPull = current.next(context.millis().getAsLong());
-            send(node, new NextPage(page.id(), page.number() + 1));
-        }
     }
 
     /**
-     * Completes a pull. Local versions that the peer has seen but no longer holds are obsolete and
-     * are removed.
+     * Completes a pull. After a full resync, local versions that the peer has seen but no longer
+     * holds were deleted, and are removed.
      */
-    private void completePull(PendingPull current, CausalContext coveredContext) {
+    private void completePull(PendingPull current, Page lastPage) {
+        CausalContext coveredContext = lastPage.coveredContext();
         for (RecordKey recordKey : current.unconfirmed()) {
             var absent = new RecordTransfer(recordKey, RecordVersions.EMPTY);
             if (store.merge(absent, coveredContext)) {
@@ -401,8 +561,8 @@ final class AntiEntropyProtocol {
             }
         }
         store.mergeContext(coveredContext);
+        store.extendPurgeHorizon(lastPage.purgeHorizon().intersect(coveredContext));
         store.assumeContext(CausalContext.EMPTY);
-        pendingPull = null;
         if (!replica.isBootstrapped()) {
             replica.onInitialCopyComplete();
             pollAllPeers();
@@ -410,64 +570,113 @@ final class AntiEntropyProtocol {
         PeerState peer = peers.get(current.node());
         if (peer != null) {
             peer.excludeUnavailable(current.targetContext().without(coveredContext));
-        }
-        pullNext();
-    }
-
-    private void pullNext() {
-        for (var peer : peers.entrySet()) {
-            if (replica.isBootstrapped() && isAhead(peer.getValue())) {
-                pull(peer.getKey(), null);
-                return;
-            }
+            peer.isSynced |= !isAhead(peer);
         }
     }
 
-    private void abortPull() {
+    private boolean hasChanges(PeerState peer) {
+        return isAhead(peer) || !store.context().covers(peer.announced);
+    }
+
+    /** Pulls from the next peer that has changes, so that a busy one cannot starve the others. */
+    private void pullNext(String previousNode) {
+        if (replica.isBootstrapped()) {
+            peersAfter(previousNode)
+                    .filter(peer -> hasChanges(peer.getValue()))
+                    .findFirst()
+                    .ifPresent(peer -> pull(peer.getKey(), null));
+        }
+    }
+
+    private void abortPull(String node) {
         counters.pullsAborted.increment();
         store.materializeAssumedContext();
         pendingPull = null;
-        pullNext();
+        pullNext(node);
+    }
+
+    private boolean isTimedOut(PendingPull current, long now) {
+        long waited = Math.abs(now - current.lastProgressMillis());
+        if (waited > PULL_FAILOVER_MS && current.page() == 0 && replica.isBootstrapped()) {
+            PeerState source = peers.get(current.node());
+            if (peers.values().stream().anyMatch(peer -> peer != source && hasChanges(peer))) {
+                return true;
+            }
+        }
+        return waited > PULL_TIMEOUT_MS;
     }
 
     void tick() {
         long now = context.millis().getAsLong();
-        if (pendingPull != null
-                && Math.abs(now - pendingPull.lastProgressMillis()) > PULL_TIMEOUT_MS) {
-            abortPull();
+        if (pendingPull != null && isTimedOut(pendingPull, now)) {
+            abortPull(pendingPull.node());
         }
         tryBootstrap();
+        findAnnouncedChanges();
+        if (nodeToConfirm != null) {
+            poll(nodeToConfirm);
+            nodeToConfirm = null;
+        }
         if (Math.abs(nextRoundMillis - now) > INTERVAL_MS + JITTER_MS || now >= nextRoundMillis) {
             nextRoundMillis = now + INTERVAL_MS - context.random().nextLong(JITTER_MS);
             runRound();
         }
     }
 
+    /** Asks other peers for announced changes that their writer has not delivered. */
+    private void findAnnouncedChanges() {
+        announcedChanges =
+                fallbackPolls > 0 ? announcedChanges.without(store.context()) : CausalContext.EMPTY;
+        if (!announcedChanges.isEmpty()) {
+            fallbackPolls--;
+            pollNextPeer();
+        }
+    }
+
     private void runRound() {
-        pollPeers();
+        if (context.dissemination().isPeriodic()) {
+            pollPeers();
+        }
         if (!replica.isBootstrapped()) {
             return; // purging is unsafe without the full member list
         }
         replica.write(members.joinChanges(replica.actor()));
+        compactRanges();
         if (store.tombstoneCount() > 0) {
             purgeTombstones();
         }
     }
 
-    /** Requests the status of all peers that have not sent one, and of some others round-robin. */
+    /** Requests the status of all peers that have not sent one, and of others round-robin. */
     private void pollPeers() {
-        ReplicationMessage request = localStatus(true);
         for (Map.Entry<String, PeerState> entry : peers.entrySet()) {
             if (entry.getValue().status == null) {
-                send(entry.getKey(), request);
+                poll(entry.getKey());
             }
         }
-        int count = peers.isEmpty() ? 0 : 1 + peers.size() / MAX_ROUNDS_PER_CYCLE;
-        for (int i = 0; i < count; i++) {
+        int count = store.tombstoneCount() > 0 ? POLLS_WITH_TOMBSTONES : 1;
+        for (int i = 0; i < Math.min(count, peers.size()); i++) {
+            pollNextPeer();
+        }
+    }
+
+    private void pollNextPeer() {
+        if (!peers.isEmpty()) {
             String next = peers.higherKey(lastPolledNode);
             lastPolledNode = next == null ? peers.firstKey() : next;
-            send(lastPolledNode, request);
+            poll(lastPolledNode);
         }
+    }
+
+    private void compactRanges() {
+        var contexts = new ArrayList<CausalContext>();
+        for (ActorId member : members.active()) {
+            PeerState peer = connectedPeer(member);
+            if (peer != null && peer.isBootstrapped()) {
+                contexts.add(peer.context());
+            }
+        }
+        rollbackGuard.compactRanges(contexts, contexts.size() + 1 == members.active().size());
     }
 
     /** Purges the tombstones that all members have seen. */
@@ -478,26 +687,35 @@ final class AntiEntropyProtocol {
                 return; // the peer's membership record has not arrived yet
             }
         }
+        CausalContext seenByAll = seenByAllMembers();
         for (RecordKey expulsion : members.expulsionKeys()) {
-            if (!isSeenByAllMembers(store.dots(expulsion))) {
+            if (!seenByAll.covers(store.dots(expulsion))) {
                 // a member unaware of the expulsion may still accept the expelled node's changes
                 return;
             }
         }
-        store.purgeTombstones(this::isSeenByAllMembers, members.active()::contains);
+        store.purgeTombstones(seenByAll);
     }
 
-    private boolean isSeenByAllMembers(CausalContext dots) {
-        ActorId self = replica.actor();
-        return members.active().stream()
-                .allMatch(member -> member.equals(self) || syncedContext(member).covers(dots));
+    private CausalContext seenByAllMembers() {
+        CausalContext seen = store.context();
+        for (ActorId member : members.active()) {
+            if (!member.equals(replica.actor())) {
+                PeerState peer = connectedPeer(member);
+                if (peer == null) {
+                    return CausalContext.EMPTY;
+                }
+                seen = seen.intersect(syncedContext(peer));
+            }
+        }
+        return seen;
     }
 
-    private CausalContext syncedContext(ActorId member) {
+    private @Nullable PeerState connectedPeer(ActorId member) {
         PeerState peer = peers.get(member.node());
         return peer != null && peer.status != null && peer.status.actor().equals(member)
-                ? syncedContext(peer)
-                : CausalContext.EMPTY;
+                ? peer
+                : null;
     }
 
     List<OutboundMessage> drainOutbound() {

@@ -124,6 +124,21 @@ public final class CausalContext {
         return combine(other, LongRangeSet::without);
     }
 
+    /** Returns the dots that both contexts cover. */
+    CausalContext intersect(CausalContext other) {
+        return other.covers(this) ? this : without(without(other));
+    }
+
+    /** Returns a 64-bit hash that is the same on all nodes for equal contexts. */
+    long fingerprint() {
+        long hash = 0;
+        for (int i = 0; i < actors.length; i++) {
+            hash = ReplicaDigest.mix(hash + actors[i].node().hashCode());
+            hash = rangesByActor[i].fingerprint(ReplicaDigest.mix(hash + actors[i].epoch()));
+        }
+        return hash;
+    }
+
     /** Returns this context's ranges for the actors whose ranges differ in the other. */
     CausalContext changedSince(CausalContext other) {
         return combine(other, (own, previous) -> own.equals(previous) ? LongRangeSet.EMPTY : own);

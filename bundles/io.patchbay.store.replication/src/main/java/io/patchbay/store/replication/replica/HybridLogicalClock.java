@@ -1,5 +1,6 @@
 package io.patchbay.store.replication.replica;
 
+import java.time.Instant;
 import java.util.function.LongSupplier;
 
 /**
@@ -17,6 +18,11 @@ final class HybridLogicalClock {
 
     HybridLogicalClock(LongSupplier millis) {
         this.millis = millis;
+    }
+
+    /** Returns the wall-clock time of a regular or import timestamp. */
+    static Instant toInstant(long timestamp) {
+        return Instant.ofEpochMilli(Math.abs(timestamp >> COUNTER_BITS));
     }
 
     long next() {

@@ -98,6 +98,10 @@ final class LongRangeSet {
         return remaining;
     }
 
+    LongRangeSet intersect(LongRangeSet others) {
+        return without(without(others));
+    }
+
     private LongRangeSet without(long from, long to) {
         var remaining = new long[bounds.length + 2];
         int length = 0;
@@ -112,6 +116,15 @@ final class LongRangeSet {
             }
         }
         return length == 0 ? EMPTY : new LongRangeSet(Arrays.copyOf(remaining, length));
+    }
+
+    /** Continues a 64-bit hash with the bounds of all ranges. */
+    long fingerprint(long seed) {
+        long hash = seed;
+        for (long bound : bounds) {
+            hash = ReplicaDigest.mix(hash + bound);
+        }
+        return hash;
     }
 
     @Override

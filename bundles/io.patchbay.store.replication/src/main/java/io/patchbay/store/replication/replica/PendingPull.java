@@ -7,14 +7,16 @@ import java.util.Set;
  * The state of a pull in progress on the requesting node.
  *
  * @param targetContext the peer's context when the pull started
- * @param unconfirmed local records that may be obsolete unless the peer sends them; shrinks as
- *     pages arrive
+ * @param isRepair whether the pull repairs a digest mismatch
+ * @param unconfirmed in a full resync, the local records that are obsolete unless the peer sends
+ *     them; shrinks as pages arrive
  * @param lastProgressMillis when the pull started or the last page arrived
  */
 record PendingPull(
         String node,
         long id,
         CausalContext targetContext,
+        boolean isRepair,
         Set<RecordKey> unconfirmed,
         long lastProgressMillis,
         int page) {
@@ -35,6 +37,6 @@ record PendingPull(
     }
 
     PendingPull next(long now) {
-        return new PendingPull(node, id, targetContext, unconfirmed, now, page + 1);
+        return new PendingPull(node, id, targetContext, isRepair, unconfirmed, now, page + 1);
     }
 }

@@ -10,13 +10,19 @@ final class PullCursor {
 
     private final long id;
     private final Iterator<RecordKey> recordKeys;
+    private final boolean isFull;
     private CausalContext coveredContext;
     private int nextPageNumber;
 
     /**
      * @param coveredContext the context that the receiver covers after applying all pages
      */
-    PullCursor(long id, Collection<RecordKey> recordKeys, CausalContext coveredContext) {
+    PullCursor(
+            long id,
+            Collection<RecordKey> recordKeys,
+            CausalContext coveredContext,
+            boolean isFull) {
+        this.isFull = isFull;
         this.id = id;
         this.recordKeys = recordKeys.iterator();
         this.coveredContext = coveredContext;
@@ -48,8 +54,16 @@ final class PullCursor {
             }
         }
         boolean isLast = !recordKeys.hasNext();
+        CausalContext horizon = isLast ? store.purgeHorizon() : CausalContext.EMPTY;
         return new ReplicationMessage.Page(
-                id, nextPageNumber++, store.context(), items, coveredContext, isLast);
+                id,
+                nextPageNumber++,
+                store.context(),
+                items,
+                coveredContext,
+                horizon,
+                isFull,
+                isLast);
     }
 
     /** Estimates the encoded size of a record. */

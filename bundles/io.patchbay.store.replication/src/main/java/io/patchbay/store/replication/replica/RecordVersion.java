@@ -28,6 +28,10 @@ record RecordVersion(VersionDot dot, long timestamp, boolean isTombstone, byte @
         return isTombstone || value != null;
     }
 
+    RecordVersion withDot(VersionDot newDot) {
+        return new RecordVersion(newDot, timestamp, isTombstone, value);
+    }
+
     RecordVersion withValue(byte @Nullable [] newValue) {
         return new RecordVersion(dot, timestamp, isTombstone, newValue);
     }

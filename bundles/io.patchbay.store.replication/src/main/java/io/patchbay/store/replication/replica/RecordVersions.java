@@ -23,6 +23,12 @@ record RecordVersions(List<RecordVersion> versions, CausalContext extraContext) 
         return null;
     }
 
+    /** Compares the timestamp too, which distinguishes two changes with a reused dot. */
+    boolean contains(RecordVersion other) {
+        RecordVersion version = find(other.dot());
+        return version != null && version.timestamp() == other.timestamp();
+    }
+
     /** Returns whether the record has no live version. */
     boolean isDeleted() {
         for (RecordVersion version : versions) {

@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -26,6 +27,7 @@ public final class Replica {
     final Context context;
     private final WriteBatch batch;
     final VersionedRecordStore store;
+    final DotAllocator allocator;
     final ReplicaMembership members;
     final BootstrapSources bootstrapSources;
     private final AntiEntropyProtocol protocol;
@@ -48,7 +50,30 @@ public final class Replica {
             RandomGenerator random,
             ConflictPriority priority,
             int pageBytes,
-            ReplicaCounters counters) {
+            ReplicaCounters counters,
+            DisseminationSettings dissemination) {
+        /** Creates a context with the default dissemination. */
+        public Context(
+                String node,
+                String incarnation,
+                ReplicaStorage storage,
+                LongSupplier millis,
+                RandomGenerator random,
+                ConflictPriority priority,
+                int pageBytes,
+                ReplicaCounters counters) {
+            this(
+                    node,
+                    incarnation,
+                    storage,
+                    millis,
+                    random,
+                    priority,
+                    pageBytes,
+                    counters,
+                    DisseminationSettings.DEFAULT);
+        }
+
         private ConflictPriority ruleOf(String map) {
             return map.equals(ReplicaMembership.MAP)
                     ? (membersMap, key, value) -> ReplicaMembership.priority(value)
@@ -67,11 +92,15 @@ public final class Replica {
         ReplicaStorage storage = context.storage();
         this.batch = new WriteBatch(storage);
         var clock = new HybridLogicalClock(context.millis());
-        this.store = new VersionedRecordStore(batch, clock, context::ruleOf, context.counters());
+        this.allocator = new DotAllocator(context.millis(), context.random());
+        this.store =
+                new VersionedRecordStore(
+                        batch, clock, allocator, context::ruleOf, context.counters());
         this.members = new ReplicaMembership(storage, batch);
         this.bootstrapSources = new BootstrapSources(batch);
         this.protocol = new AntiEntropyProtocol(this);
         boolean isIntact = store.load(storage);
+        protocol.announcer.skipPending();
         ReplicaIdentity previous = ReplicaIdentity.read(storage);
         if (previous == null) {
             this.identity = new ReplicaIdentity(newActor(), context.incarnation(), false, false);
@@ -114,6 +143,8 @@ public final class Replica {
                 switch (message) {
                     case ReplicationMessage.Push push -> push.items();
                     case ReplicationMessage.Page page -> page.items();
+                    case ReplicationMessage.Announcement announcement ->
+                            Objects.requireNonNullElse(announcement.items(), List.of());
                     default -> List.of();
                 };
         return items.stream().map(item -> item.recordKey().toChange(null)).toList();
@@ -177,15 +208,6 @@ public final class Replica {
             bootstrapSources.clear();
         }
         write(List.of(identity.toChange()));
-    }
-
-    /**
-     * Switches to a new actor after a rollback, so that dots that peers have seen are not reused.
-     */
-    void rotateActor() {
-        context.counters().increment(ReplicationAnomaly.ROLLBACK);
-        setIdentity(identity.withActor(newActor()));
-        write(members.joinChanges(identity.actor()));
     }
 
     /** Returns whether records that predate replication remain to be imported. */
@@ -253,10 +275,11 @@ public final class Replica {
     }
 
     /** The replica state that must be carried across a restore. */
-    public record Snapshot(CausalContext context, List<Change> members) {}
+    public record Snapshot(
+            CausalContext context, CausalContext purgeHorizon, List<Change> members) {}
 
     public Snapshot snapshot() {
-        return new Snapshot(store.context(), members.snapshot());
+        return new Snapshot(store.context(), store.purgeHorizon(), members.snapshot());
     }
 
     /**
@@ -268,6 +291,7 @@ public final class Replica {
      */
     public void onRestored(Snapshot previous, List<Change> changes) {
         store.mergeContext(previous.context());
+        store.extendPurgeHorizon(previous.purgeHorizon());
         var recordKeys = new LinkedHashSet<RecordKey>();
         for (Change change : changes) {
             RecordKey recordKey = WriteBatch.dataKey(RecordKey.of(change));
@@ -291,6 +315,11 @@ public final class Replica {
         protocol.updateMembership(reachableNodes, isDiscovering);
     }
 
+    /** Takes over the reachable nodes and the bootstrap condition of the replica it replaces. */
+    public void inheritMembership(Replica previous) {
+        protocol.inheritMembership(previous.protocol);
+    }
+
     /**
      * Registers a channel to a node.
      *
@@ -308,8 +337,37 @@ public final class Replica {
         protocol.onMessage(node, message);
     }
 
+    /** Handles an announcement that arrived by gossip. */
+    public void onAnnouncement(ReplicationMessage.Announcement announcement) {
+        protocol.onAnnouncement(announcement);
+    }
+
+    /** Includes the changes of an announcement that gossip has rejected in the next one. */
+    public void retryAnnouncement(ReplicationMessage.Announcement rejected) {
+        protocol.announcer.retry(rejected);
+    }
+
+    /**
+     * Returns the delay after which {@link #drainEffects} must be called for a coalesced
+     * announcement, or {@link Long#MAX_VALUE} if none is pending.
+     */
+    public long millisUntilAnnouncement() {
+        return protocol.announcer.millisUntilDue();
+    }
+
+    /** Returns up to {@code limit} records whose concurrent versions differ, oldest first. */
+    public List<RecordConflict> conflicts(int limit) {
+        return store.conflicts(limit);
+    }
+
+    /** Returns the first few conflicts that have arisen since the previous call. */
+    public List<RecordConflict> drainNewConflicts() {
+        return store.drainNewConflicts();
+    }
+
     /** Runs timeouts and periodic work. Must be called about once a second. */
     public void tick() {
+        allocator.checkClock();
         protocol.tick();
     }
 
@@ -321,12 +379,13 @@ public final class Replica {
     /** Returns and clears the pending writes and outbound messages. */
     public ReplicaEffects drainEffects() {
         if (!store.changedKeys().isEmpty()) {
-            protocol.pushChanges(recordsToPush());
+            protocol.pushChanges(this::recordsToPush);
         }
+        Optional<ReplicationMessage.Announcement> announcement = protocol.pollAnnouncement();
         bootstrapSources.flush();
         List<Change> changes = store.drainChanges();
         members.invalidateIfChanged(changes);
-        return new ReplicaEffects(changes, protocol.drainOutbound());
+        return new ReplicaEffects(changes, protocol.drainOutbound(), announcement);
     }
 
     /**

@@ -22,6 +22,12 @@ public final class ReplicaCounters {
     /** Pulls aborted after a timeout or disconnect. */
     public final LongAdder pullsAborted = new LongAdder();
 
+    /** Announcements passed to gossip. */
+    public final LongAdder announced = new LongAdder();
+
+    /** Merges that left a record with concurrent versions that differ. */
+    public final LongAdder conflicts = new LongAdder();
+
     /** Records repaired after a mismatch. */
     public final LongAdder repaired = new LongAdder();
 

@@ -24,7 +24,8 @@ final class ReplicaDigest {
         long sum = 0;
         for (RecordVersion version : entry.versions()) {
             VersionDot dot = version.dot();
-            sum += mix(mix(hash(recordKey) ^ dot.actor().epoch()) + dot.sequence());
+            long dotHash = mix(mix(hash(recordKey) ^ dot.actor().epoch()) + dot.sequence());
+            sum += mix(dotHash + version.timestamp());
         }
         bucketHashes[bucket(recordKey)] ^= sum;
         total ^= sum;
@@ -34,7 +35,7 @@ final class ReplicaDigest {
         return ((long) recordKey.map().hashCode() << 32) ^ recordKey.key().hashCode();
     }
 
-    private static long mix(long number) {
+    static long mix(long number) {
         long mixed = (number ^ (number >>> 33)) * 0xff51afd7ed558ccdL;
         mixed = (mixed ^ (mixed >>> 33)) * 0xc4ceb9fe1a85ec53L;
         return mixed ^ (mixed >>> 33);

@@ -1,9 +1,11 @@
 package io.patchbay.store.replication.replica;
 
+import io.patchbay.store.replication.replica.ReplicationMessage.Announcement;
 import io.patchbay.store.replication.replica.ReplicationMessage.BucketDigests;
 import io.patchbay.store.replication.replica.ReplicationMessage.Expelled;
 import io.patchbay.store.replication.replica.ReplicationMessage.NextPage;
 import io.patchbay.store.replication.replica.ReplicationMessage.Page;
+import io.patchbay.store.replication.replica.ReplicationMessage.Probe;
 import io.patchbay.store.replication.replica.ReplicationMessage.Pull;
 import io.patchbay.store.replication.replica.ReplicationMessage.Push;
 import io.patchbay.store.replication.replica.ReplicationMessage.Status;
@@ -20,6 +22,8 @@ public final class ReplicationCodec {
     private static final int PAGE = 5;
     private static final int BUCKET_DIGESTS = 6;
     private static final int EXPELLED = 7;
+    private static final int PROBE = 8;
+    private static final int ANNOUNCEMENT = 9;
 
     private ReplicationCodec() {}
 
@@ -29,14 +33,15 @@ public final class ReplicationCodec {
             case Status status -> {
                 out.writeVarLong(STATUS).writeActor(status.actor());
                 out.writeBoolean(status.isBootstrapped()).writeVarLong(status.records());
-                out.writeContext(status.context()).writeVarLong(status.digest());
+                out.writeContext(status.context()).writeContext(status.purgeHorizon());
+                out.writeVarLong(status.digest());
                 out.writeBoolean(status.replyRequested());
             }
             case Push push ->
                     out.writeVarLong(PUSH).writeContext(push.context()).writeRecords(push.items());
             case Pull pull -> {
                 out.writeVarLong(PULL).writeVarLong(pull.id()).writeContext(pull.context());
-                out.writeBoolean(pull.buckets() != null);
+                out.writeBoolean(pull.isInitial()).writeBoolean(pull.buckets() != null);
                 if (pull.buckets() != null) {
                     out.writeBytes(pull.buckets().toByteArray());
                 }
@@ -46,11 +51,25 @@ public final class ReplicationCodec {
             case Page page -> {
                 out.writeVarLong(PAGE).writeVarLong(page.id()).writeVarLong(page.number());
                 out.writeContext(page.context()).writeRecords(page.items());
-                out.writeContext(page.coveredContext()).writeBoolean(page.isLast());
+                out.writeContext(page.coveredContext()).writeContext(page.purgeHorizon());
+                out.writeBoolean(page.isFull()).writeBoolean(page.isLast());
             }
             case BucketDigests digests -> {
                 out.writeVarLong(BUCKET_DIGESTS).writeContext(digests.context());
                 Arrays.stream(digests.hashes()).forEach(out::writeVarLong);
+            }
+            case Probe probe -> {
+                out.writeVarLong(PROBE).writeActor(probe.actor());
+                out.writeVarLong(probe.contextFingerprint()).writeVarLong(probe.digest());
+                out.writeBoolean(probe.replyRequested());
+            }
+            case Announcement announcement -> {
+                out.writeVarLong(ANNOUNCEMENT).writeActor(announcement.actor());
+                out.writeContext(announcement.dots()).writeVarLong(announcement.baseFingerprint());
+                out.writeBoolean(announcement.items() != null);
+                if (announcement.items() != null) {
+                    out.writeRecords(announcement.items());
+                }
             }
             case Expelled expelled -> out.writeVarLong(EXPELLED).writeActor(expelled.actor());
         }
@@ -78,6 +97,7 @@ public final class ReplicationCodec {
                             in.readBoolean(),
                             in.readVarLong(),
                             in.readContext(),
+                            in.readContext(),
                             in.readVarLong(),
                             in.readBoolean());
             case PUSH -> new Push(in.readContext(), in.readRecords());
@@ -85,6 +105,7 @@ public final class ReplicationCodec {
                     new Pull(
                             in.readVarLong(),
                             in.readContext(),
+                            in.readBoolean(),
                             in.readBoolean() ? BitSet.valueOf(in.readBytes()) : null);
             case NEXT_PAGE -> new NextPage(in.readVarLong(), (int) in.readVarLong());
             case PAGE ->
@@ -94,8 +115,18 @@ public final class ReplicationCodec {
                             in.readContext(),
                             in.readRecords(),
                             in.readContext(),
+                            in.readContext(),
+                            in.readBoolean(),
                             in.readBoolean());
             case BUCKET_DIGESTS -> new BucketDigests(in.readContext(), readBucketHashes(in));
+            case PROBE ->
+                    new Probe(in.readActor(), in.readVarLong(), in.readVarLong(), in.readBoolean());
+            case ANNOUNCEMENT ->
+                    new Announcement(
+                            in.readActor(),
+                            in.readContext(),
+                            in.readVarLong(),
+                            in.readBoolean() ? in.readRecords() : null);
             case EXPELLED -> new Expelled(in.readActor());
             default -> throw new IllegalArgumentException("unknown message type " + type);
         };

@@ -13,6 +13,7 @@ public sealed interface ReplicationMessage {
      * @param isBootstrapped whether it has copied the replicated records or started as the first
      *     node
      * @param records the number of live records
+     * @param purgeHorizon the changes whose tombstones it may have purged
      * @param digest the digest of those records
      * @param replyRequested whether the receiver should reply with its own status
      */
@@ -21,36 +22,71 @@ public sealed interface ReplicationMessage {
             boolean isBootstrapped,
             long records,
             CausalContext context,
+            CausalContext purgeHorizon,
             long digest,
             boolean replyRequested)
             implements ReplicationMessage {
         /** Returns a copy whose context excludes the given dots. */
         Status without(CausalContext other) {
             return new Status(
-                    actor, isBootstrapped, records, context.without(other), digest, replyRequested);
+                    actor,
+                    isBootstrapped,
+                    records,
+                    context.without(other),
+                    purgeHorizon,
+                    digest,
+                    replyRequested);
         }
 
         /**
-         * Returns a status that shares the given context instance if it is equal, which is the
-         * common case.
+         * Returns the form in which a status is kept for each peer: without the purge horizon, and
+         * sharing the given context instance if it is equal, which is the common case.
          */
-        Status internContext(CausalContext other) {
-            return context.equals(other)
-                    ? new Status(actor, isBootstrapped, records, other, digest, replyRequested)
-                    : this;
+        Status compact(CausalContext other) {
+            CausalContext shared = context.equals(other) ? other : context;
+            return new Status(
+                    actor,
+                    isBootstrapped,
+                    records,
+                    shared,
+                    CausalContext.EMPTY,
+                    digest,
+                    replyRequested);
         }
     }
+
+    /**
+     * A status of constant size for idle polling. The receiver answers with a full {@link Status}
+     * if its own fingerprint or digest differs.
+     */
+    record Probe(ActorId actor, long contextFingerprint, long digest, boolean replyRequested)
+            implements ReplicationMessage {}
+
+    /**
+     * New changes of one writer, spread by gossip.
+     *
+     * @param dots the changes since the writer's previous announcement
+     * @param baseFingerprint the fingerprint of the writer's context without those dots
+     * @param items the changed records, or {@code null} if receivers have to pull them
+     */
+    record Announcement(
+            ActorId actor,
+            CausalContext dots,
+            long baseFingerprint,
+            @Nullable List<RecordTransfer> items)
+            implements ReplicationMessage {}
 
     /** Records that were just changed on the sender. */
     record Push(CausalContext context, List<RecordTransfer> items) implements ReplicationMessage {}
 
     /**
-     * Requests the records with versions that the context does not cover, or all records in the
-     * given buckets.
+     * Requests the records with versions that the context does not cover, or, to repair a digest
+     * mismatch, all records in the given buckets.
      *
      * @param id distinguishes this pull from earlier ones
+     * @param isInitial whether the sender is not bootstrapped and needs all records
      */
-    record Pull(long id, CausalContext context, @Nullable BitSet buckets)
+    record Pull(long id, CausalContext context, boolean isInitial, @Nullable BitSet buckets)
             implements ReplicationMessage {}
 
     /** Requests the next page once the previous one is durable. */
@@ -61,6 +97,9 @@ public sealed interface ReplicationMessage {
      *
      * @param context the sender's current context
      * @param coveredContext the context that the receiver covers after applying all pages
+     * @param purgeHorizon on the last page, the changes whose tombstones the sender may have purged
+     * @param isFull whether the pages contain all records, because the receiver is not bootstrapped
+     *     or has missed purged tombstones
      */
     record Page(
             long id,
@@ -68,6 +107,8 @@ public sealed interface ReplicationMessage {
             CausalContext context,
             List<RecordTransfer> items,
             CausalContext coveredContext,
+            CausalContext purgeHorizon,
+            boolean isFull,
             boolean isLast)
             implements ReplicationMessage {}
 

@@ -5,7 +5,7 @@ import java.util.Comparator;
 /**
  * Uniquely identifies one change of one record.
  *
- * @param sequence the actor's sequence number, starting at 1
+ * @param sequence the actor's sequence number, which is positive
  */
 record VersionDot(ActorId actor, long sequence) implements Comparable<VersionDot> {
     private static final Comparator<VersionDot> ORDER =

@@ -8,12 +8,13 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
 /**
@@ -31,7 +32,14 @@ final class VersionedRecordStore {
     private static final RecordKey ASSUMED_CONTEXT_KEY =
             new RecordKey(LOCAL_PREFIX + "replication.node", "assumed");
 
+    private static final RecordKey PURGE_HORIZON_KEY =
+            new RecordKey(LOCAL_PREFIX + "replication.node", "purged");
+
+    /** Limits the conflicts that wait to be logged. All of them are counted and can be listed. */
+    private static final int MAX_UNREPORTED_CONFLICTS = 20;
+
     private final WriteBatch batch;
+    private final DotAllocator allocator;
     private final HybridLogicalClock hybridClock;
     private final Function<String, ConflictPriority> rules;
     private final ReplicaCounters counters;
@@ -40,18 +48,22 @@ final class VersionedRecordStore {
     private final Set<RecordKey> tombstones = new LinkedHashSet<>();
     private final Set<RecordKey> conflicted = new LinkedHashSet<>();
     private final Set<RecordKey> changedKeys = new LinkedHashSet<>();
+    private final List<RecordConflict> unreportedConflicts = new ArrayList<>();
     private long size;
     private CausalContext context = CausalContext.EMPTY;
     private CausalContext persistedContext = CausalContext.EMPTY;
     private CausalContext assumedContext = CausalContext.EMPTY;
+    private CausalContext purgeHorizon = CausalContext.EMPTY;
     private boolean hasLostValues;
 
     VersionedRecordStore(
             WriteBatch batch,
             HybridLogicalClock hybridClock,
+            DotAllocator allocator,
             Function<String, ConflictPriority> rules,
             ReplicaCounters counters) {
         this.batch = batch;
+        this.allocator = allocator;
         this.hybridClock = hybridClock;
         this.rules = rules;
         this.counters = counters;
@@ -86,7 +98,40 @@ final class VersionedRecordStore {
             assumedContext = new ReplicaDataDecoder(packedContext).readContext();
             materializeAssumedContext();
         }
+        byte[] packedHorizon = batch.value(PURGE_HORIZON_KEY);
+        // Earlier versions did not record what they purged.
+        if (packedHorizon == null) {
+            setPurgeHorizon(context);
+        } else {
+            purgeHorizon = new ReplicaDataDecoder(packedHorizon).readContext();
+        }
         return isIntact;
+    }
+
+    /**
+     * Returns the changes whose tombstones this replica, or one it copied from, may have purged.
+     */
+    CausalContext purgeHorizon() {
+        return purgeHorizon.intersect(context);
+    }
+
+    void extendPurgeHorizon(CausalContext purged) {
+        if (!purgeHorizon.covers(purged)) {
+            setPurgeHorizon(purgeHorizon.with(purged));
+        }
+    }
+
+    private void setPurgeHorizon(CausalContext horizon) {
+        purgeHorizon = horizon;
+        batch.put(PURGE_HORIZON_KEY, new ReplicaDataEncoder().writeContext(horizon).toByteArray());
+    }
+
+    /**
+     * Returns whether a replica with the given context may have missed a purged tombstone. Only
+     * then may it conclude from the absence of a record that the record was deleted.
+     */
+    boolean isStale(CausalContext remote) {
+        return !remote.covers(purgeHorizon());
     }
 
     private void load(RecordKey recordKey, byte[] packed) {
@@ -175,11 +220,62 @@ final class VersionedRecordStore {
 
     private void writeVersion(
             ActorId self, RecordKey recordKey, RecordVersions before, long timestamp) {
-        var dot = new VersionDot(self, context.of(self).last() + 1);
-        context = context.with(dot);
-        var version = new RecordVersion(dot, timestamp, batch.value(recordKey) == null, null);
+        var version =
+                new RecordVersion(nextDot(self), timestamp, batch.value(recordKey) == null, null);
         put(recordKey, before, new RecordVersions(List.of(version), before.extraContext()));
         counters.written.increment();
+    }
+
+    private VersionDot nextDot(ActorId self) {
+        var dot = new VersionDot(self, allocator.next(context.of(self)));
+        context = context.with(dot);
+        return dot;
+    }
+
+    /**
+     * Moves the local versions with the given numbers to new ones, and removes the numbers from the
+     * context, so that the changes that peers know under them are pulled.
+     */
+    void renumber(ActorId self, LongRangeSet numbers) {
+        CausalContext dots = CausalContext.EMPTY.with(self, numbers);
+        for (RecordKey recordKey : keysMissingFrom(context.without(dots))) {
+            RecordVersions before = batch.entry(recordKey);
+            var versions = new ArrayList<>(before.versions());
+            versions.replaceAll(v -> dots.covers(v.dot()) ? v.withDot(nextDot(self)) : v);
+            put(recordKey, before, new RecordVersions(versions, before.extraContext()));
+            changedKeys.add(recordKey);
+            counters.repaired.increment();
+        }
+        context = context.without(dots);
+    }
+
+    /**
+     * Repairs a record for which the sender holds a version that this replica has supposedly seen,
+     * although no known change supersedes it. The versions of both sides are treated as concurrent,
+     * and the result is written as a local change.
+     */
+    void repair(ActorId self, RecordTransfer item, CausalContext senderContext) {
+        RecordKey recordKey = item.recordKey();
+        RecordVersions local = batch.entry(recordKey);
+        RecordVersions remote = item.entry();
+        RecordTransfer own = exportRecord(recordKey);
+        if (own == null
+                || (local.isDeleted() && remote.isDeleted())
+                || !senderContext.covers(dots(recordKey))
+                || !remote.versions().stream().allMatch(v -> context.covers(v.dot()))
+                || remote.versions().stream().allMatch(local::contains)) {
+            return; // consistent, or a regular merge on one of the two nodes is still pending
+        }
+        var candidates = new ArrayList<>(own.entry().versions());
+        candidates.addAll(remote.versions());
+        byte[] value = mergeValues(recordKey, candidates);
+        if (!Arrays.equals(batch.value(recordKey), value)) {
+            batch.put(recordKey, value);
+        }
+        long timestamp = Collections.max(candidates, RecordVersion.BY_TIMESTAMP).timestamp();
+        writeVersion(self, recordKey, local, timestamp);
+        changedKeys.add(recordKey);
+        counters.repaired.increment();
     }
 
     /** Gives the current values of the records new versions that supersede all known ones. */
@@ -281,8 +377,52 @@ final class VersionedRecordStore {
             CausalContext seen =
                     local.extraContext().with(remote.extraContext()).with(senderContext);
             resolve(recordKey, local, merged, seen.without(assumedContext).without(context));
+            if (merged.size() > 1) {
+                conflictOf(recordKey).ifPresent(this::report);
+            }
         }
         return changed;
+    }
+
+    private void report(RecordConflict conflict) {
+        counters.conflicts.increment();
+        if (unreportedConflicts.size() < MAX_UNREPORTED_CONFLICTS) {
+            unreportedConflicts.add(conflict);
+        }
+    }
+
+    /** Returns and clears the first conflicts that merges have found since the previous call. */
+    List<RecordConflict> drainNewConflicts() {
+        List<RecordConflict> drained = List.copyOf(unreportedConflicts);
+        unreportedConflicts.clear();
+        return drained;
+    }
+
+    List<RecordConflict> conflicts(int limit) {
+        return conflicted.stream().flatMap(key -> conflictOf(key).stream()).limit(limit).toList();
+    }
+
+    /** Describes the concurrent versions of a record, unless they all have the same value. */
+    private Optional<RecordConflict> conflictOf(RecordKey recordKey) {
+        byte[] visibleValue = batch.value(recordKey);
+        List<RecordVersion> versions =
+                attachValues(batch.entry(recordKey).versions(), visibleValue).stream()
+                        .filter(version -> !version.isCleanup())
+                        .toList();
+        if (versions.stream().allMatch(v -> Arrays.equals(v.value(), visibleValue))
+                || recordKey.map().equals(ReplicaMembership.MAP)) {
+            return Optional.empty();
+        }
+        var described = new ArrayList<RecordConflict.Version>();
+        for (RecordVersion version : versions) {
+            described.add(
+                    new RecordConflict.Version(
+                            version.dot().actor().node(),
+                            HybridLogicalClock.toInstant(version.timestamp()),
+                            version.isTombstone(),
+                            Arrays.equals(version.value(), visibleValue)));
+        }
+        return Optional.of(new RecordConflict(recordKey.map(), recordKey.key(), described));
     }
 
     private void observe(RecordVersion version) {
@@ -442,13 +582,14 @@ final class VersionedRecordStore {
     /**
      * Purges the tombstones that all members have seen.
      *
-     * @param isMember tests whether an actor can still deliver unseen changes
+     * @param seenByAll the changes that all members had seen at a time when they had none that this
+     *     replica lacks
      */
-    void purgeTombstones(Predicate<CausalContext> isSeenByAll, Predicate<ActorId> isMember) {
+    void purgeTombstones(CausalContext seenByAll) {
         for (RecordKey recordKey : List.copyOf(tombstones)) {
             RecordVersions entry = batch.entry(recordKey);
-            if (entry.extraContext().without(context).actors().stream().noneMatch(isMember)
-                    && isSeenByAll.test(dots(recordKey))) {
+            if (seenByAll.covers(dots(recordKey))) {
+                extendPurgeHorizon(seenByAll);
                 put(recordKey, entry, RecordVersions.EMPTY);
                 tombstones.remove(recordKey);
             }

@@ -14,6 +14,7 @@ import net.jqwik.api.Provide;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -38,6 +39,7 @@ class MergeLawsTest {
                     new VersionedRecordStore(
                             new WriteBatch(storage),
                             new HybridLogicalClock(() -> 1),
+                            new DotAllocator(() -> 1, new Random(1)),
                             ruleMap -> (map, key, value) -> value == null ? 1 : 0,
                             new ReplicaCounters());
             store.load(storage);

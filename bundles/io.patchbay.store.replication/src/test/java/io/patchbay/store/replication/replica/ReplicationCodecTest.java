@@ -30,13 +30,26 @@ class ReplicationCodecTest {
                             CONTEXT));
     private static final List<ReplicationMessage> MESSAGES =
             List.of(
-                    new ReplicationMessage.Status(ACTOR, true, 12, CONTEXT, -5, true),
+                    new ReplicationMessage.Status(ACTOR, true, 12, CONTEXT, CONTEXT, -5, true),
                     new ReplicationMessage.Push(CONTEXT, List.of(RECORD, RECORD)),
-                    new ReplicationMessage.Pull(3, CONTEXT, null),
-                    new ReplicationMessage.Pull(3, CausalContext.EMPTY, PendingPull.allBuckets()),
+                    new ReplicationMessage.Pull(3, CONTEXT, true, null),
+                    new ReplicationMessage.Pull(
+                            3, CausalContext.EMPTY, false, PendingPull.allBuckets()),
                     new ReplicationMessage.NextPage(3, 1),
-                    new ReplicationMessage.Page(3, 1, CONTEXT, List.of(RECORD), CONTEXT, false),
-                    new ReplicationMessage.Page(3, 2, CONTEXT, List.of(), CONTEXT, true),
+                    new ReplicationMessage.Page(
+                            3,
+                            1,
+                            CONTEXT,
+                            List.of(RECORD),
+                            CONTEXT,
+                            CausalContext.EMPTY,
+                            true,
+                            false),
+                    new ReplicationMessage.Page(
+                            3, 2, CONTEXT, List.of(), CONTEXT, CONTEXT, false, true),
+                    new ReplicationMessage.Probe(ACTOR, -7, -5, true),
+                    new ReplicationMessage.Announcement(ACTOR, CONTEXT, -7, null),
+                    new ReplicationMessage.Announcement(ACTOR, CONTEXT, -7, List.of(RECORD)),
                     new ReplicationMessage.BucketDigests(
                             CONTEXT, new ReplicaDigest().bucketHashes()),
                     new ReplicationMessage.Expelled(ACTOR));
@@ -79,14 +92,20 @@ class ReplicationCodecTest {
                         + "026e314d08050001026e3205010300";
 
         assertEncoding(
-                new ReplicationMessage.Status(ACTOR, true, 12, context, -5, true),
-                "01026e314d010c" + contextHex + "fbffffffffffffffff0101");
+                new ReplicationMessage.Status(
+                        ACTOR, true, 12, context, CausalContext.EMPTY, -5, true),
+                "01026e314d010c" + contextHex + "00fbffffffffffffffff0101");
         assertEncoding(new ReplicationMessage.Push(context, items), "02" + contextHex + recordsHex);
-        assertEncoding(new ReplicationMessage.Pull(3, context, null), "0303" + contextHex + "00");
+        assertEncoding(
+                new ReplicationMessage.Pull(3, context, true, null), "0303" + contextHex + "0100");
+        assertEncoding(new ReplicationMessage.Probe(ACTOR, 6, 5, true), "08026e314d060501");
+        assertEncoding(
+                new ReplicationMessage.Announcement(ACTOR, context, 6, items),
+                "09026e314d" + contextHex + "0601" + recordsHex);
         assertEncoding(new ReplicationMessage.NextPage(3, 1), "040301");
         assertEncoding(
-                new ReplicationMessage.Page(3, 1, context, items, context, true),
-                "050301" + contextHex + recordsHex + contextHex + "01");
+                new ReplicationMessage.Page(3, 1, context, items, context, context, false, true),
+                "050301" + contextHex + recordsHex + contextHex + contextHex + "0001");
         assertEncoding(new ReplicationMessage.Expelled(ACTOR), "07026e314d");
     }
 

@@ -16,10 +16,12 @@ import java.util.function.BiConsumer;
 final class SimulatedStorage implements ReplicaStorage {
     private final Map<String, TreeMap<String, byte[]>> maps = new TreeMap<>();
     private final Set<RecordKey> corruptKeys = new HashSet<>();
+    String incarnation = "first";
     private boolean hidesMembers;
 
     SimulatedStorage copy() {
         var copy = new SimulatedStorage();
+        copy.incarnation = incarnation;
         maps.forEach((name, map) -> copy.maps.put(name, new TreeMap<>(map)));
         return copy;
     }

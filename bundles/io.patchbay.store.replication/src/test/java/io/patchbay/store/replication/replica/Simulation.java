@@ -18,6 +18,7 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -46,8 +47,8 @@ final class Simulation {
         NO_MERGE_RULES,
         /** Tombstones are purged before all members have seen them. */
         EARLY_PURGE,
-        /** A storage is rolled back without a new incarnation. */
-        UNDETECTED_ROLLBACK,
+        /** A storage is rolled back, and the node repeats its clock and random numbers. */
+        REUSED_DOTS,
         /** Messages are sent before their changes are durable. */
         SEND_BEFORE_COMMIT
     }
@@ -68,6 +69,7 @@ final class Simulation {
     private final HistoryOracle history = new HistoryOracle(PRIORITIES);
     private final int keys;
     private final int pageBytes;
+    private final int directPeers;
     private boolean faultsEnabled = true;
     private long now = 1_000_000_000_000L;
     private long sequence;
@@ -76,6 +78,7 @@ final class Simulation {
     Simulation(long seed, int size, Fault fault) {
         this.random = new Random(seed);
         this.fault = fault;
+        this.directPeers = random.nextInt(5);
         this.keys = 1 + random.nextInt(6);
         this.pageBytes = 1 + random.nextInt(1500) * (1 + size / 10);
         this.nodes = IntStream.range(0, size).mapToObj(Node::new).toList();
@@ -93,7 +96,6 @@ final class Simulation {
 
         private final Queue<Consumer<Replica>> pendingActions = new ArrayDeque<>();
         private @Nullable Replica replica;
-        private String incarnation = "first";
         private boolean isWriting;
 
         /**
@@ -118,15 +120,16 @@ final class Simulation {
             var environment =
                     new Replica.Context(
                             name,
-                            incarnation,
+                            storage.incarnation,
                             storage,
-                            () -> now + skew,
-                            new Random(random.nextLong()),
+                            fault == Fault.REUSED_DOTS ? () -> 1 : () -> now + skew,
+                            new Random(fault == Fault.REUSED_DOTS ? index : random.nextLong()),
                             fault == Fault.NO_MERGE_RULES && name.equals("n0")
                                     ? (map, key, value) -> 0
                                     : PRIORITIES,
                             pageBytes,
-                            new ReplicaCounters());
+                            new ReplicaCounters(),
+                            new DisseminationSettings(directPeers, true));
             generation++;
             replica = new Replica(environment, false);
             applyEffects(List.of());
@@ -230,13 +233,13 @@ final class Simulation {
             }
             ReplicaEffects effects = replica.drainEffects();
             if (effects.changes().isEmpty()) {
-                effects.messages().forEach(this::send);
+                send(effects);
                 return;
             }
             isWriting = true;
             int startedGeneration = generation;
             if (fault == Fault.SEND_BEFORE_COMMIT) {
-                effects.messages().forEach(this::send);
+                send(effects);
             }
             schedule(
                     1 + random.nextInt(faultsEnabled && random.nextInt(10) == 0 ? 2000 : 20),
@@ -252,7 +255,7 @@ final class Simulation {
             written.forEach(this::acknowledge);
             isWriting = false;
             if (fault != Fault.SEND_BEFORE_COMMIT) {
-                effects.messages().forEach(this::send);
+                send(effects);
             }
             processPending(generation);
         }
@@ -288,6 +291,29 @@ final class Simulation {
 
         private String name() {
             return name;
+        }
+
+        private void send(ReplicaEffects effects) {
+            effects.messages().forEach(this::send);
+            effects.announcement().ifPresent(this::gossip);
+        }
+
+        /** Delivers an announcement to peers and their peers, with loss, duplicates and delays. */
+        private void gossip(ReplicationMessage.Announcement announcement) {
+            var receivers = new TreeSet<>(reachable.keySet());
+            reachable.keySet().stream()
+                    .limit(3)
+                    .forEach(peer -> receivers.addAll(nodes.get(peer).reachable.keySet()));
+            receivers.remove(index);
+            for (int receiver : receivers) {
+                for (int copies = faultsEnabled ? random.nextInt(3) : 1; copies > 0; copies--) {
+                    schedule(
+                            1 + random.nextInt(faultsEnabled ? 2000 : 1),
+                            () ->
+                                    nodes.get(receiver)
+                                            .submit(it -> it.onAnnouncement(announcement)));
+                }
+            }
         }
 
         private void send(ReplicaEffects.OutboundMessage outbound) {
@@ -436,9 +462,11 @@ final class Simulation {
             case 9 -> expel(node, randomNode());
             default -> {
                 if (nodes.stream().anyMatch(other -> other != node && other.hasRecords())) {
-                    replaceStorage(
-                            node,
-                            random.nextBoolean() ? node.backup.copy() : new SimulatedStorage());
+                    switch (random.nextInt(3)) {
+                        case 0 -> replaceStorage(node, new SimulatedStorage());
+                        case 1 -> replaceStorage(node, node.backup.copy());
+                        default -> rollBack(node, node.backup.copy());
+                    }
                 }
             }
         }
@@ -460,15 +488,20 @@ final class Simulation {
     }
 
     private void replaceStorage(Node node, SimulatedStorage replacement) {
+        replacement.incarnation = "other" + sequence++;
+        rollBack(node, replacement);
+    }
+
+    /** Restores a volume snapshot, which the node cannot detect. It may stay partitioned. */
+    private void rollBack(Node node, SimulatedStorage replacement) {
         node.stop();
         node.storage = replacement;
         node.isExpelled = false;
-        if (fault != Fault.UNDETECTED_ROLLBACK) {
-            node.incarnation = "other" + sequence;
-        }
         history.onStorageLost(nodes.stream().map(other -> other.storage).toList());
         node.start();
-        connectAll();
+        if (!faultsEnabled || random.nextBoolean()) {
+            connectAll();
+        }
     }
 
     private void heal() {

@@ -1,0 +1,88 @@
+package io.patchbay.store.replication;
+
+import io.patchbay.api.cluster.Gossip;
+import io.patchbay.api.listener.ListenerRegistration;
+import io.patchbay.store.replication.replica.ReplicationCodec;
+import io.patchbay.store.replication.replica.ReplicationMessage.Announcement;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+
+/**
+ * Exchanges announcements through the cluster's gossip. Gossip cannot be paused, so announcements
+ * are dropped while too many are unprocessed; a later one or anti-entropy causes a pull.
+ * Thread-safe.
+ */
+final class ReplicationGossip {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicationGossip.class);
+    private static final String TOPIC = "replica";
+    private static final long MESSAGE_OVERHEAD_BYTES = 512;
+
+    private final AtomicReference<Gossip> gossip = new AtomicReference<>(Gossip.STANDALONE);
+    private final AtomicLong inboundBytes = new AtomicLong();
+    private final LongAdder dropped = new LongAdder();
+    private final LongAdder malformed = new LongAdder();
+
+    /** Uses the given gossip until the registration is closed. */
+    ListenerRegistration bind(Gossip added, Supplier<Optional<Replicator>> replicator) {
+        gossip.set(added);
+        ListenerRegistration subscription =
+                added.subscribe(
+                        TOPIC,
+                        payload ->
+                                replicator.get().ifPresent(running -> receive(payload, running)));
+        return () -> {
+            subscription.close();
+            gossip.compareAndSet(added, Gossip.STANDALONE);
+        };
+    }
+
+    /** Returns whether the announcement was accepted. */
+    boolean spread(Announcement announcement) {
+        return Objects.requireNonNull(gossip.get())
+                .spread(TOPIC, ReplicationCodec.encode(announcement));
+    }
+
+    private void receive(byte[] payload, Replicator replicator) {
+        Announcement announcement;
+        try {
+            announcement = decode(payload);
+            replicator.validate(announcement);
+        } catch (IllegalArgumentException e) {
+            malformed.increment();
+            LOG.warn("Invalid replication gossip: {}; ignoring it", e.getMessage());
+            return;
+        }
+        long bytes = payload.length + MESSAGE_OVERHEAD_BYTES;
+        if (inboundBytes.addAndGet(bytes) > ReplicationLimits.GOSSIP_BYTES) {
+            inboundBytes.addAndGet(-bytes);
+            dropped.increment();
+            return;
+        }
+        replicator.submitMessage(
+                replica -> replica.onAnnouncement(announcement),
+                () -> inboundBytes.addAndGet(-bytes));
+    }
+
+    private static Announcement decode(byte[] payload) {
+        if (ReplicationCodec.decode(payload, 0, payload.length) instanceof Announcement decoded) {
+            return decoded;
+        }
+        throw new IllegalArgumentException("the message is not an announcement");
+    }
+
+    long dropped() {
+        return dropped.sum();
+    }
+
+    long malformed() {
+        return malformed.sum();
+    }
+}
