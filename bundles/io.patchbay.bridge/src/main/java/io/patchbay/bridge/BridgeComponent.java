@@ -1,6 +1,7 @@
 package io.patchbay.bridge;
 
 import io.patchbay.api.bridge.BridgeConnector;
+import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.cluster.Cluster;
 import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.cluster.Node;
@@ -367,6 +368,7 @@ public final class BridgeComponent
             if (store != null) {
                 specs.compareFiles();
             }
+            bridges.retryFailedStarts();
             replicator.tick();
             stateEvents.publishChanges(bridges, events);
             for (RunningMapping mapping : bridges.mappings()) {

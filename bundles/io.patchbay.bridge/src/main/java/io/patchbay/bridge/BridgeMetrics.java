@@ -32,6 +32,18 @@ final class BridgeMetrics {
                 "Events and records received by the mapping",
                 stats.received.sum());
         sink.counter(
+                "recovered_total",
+                "Events found in the queue on disk when it was opened",
+                stats.recovered.sum());
+        sink.counter(
+                "returned_total",
+                "Events and records left on disk, with the broker or to another node",
+                stats.returned.sum());
+        sink.counter(
+                "corrupt_bytes_total",
+                "Damaged bytes skipped in the queue files",
+                mapping.corruptBytes());
+        sink.counter(
                 "delivered_total",
                 "Events and records accepted by the destination",
                 stats.delivered.sum());

@@ -4,20 +4,24 @@ import static io.patchbay.api.management.ManagementProcedure.onMaster;
 import static io.patchbay.bridge.config.BridgeSpecRepository.PAUSED;
 
 import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.store.Store;
 import io.patchbay.bridge.config.BridgeSpecRepository;
 import io.patchbay.bridge.convert.ConversionException;
+import io.patchbay.bridge.inbound.InboundMapping;
 import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.support.secret.SecretReferences;
 import io.patchbay.support.spec.SpecRepository;
 import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.WampError;
 
 import java.io.IOException;
 import java.util.Collection;
@@ -37,6 +41,7 @@ final class BridgeProcedures {
     private static final String NAME = "name";
     private static final String LINK = "link";
     private static final String MAPPING = "mapping";
+    private static final String POSITION = "position";
     private static final String ERROR = "error";
     private static final int MAX_PAGE_SIZE = 10_000;
 
@@ -90,6 +95,8 @@ final class BridgeProcedures {
                 onMaster("bridge.list", this::list),
                 onMaster("bridge.pause", call -> pause(call, true), NAME),
                 onMaster("bridge.resume", call -> pause(call, false), NAME),
+                onMaster("bridge.restart", this::restart, NAME),
+                onMaster("bridge.offsets.reset", onWorker(this::resetOffsets), NAME, POSITION),
                 onMaster("bridge.status", this::status).withOptionalArgs(NAME),
                 onMaster("bridge.check", this::check, MAPPING).withOptionalArgs("sample"),
                 onMaster("bridge.dead_letter.list", this::listDeadLetters, NAME),
@@ -173,6 +180,34 @@ final class BridgeProcedures {
     private CompletionStage<Payload> pause(ManagementCall call, boolean isPaused) {
         String name = call.stringArg(NAME);
         return apply(control.specs().pause(control.store(), name, isPaused), Payload.EMPTY);
+    }
+
+    private CompletionStage<Payload> restart(ManagementCall call) {
+        String name = requireMappingSpec(call).name();
+        return CompletableFuture.runAsync(() -> control.bridges().restart(name), worker)
+                .thenApply(ignored -> Payload.EMPTY);
+    }
+
+    private CompletionStage<Payload> resetOffsets(ManagementCall call) {
+        if (!(runningMapping(call) instanceof InboundMapping mapping)) {
+            throw ManagementError.exception(
+                    ManagementError.INVALID_VALUE, "only an inbound mapping has offsets", NAME);
+        }
+        if (!mapping.spec().isPaused()) {
+            throw ManagementError.exception(
+                    ManagementError.INVALID_VALUE,
+                    "pause the mapping before resetting its offsets",
+                    NAME);
+        }
+        ConfigReader position = ConfigReader.of(POSITION, call.dictArg(POSITION));
+        try {
+            return result(mapping.resetOffsets(position));
+        } catch (ConfigException | UnsupportedOperationException e) {
+            throw ManagementError.exception(
+                    ManagementError.INVALID_VALUE, String.valueOf(e.getMessage()), POSITION);
+        } catch (Exception e) {
+            throw ManagementError.exception(WampError.UNAVAILABLE, ErrorMessages.describe(e));
+        }
     }
 
     private CompletionStage<Payload> remove(

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executors;
@@ -56,6 +57,8 @@ final class LinkAndMappingManager implements AutoCloseable {
     /** Keeps the stop of the bundle well below the timeout of a deployment. */
     private static final long CLOSE_TIMEOUT_MILLIS = 2500;
 
+    private static final long RETRY_START_NANOS = 10_000_000_000L;
+
     private final BridgeContext context;
     private final UnaryOperator<Map<String, Object>> secretResolver;
     private final Supplier<Duration> connectorTimeout;
@@ -71,6 +74,12 @@ final class LinkAndMappingManager implements AutoCloseable {
      * Taps of outbound mappings that failed to start. They reject events until the next attempt.
      */
     private final List<MappingSubscription> rejecting = new ArrayList<>();
+
+    private Collection<LinkSpec> appliedLinks = List.of();
+    private Collection<MappingSpec> appliedMappings = List.of();
+
+    /** When to retry the mappings that failed to start, or {@code null} if there are none. */
+    private volatile @Nullable Long retryStartNanos;
 
     private volatile boolean isStopping;
 
@@ -113,17 +122,45 @@ final class LinkAndMappingManager implements AutoCloseable {
     }
 
     /** Starts, updates and stops links and mappings to match the given specifications. */
-    synchronized void apply(Collection<LinkSpec> linkSpecs, Collection<MappingSpec> mappingSpecs) {
+    void apply(Collection<LinkSpec> linkSpecs, Collection<MappingSpec> mappingSpecs) {
+        apply(linkSpecs, mappingSpecs, Set.of());
+    }
+
+    /** Restarts a mapping with a new sink or new sources. It keeps its queue and counters. */
+    synchronized void restart(String name) {
+        apply(appliedLinks, appliedMappings, Set.of(name));
+    }
+
+    /** Tries again to start the mappings that failed to start, if that is due. */
+    void retryFailedStarts() {
+        Long due = retryStartNanos;
+        if (due != null && System.nanoTime() - due >= 0) {
+            synchronized (this) {
+                apply(appliedLinks, appliedMappings);
+            }
+        }
+    }
+
+    private synchronized void apply(
+            Collection<LinkSpec> linkSpecs,
+            Collection<MappingSpec> mappingSpecs,
+            Set<String> restarted) {
         if (isStopping) {
             return;
         }
+        appliedLinks = List.copyOf(linkSpecs);
+        appliedMappings = List.copyOf(mappingSpecs);
+        retryStartNanos = null;
         var byName = new HashMap<String, MappingSpec>();
         mappingSpecs.forEach(spec -> byName.put(spec.name(), spec));
         var specs = new HashMap<String, LinkSpec>();
         linkSpecs.forEach(spec -> specs.put(spec.name(), spec));
         List<RunningMapping> obsolete =
                 mappings.values().stream()
-                        .filter(mapping -> isObsolete(mapping, byName, specs))
+                        .filter(
+                                mapping ->
+                                        restarted.contains(mapping.spec().name())
+                                                || isObsolete(mapping, byName, specs))
                         .toList();
 
         stopChangedSources(obsolete, byName);
@@ -271,7 +308,8 @@ final class LinkAndMappingManager implements AutoCloseable {
             }
             started.start();
         } catch (IOException | RuntimeException e) {
-            LOG.error("Failed to start mapping {}", spec.name(), e);
+            LOG.error("Failed to start mapping {}; retrying in 10 seconds", spec.name(), e);
+            retryStartNanos = System.nanoTime() + RETRY_START_NANOS;
             mappings.remove(spec.name());
             if (subscription != null) {
                 rejecting.add(subscription);

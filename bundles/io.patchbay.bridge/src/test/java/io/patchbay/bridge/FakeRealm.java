@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.BooleanSupplier;
 
 /**
  * A fake router with one realm that supports publish taps and records the bridge's publications.
@@ -38,7 +39,9 @@ public final class FakeRealm implements LocalSessions, EventTaps {
 
     volatile Runnable afterTapClosed = () -> {};
 
-    public record Publication(Payload payload, CompletableFuture<Long> result) {}
+    /** A publication or call. A test checks the condition when it routes the request. */
+    public record Publication(
+            Payload payload, BooleanSupplier condition, CompletableFuture<Long> result) {}
 
     private record InstalledTap(String topic, boolean isPrefix, EventTaps.TapHandler handler) {
         boolean matches(String published) {
@@ -72,7 +75,12 @@ public final class FakeRealm implements LocalSessions, EventTaps {
                                 (session, method, arguments) ->
                                         switch (method.getName()) {
                                             case "close" -> null;
-                                            case "publish" -> publish((Payload) arguments[2]);
+                                            case "publish", "call" ->
+                                                    publish((Payload) arguments[2]);
+                                            case "publishIf" ->
+                                                    publishIf(
+                                                            (BooleanSupplier) arguments[0],
+                                                            (Payload) arguments[3]);
                                             default -> throw new UnsupportedOperationException();
                                         }));
     }
@@ -106,7 +114,11 @@ public final class FakeRealm implements LocalSessions, EventTaps {
     public void markAttached(Identity owner) {}
 
     private CompletionStage<Long> publish(Payload payload) {
-        var publication = new Publication(payload, new CompletableFuture<>());
+        return publishIf(() -> true, payload);
+    }
+
+    private CompletionStage<Long> publishIf(BooleanSupplier condition, Payload payload) {
+        var publication = new Publication(payload, condition, new CompletableFuture<>());
         publications.add(publication);
         return publication.result();
     }

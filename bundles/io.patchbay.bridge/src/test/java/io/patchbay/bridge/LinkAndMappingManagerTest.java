@@ -7,8 +7,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.patchbay.api.bridge.BridgeConnector;
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.bridge.RecordHandler;
 import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.bridge.Sink;
+import io.patchbay.api.bridge.Source;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.convert.LoopDetector;
 import io.patchbay.bridge.failover.QueueReplicator;
@@ -48,6 +50,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -95,7 +98,13 @@ class LinkAndMappingManagerTest {
 
     @AfterEach
     void close() {
+        List<RunningMapping> mappings = List.copyOf(bridges.mappings());
+        mappings.forEach(
+                mapping ->
+                        BridgeInvariant.assertCountersAddUp(
+                                mapping.stats, () -> mapping.queueDepth().size()));
         bridges.close();
+        mappings.forEach(mapping -> BridgeInvariant.assertCountersAddUp(mapping.stats, () -> 0));
         endOfTest.complete(null);
         diskLoop.stopAndAwait();
     }
@@ -439,5 +448,81 @@ class LinkAndMappingManagerTest {
 
         assertThat(mapping.currentError()).startsWith("waiting");
         assertThat(mapping.stats.lastError()).isNull();
+    }
+
+    @Test
+    void restartReplacesSinkAndKeepsQueuedEvents() throws Exception {
+        apply(ordersMapping("exact", TOPIC, ""));
+        sendResult = CompletableFuture.completedFuture(SendResult.retry("stuck"));
+        realm.publish(TOPIC, 1).join();
+        assertThat(awaitRecords(1)).containsExactly("1");
+        onSinkClose = () -> sendResult = CompletableFuture.completedFuture(SendResult.ACCEPTED);
+
+        bridges.restart("orders");
+
+        await(() -> bridges.mapping("orders").orElseThrow().stats.delivered.sum() == 1);
+    }
+
+    @Test
+    void reopensSourceWhoseThreadHasDied() throws Exception {
+        var opened = new AtomicInteger();
+        var closed = new AtomicInteger();
+        Source source =
+                new Source() {
+                    @Override
+                    public void pause() {}
+
+                    @Override
+                    public void resume() {}
+
+                    @Override
+                    public boolean hasFailed() {
+                        return opened.get() == 1;
+                    }
+
+                    @Override
+                    public Optional<String> currentError() {
+                        return hasFailed() ? Optional.of("the thread has died") : Optional.empty();
+                    }
+
+                    @Override
+                    public void close() {
+                        closed.incrementAndGet();
+                    }
+                };
+        BridgeConnector connector =
+                (name, settings) ->
+                        new BrokerConnection() {
+                            @Override
+                            public Source source(
+                                    String mapping,
+                                    int shard,
+                                    ConfigReader options,
+                                    RecordHandler handler) {
+                                opened.incrementAndGet();
+                                return source;
+                            }
+
+                            @Override
+                            public void close() {}
+                        };
+        bridges.addConnector("list", connector, Map.of("service.ranking", 1));
+
+        apply(
+                MappingSpec.read(
+                        Map.of(
+                                "name",
+                                "in",
+                                "bridge",
+                                "list",
+                                "from",
+                                Map.of("encoding", "string"),
+                                "action",
+                                Map.of("type", "wamp_publish", "realm", FakeRealm.NAME))));
+
+        RunningMapping mapping = bridges.mapping("in").orElseThrow();
+        await(() -> opened.get() == 2 && mapping.state().equals("running"));
+        assertThat(closed).hasValue(1);
+        assertThat(mapping.stats.lastError().cause()).isEqualTo("the thread has died");
     }
 }

@@ -6,6 +6,7 @@ import io.patchbay.wamp.Uri;
 
 import org.osgi.annotation.versioning.ConsumerType;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -45,6 +46,21 @@ public interface BrokerConnection extends AutoCloseable {
     default Source source(String mapping, int shard, ConfigReader options, RecordHandler handler)
             throws Exception {
         throw new UnsupportedOperationException("this connector does not support inbound mappings");
+    }
+
+    /**
+     * Moves the position at which an inbound mapping continues. Called only while the mapping is
+     * paused; its sources may still be closing. May block for several seconds.
+     *
+     * @param mapping the mapping name, as passed to {@link #source}
+     * @param options the {@code from} object of the mapping
+     * @param position the new position, in a format that the connector defines
+     * @return a description of each position that was set, for display to operators
+     * @throws ConfigException if the position is invalid
+     */
+    default List<Map<String, Object>> resetOffsets(
+            String mapping, ConfigReader options, ConfigReader position) throws Exception {
+        throw new UnsupportedOperationException("this connector cannot reset offsets");
     }
 
     /**

@@ -18,8 +18,18 @@ public interface RecordHandler {
     CompletionStage<Void> accept(BridgeRecord record);
 
     /**
-     * Sends an unreadable record, which has no payload, to the dead-letter queue with the given
-     * cause. The stage has the same meaning as for {@link #accept}.
+     * Sends a record that the source cannot process to the dead-letter queue with the given cause.
+     * If its payload is {@code null}, the content counts as lost and the dead letter cannot be
+     * replayed. Do not call this for a local failure, such as a missing codec; report that through
+     * {@link Source#currentError} and retry. The stage has the same meaning as for {@link #accept}.
      */
     CompletionStage<Void> deadLetter(BridgeRecord record, String cause);
+
+    /**
+     * Returns whether the handler's buffer is full. This becomes true before {@link Source#pause}
+     * is called, so a source that can produce records quickly checks it before each fetch.
+     */
+    default boolean isFull() {
+        return false;
+    }
 }

@@ -42,6 +42,13 @@ public interface Sink extends AutoCloseable {
     }
 
     /**
+     * Declares that the mapping sends all records to one topic. If that topic is missing or not
+     * permitted, the records are not at fault, and the sink should request a retry instead of
+     * rejecting them. Called at most once, before the first record; must not block.
+     */
+    default void useFixedTopic() {}
+
+    /**
      * Releases all resources. The bridge first waits a few seconds for outstanding results, and
      * ignores any that arrive later.
      */

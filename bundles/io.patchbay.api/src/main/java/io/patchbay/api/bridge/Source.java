@@ -37,6 +37,15 @@ public interface Source extends AutoCloseable {
     }
 
     /**
+     * Returns whether this source has stopped permanently, for example because a thread of its
+     * client has died. The bridge then reports {@link #currentError}, closes the source and opens a
+     * new one. Called from any thread; must not block.
+     */
+    default boolean hasFailed() {
+        return false;
+    }
+
+    /**
      * Stops consuming. When this method returns, the handler is no longer called, and all records
      * that it has accepted have been acknowledged to the broker. Must return within a few seconds.
      */

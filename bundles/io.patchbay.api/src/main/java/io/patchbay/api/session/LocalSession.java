@@ -8,7 +8,10 @@ import org.osgi.annotation.versioning.ConsumerType;
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 
 /**
  * An in-process client session, which is authorized, routed and counted like any other session.
@@ -35,6 +38,21 @@ public interface LocalSession extends Session, AutoCloseable {
      * event.
      */
     CompletionStage<Long> publish(Uri topic, Dict options, Payload payload);
+
+    /**
+     * Like {@link #publish}, but first evaluates a condition on the session's thread, after all
+     * earlier requests have been routed or refused. A publisher that does not wait for each
+     * acknowledgement can thus keep an event from overtaking one that was refused.
+     *
+     * @param condition must not block; if it is false, nothing is published and the stage fails
+     *     with {@link CancellationException}
+     */
+    default CompletionStage<Long> publishIf(
+            BooleanSupplier condition, Uri topic, Dict options, Payload payload) {
+        return condition.getAsBoolean()
+                ? publish(topic, options, payload)
+                : CompletableFuture.failedStage(new CancellationException());
+    }
 
     /** Subscribes to a topic. The stage yields the handle for unsubscribing. */
     CompletionStage<Handle> subscribe(Uri topic, Dict options, EventHandler handler);

@@ -4,27 +4,44 @@ import io.patchbay.api.config.ConfigReader;
 
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.jspecify.annotations.Nullable;
 
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 
 /**
  * The Kafka consumer settings of an inbound mapping.
  *
  * @param name the mapping name
+ * @param pattern selects the topics if {@code topics} is empty
+ * @param beginMillis the time from which partitions without a committed offset are consumed, or
+ *     {@code null} to use {@code auto.offset.reset}
  * @param skipCorruptRecords whether a corrupt record is dead-lettered instead of blocking its
  *     partition
  * @param config the Kafka consumer configuration
  */
 record ConsumerSettings(
-        String name, List<String> topics, boolean skipCorruptRecords, Map<String, Object> config) {
+        String name,
+        List<String> topics,
+        @Nullable Pattern pattern,
+        @Nullable Long beginMillis,
+        boolean skipCorruptRecords,
+        Map<String, Object> config) {
     private static final String TOPICS = "topics";
 
-    /** Also bounds the number of records that the handler receives after it requests a pause. */
-    private static final int MAX_POLL_RECORDS = 500;
+    private static final String PATTERN = "topic_pattern";
+
+    /** How soon a pattern finds a new topic. */
+    private static final int PATTERN_REFRESH_MS = 5000;
 
     /** Time without a heartbeat after which the group reassigns this consumer's partitions. */
     private static final int SESSION_TIMEOUT_MS = 10_000;
@@ -32,25 +49,84 @@ record ConsumerSettings(
     static ConsumerSettings of(
             String mapping, int shard, ConfigReader options, Map<String, Object> clientConfig) {
         List<String> topics = options.getStringList(TOPICS);
-        if (topics.isEmpty()) {
-            throw options.invalid(TOPICS, "one or more topics");
+        Pattern pattern = readPattern(options);
+        if (topics.isEmpty() == (pattern == null)) {
+            throw options.invalid(TOPICS, "either one or more topics, or a topic_pattern");
         }
         var config = new HashMap<String, Object>();
-        config.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, MAX_POLL_RECORDS);
+        config.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, ClientMemory.pollRecords());
+        config.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, ClientMemory.fetchBytes());
+        config.put(
+                ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG,
+                ConsumerConfig.DEFAULT_MAX_PARTITION_FETCH_BYTES);
+        if (pattern != null) {
+            config.put(ConsumerConfig.METADATA_MAX_AGE_CONFIG, PATTERN_REFRESH_MS);
+        }
         config.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
         config.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, SESSION_TIMEOUT_MS);
         config.putAll(clientConfig);
         String clientId = clientConfig.get("client.id") + "-" + mapping + "-" + shard;
         String group = options.getString("group", "patchbay-" + mapping);
-        String begin = options.getChoice("begin", "earliest", "latest");
+        String begin = options.getString("begin", "earliest").toLowerCase(Locale.ROOT);
+        Long beginMillis =
+                begin.equals("earliest") || begin.equals("latest")
+                        ? null
+                        : readTime(options, "begin", "earliest, latest");
         config.put(ConsumerConfig.CLIENT_ID_CONFIG, clientId);
         config.put(ConsumerConfig.GROUP_ID_CONFIG, group);
-        config.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, begin);
+        config.put(
+                ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, beginMillis == null ? begin : "earliest");
         config.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
         config.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
         boolean skipCorruptRecords =
                 options.getChoice("damaged", "dead_letter", "wait").equals("dead_letter");
-        return new ConsumerSettings(mapping, topics, skipCorruptRecords, config);
+        return new ConsumerSettings(
+                mapping, topics, pattern, beginMillis, skipCorruptRecords, config);
+    }
+
+    private static @Nullable Pattern readPattern(ConfigReader options) {
+        try {
+            return options.findString(PATTERN).map(Pattern::compile).orElse(null);
+        } catch (PatternSyntaxException e) {
+            throw options.invalid(PATTERN, "a regular expression");
+        }
+    }
+
+    /**
+     * Reads an ISO 8601 time as milliseconds since the epoch.
+     *
+     * @param alternatives the other valid values, for the error message
+     */
+    static long readTime(ConfigReader options, String key, String alternatives) {
+        try {
+            return Math.max(
+                    0, OffsetDateTime.parse(options.getString(key)).toInstant().toEpochMilli());
+        } catch (DateTimeParseException | ArithmeticException e) {
+            throw options.invalid(key, alternatives + " or a time such as 2026-01-31T08:00:00Z");
+        }
+    }
+
+    String group() {
+        return String.valueOf(config.get(ConsumerConfig.GROUP_ID_CONFIG));
+    }
+
+    /** Returns the most that one fetch from each broker returns, apart from oversized batches. */
+    long maxFetchBytes(long brokers, long partitions) {
+        return Math.min(
+                brokers * number(ConsumerConfig.FETCH_MAX_BYTES_CONFIG),
+                partitions * number(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG));
+    }
+
+    private long number(String key) {
+        return Long.parseLong(String.valueOf(config.get(key)).strip());
+    }
+
+    void subscribe(Consumer<?, ?> consumer, ConsumerRebalanceListener listener) {
+        if (pattern == null) {
+            consumer.subscribe(topics, listener);
+        } else {
+            consumer.subscribe(pattern, listener);
+        }
     }
 
     Consumer<byte[], byte[]> open() {

@@ -98,6 +98,11 @@ final class KafkaClusterClient implements AutoCloseable {
         }
     }
 
+    List<Map<String, Object>> resetOffsets(ConsumerSettings settings, ConfigReader position)
+            throws Exception {
+        return new OffsetReset(admin, settings, position).run();
+    }
+
     Optional<String> currentError() {
         return healthCheck.currentError();
     }

@@ -6,6 +6,7 @@ import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.bridge.Source;
 import io.patchbay.api.config.ConfigReader;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -44,6 +45,14 @@ record KafkaClusterClients(
         var settings = ConsumerSettings.of(mapping, shard, options, cluster.clientConfig());
         cluster.requireTopics(settings.topics());
         return new KafkaSource(settings, handler).start();
+    }
+
+    @Override
+    public List<Map<String, Object>> resetOffsets(
+            String mapping, ConfigReader options, ConfigReader position) throws Exception {
+        KafkaClusterClient cluster = selectCluster(options);
+        return cluster.resetOffsets(
+                ConsumerSettings.of(mapping, 0, options, cluster.clientConfig()), position);
     }
 
     @Override

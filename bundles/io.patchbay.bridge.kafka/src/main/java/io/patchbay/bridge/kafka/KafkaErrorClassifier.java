@@ -4,19 +4,24 @@ import io.patchbay.api.bridge.SendResult;
 
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.errors.AuthenticationException;
-import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.RecordBatchTooLargeException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnsupportedForMessageFormatException;
 
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 
 /** Classifies Kafka client exceptions as retriable or permanent. */
 final class KafkaErrorClassifier {
+    private static final int MAX_CAUSES = 20;
+
     private KafkaErrorClassifier() {}
 
     static SendResult classify(Throwable failure) {
@@ -33,7 +38,7 @@ final class KafkaErrorClassifier {
                 || cause instanceof InvalidRecordException
                 || cause instanceof SerializationException
                 || cause instanceof UnsupportedForMessageFormatException
-                || cause instanceof AuthorizationException;
+                || cause instanceof TopicAuthorizationException;
     }
 
     /** Returns a description of the failure for logs and status output. */
@@ -42,6 +47,16 @@ final class KafkaErrorClassifier {
         return cause instanceof TimeoutException
                 ? "timed out waiting for a Kafka broker"
                 : String.valueOf(cause.getMessage());
+    }
+
+    /**
+     * Returns the error, such as a codec that cannot be loaded, that caused the failure, if any.
+     */
+    static Optional<Throwable> findError(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .filter(Error.class::isInstance)
+                .findFirst();
     }
 
     /** Removes wrapper exceptions, stopping at an authentication failure. */

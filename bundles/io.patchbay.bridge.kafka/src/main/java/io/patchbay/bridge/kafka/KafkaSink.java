@@ -14,6 +14,8 @@ import java.util.concurrent.CompletionStage;
  * together with its unsent records and replaced when the bridge retries.
  */
 final class KafkaSink implements Sink {
+    private static final int MAX_CHECKED_TOPICS = 10_000;
+
     private final ProducerSettings settings;
     private final PartitionSelector partitionSelector;
     private final KafkaClusterClient cluster;
@@ -22,6 +24,7 @@ final class KafkaSink implements Sink {
     private final Set<String> checkedTopics = new HashSet<>();
 
     private ProducerSession session;
+    private boolean isTopicFixed;
 
     /** Creates the sink and its first producer. */
     KafkaSink(
@@ -40,11 +43,17 @@ final class KafkaSink implements Sink {
             session.close();
             checkedTopics.clear();
             session = settings.open();
+            session.setTopicFixed(isTopicFixed);
         }
         if (!checkedTopics.contains(record.topic())) {
             if (cluster.isTopicMissing(record.topic())) {
-                return CompletableFuture.completedStage(
-                        SendResult.rejected("topic " + record.topic() + " does not exist"));
+                String cause = "topic " + record.topic() + " does not exist";
+                if (!isTopicFixed) {
+                    return CompletableFuture.completedStage(SendResult.rejected(cause));
+                }
+                session.abort(record, new SendResult.Retry(cause));
+            } else if (checkedTopics.size() >= MAX_CHECKED_TOPICS) {
+                checkedTopics.clear();
             }
             checkedTopics.add(record.topic());
         }
@@ -53,7 +62,14 @@ final class KafkaSink implements Sink {
 
     @Override
     public void flush() {
+        session.chargeMemory();
         session.flush();
+    }
+
+    @Override
+    public void useFixedTopic() {
+        isTopicFixed = true;
+        session.setTopicFixed(true);
     }
 
     @Override

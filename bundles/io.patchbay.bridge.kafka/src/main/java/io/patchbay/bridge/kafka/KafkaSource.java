@@ -10,8 +10,11 @@ import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.slf4j.Logger;
@@ -21,13 +24,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Consumes records for one mapping as a member of a consumer group, on a dedicated thread. Only
@@ -41,18 +47,31 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     private static final long COMMIT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long DRAIN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final int ERROR_BACKOFF_MS = 1000;
+    private static final long UNBLOCK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(15);
+    private static final Duration LAG_TIMEOUT = Duration.ofMillis(500);
 
     private final ConsumerSettings settings;
     private final Consumer<byte[], byte[]> consumer;
     private final RecordHandler handler;
     private final Map<TopicPartition, OffsetTracker> offsetTrackers = new HashMap<>();
     private final Thread thread;
-    private long nextCommit;
+    private final ClientMemory memory = new ClientMemory();
+
+    /** The partitions whose next record cannot be read, with the cause. They are paused. */
+    private final Map<TopicPartition, String> blockedPartitions = new ConcurrentHashMap<>();
+
+    /** The newly assigned partitions whose start position must be looked up by time. */
+    private final Set<TopicPartition> unpositioned = new HashSet<>();
+
+    private long nextUnblock;
+    private long nextCommit = System.nanoTime();
+    private boolean hasFetched;
     private boolean isPaused;
     private volatile long lag;
     private volatile String currentError = "";
     private volatile boolean isPauseRequested;
     private volatile boolean isClosed;
+    private volatile boolean hasFailed;
 
     KafkaSource(ConsumerSettings settings, RecordHandler handler) {
         this.settings = settings;
@@ -63,7 +82,12 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     }
 
     KafkaSource start() {
-        consumer.subscribe(settings.topics(), this);
+        try {
+            settings.subscribe(consumer, this);
+        } catch (RuntimeException e) {
+            consumer.close(CloseOptions.timeout(Duration.ZERO));
+            throw e;
+        }
         thread.start();
         return this;
     }
@@ -76,6 +100,7 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     @Override
     public void resume() {
         isPauseRequested = false;
+        LockSupport.unpark(thread);
     }
 
     @Override
@@ -85,73 +110,181 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
                 pollOnce();
             }
             drainAndCommit(offsetTrackers.keySet());
+        } catch (RuntimeException | Error e) {
+            LOG.error(
+                    "Mapping {}: the Kafka consumer has stopped and will be replaced",
+                    settings.name(),
+                    e);
+            currentError = "the Kafka consumer has stopped: " + e;
+            hasFailed = true;
         } finally {
+            memory.set(0);
             consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT));
         }
     }
 
     private void pollOnce() {
+        ConsumerRecords<byte[], byte[]> records;
         try {
-            applyPause();
-            for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL_TIMEOUT)) {
-                dispatch(record, handler::accept);
-            }
             if (System.nanoTime() - nextCommit >= 0) {
-                commit(offsetTrackers.keySet());
-                lag = measureLag();
+                runPeriodicTasks();
             }
+            seekToBeginTime();
+            applyPause();
+            records = consumer.poll(isPaused ? Duration.ZERO : POLL_TIMEOUT);
             currentError = "";
-        } catch (RuntimeException e) {
-            if (e instanceof KafkaException failure && skipCorruptRecord(failure)) {
-                return;
+        } catch (KafkaException e) {
+            handleFailure(e);
+            return;
+        }
+        for (TopicPartition partition : records.partitions()) {
+            hasFetched = true;
+            blockedPartitions.remove(partition);
+            for (ConsumerRecord<byte[], byte[]> record : records.records(partition)) {
+                track(
+                        partition,
+                        record.offset(),
+                        dispatch(toBridgeRecord(record, record.value() == null)));
             }
-            String cause = "failed to consume from Kafka: " + KafkaErrorClassifier.describe(e);
-            if (!cause.equals(currentError)) {
-                LOG.warn("Mapping {}: {}; retrying", settings.name(), cause);
-            }
-            currentError = cause;
-            backOff();
         }
     }
 
+    private void runPeriodicTasks() {
+        commit(offsetTrackers.keySet());
+        lag = measureLag();
+        memory.set(hasFetched || lag > 0 ? estimateFetchBuffers() : 0);
+        hasFetched = false;
+        if (!blockedPartitions.isEmpty() && System.nanoTime() - nextUnblock >= 0) {
+            // Only a new assignment makes the consumer discard the fetch that it failed to read.
+            nextUnblock = System.nanoTime() + UNBLOCK_INTERVAL_NS;
+            consumer.unsubscribe();
+            settings.subscribe(consumer, this);
+        }
+    }
+
+    private void handleFailure(KafkaException failure) {
+        // Kafka identifies the partition of an unreadable record only in the message.
+        String message = String.valueOf(failure.getMessage());
+        for (TopicPartition partition : consumer.assignment()) {
+            if (message.contains("fetching the next record from " + partition + ". ")) {
+                handleUnreadableRecord(partition, failure);
+                return;
+            }
+        }
+        String cause = "failed to consume from Kafka: " + KafkaErrorClassifier.describe(failure);
+        if (!cause.equals(currentError)) {
+            LOG.warn("Mapping {}: {}; retrying", settings.name(), cause);
+        }
+        currentError = cause;
+        backOff();
+    }
+
+    /** Skips a corrupt record. Blocks the partition instead if the record may be intact. */
+    private void handleUnreadableRecord(TopicPartition partition, KafkaException failure) {
+        long offset = consumer.position(partition);
+        Optional<Throwable> error = KafkaErrorClassifier.findError(failure);
+        Throwable cause = failure.getCause();
+        if (settings.skipCorruptRecords() && error.isEmpty() && cause != null) {
+            var record =
+                    new ConsumerRecord<byte[], byte[]>(
+                            partition.topic(), partition.partition(), offset, null, null);
+            track(
+                    partition,
+                    offset,
+                    handler.deadLetter(
+                            toBridgeRecord(record, false), String.valueOf(cause.getMessage())));
+            consumer.seek(partition, offset + 1);
+            blockedPartitions.remove(partition);
+            return;
+        }
+        String description =
+                "cannot read offset %d of Kafka partition %s: %s"
+                        .formatted(
+                                offset, partition, error.orElse(cause == null ? failure : cause));
+        if (blockedPartitions.put(partition, description) == null) {
+            LOG.warn(
+                    "Mapping {}: {}; pausing the partition and retrying",
+                    settings.name(),
+                    description);
+        }
+        consumer.pause(List.of(partition));
+        nextUnblock = System.nanoTime() + UNBLOCK_INTERVAL_NS;
+    }
+
+    /** Positions new partitions that have no committed offset, and lets them be fetched. */
+    private void seekToBeginTime() {
+        Long beginMillis = settings.beginMillis();
+        if (beginMillis == null || unpositioned.isEmpty()) {
+            return;
+        }
+        var times = new HashMap<TopicPartition, Long>();
+        Map<TopicPartition, OffsetAndMetadata> committed =
+                consumer.committed(unpositioned, CLOSE_TIMEOUT);
+        unpositioned.stream()
+                .filter(partition -> committed.get(partition) == null)
+                .forEach(partition -> times.put(partition, beginMillis));
+        Map<TopicPartition, Long> ends = consumer.endOffsets(times.keySet(), CLOSE_TIMEOUT);
+        Map<TopicPartition, OffsetAndTimestamp> found =
+                consumer.offsetsForTimes(times, CLOSE_TIMEOUT);
+        ends.forEach(
+                (partition, end) -> {
+                    OffsetAndTimestamp first = found.get(partition);
+                    consumer.seek(partition, first == null ? end : first.offset());
+                });
+        if (!isPaused) {
+            consumer.resume(unpositioned);
+        }
+        unpositioned.clear();
+    }
+
     private long measureLag() {
+        if (isPaused || !blockedPartitions.isEmpty()) {
+            try {
+                // Without fetches, the consumer does not learn that the log has grown.
+                consumer.endOffsets(consumer.assignment(), LAG_TIMEOUT);
+            } catch (KafkaException e) {
+                LOG.debug("Mapping {}: failed to query the end offsets", settings.name(), e);
+            }
+        }
         return consumer.assignment().stream()
                 .mapToLong(partition -> consumer.currentLag(partition).orElse(0))
                 .sum();
     }
 
+    /** Returns the size of one buffered fetch from each broker that leads an assigned partition. */
+    private long estimateFetchBuffers() {
+        Set<TopicPartition> assignment = consumer.assignment();
+        long brokers =
+                assignment.stream()
+                        .map(TopicPartition::topic)
+                        .distinct()
+                        .flatMap(topic -> consumer.partitionsFor(topic, LAG_TIMEOUT).stream())
+                        .filter(
+                                info ->
+                                        assignment.contains(
+                                                new TopicPartition(info.topic(), info.partition())))
+                        .map(PartitionInfo::leader)
+                        .distinct()
+                        .count();
+        return settings.maxFetchBytes(brokers, assignment.size());
+    }
+
     @Override
     public Optional<String> currentError() {
-        return currentError.isEmpty() ? Optional.empty() : Optional.of(currentError);
+        String error = currentError;
+        return error.isEmpty()
+                ? blockedPartitions.values().stream().findFirst()
+                : Optional.of(error);
+    }
+
+    @Override
+    public boolean hasFailed() {
+        return hasFailed;
     }
 
     @Override
     public long lag() {
         return lag;
-    }
-
-    /**
-     * Dead-letters a corrupt record and seeks past it. Kafka identifies the partition only in the
-     * exception message.
-     *
-     * @return whether the failure was caused by a corrupt record
-     */
-    private boolean skipCorruptRecord(KafkaException failure) {
-        String message = String.valueOf(failure.getMessage());
-        for (TopicPartition partition : consumer.assignment()) {
-            if (settings.skipCorruptRecords()
-                    && message.contains("fetching the next record from " + partition + ". ")) {
-                long offset = consumer.position(partition);
-                Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-                dispatch(
-                        new ConsumerRecord<>(
-                                partition.topic(), partition.partition(), offset, null, null),
-                        record -> handler.deadLetter(record, String.valueOf(cause.getMessage())));
-                consumer.seek(partition, offset + 1);
-                return true;
-            }
-        }
-        return false;
     }
 
     private void backOff() {
@@ -162,10 +295,16 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
         }
     }
 
-    /** Applies a requested pause or resume. Partitions assigned later get the same state. */
+    /**
+     * Applies back-pressure. A short pause only delays the next poll; a longer one pauses the
+     * partitions, because the consumer must keep polling to stay in its group.
+     */
     private void applyPause() {
-        if (isPauseRequested != isPaused) {
-            isPaused = isPauseRequested;
+        if (shouldPause()) {
+            LockSupport.parkNanos(this, POLL_TIMEOUT.toNanos());
+        }
+        if (shouldPause() != isPaused) {
+            isPaused = !isPaused;
             if (isPaused) {
                 consumer.pause(consumer.assignment());
             } else {
@@ -174,29 +313,32 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
         }
     }
 
-    private void dispatch(
-            ConsumerRecord<byte[], byte[]> record,
-            Function<BridgeRecord, CompletionStage<Void>> action) {
-        var partition = new TopicPartition(record.topic(), record.partition());
-        CompletableFuture<Void> done;
-        try {
-            done = action.apply(toBridgeRecord(record)).toCompletableFuture();
-        } catch (RuntimeException e) {
-            LOG.error(
-                    "Mapping {}: failed to process offset {} of Kafka partition {}; no later offset"
-                            + " is committed until the mapping restarts and consumes it again",
-                    settings.name(),
-                    record.offset(),
-                    partition,
-                    e);
-            done = CompletableFuture.failedFuture(e);
-        }
-        offsetTrackers
-                .computeIfAbsent(partition, key -> new OffsetTracker(record.offset()))
-                .add(record.offset(), done);
+    private boolean shouldPause() {
+        return isPauseRequested || handler.isFull();
     }
 
-    private static BridgeRecord toBridgeRecord(ConsumerRecord<byte[], byte[]> record) {
+    /** Passes a record to the handler. If the handler throws, the record becomes a dead letter. */
+    private CompletionStage<Void> dispatch(BridgeRecord record) {
+        try {
+            return handler.accept(record);
+        } catch (RuntimeException e) {
+            LOG.error(
+                    "Mapping {}: failed to process Kafka record {}; making it a dead letter",
+                    settings.name(),
+                    record.id(),
+                    e);
+            return handler.deadLetter(record, e.toString());
+        }
+    }
+
+    private void track(TopicPartition partition, long offset, CompletionStage<Void> done) {
+        offsetTrackers
+                .computeIfAbsent(partition, key -> new OffsetTracker(offset))
+                .add(offset, done.toCompletableFuture());
+    }
+
+    private static BridgeRecord toBridgeRecord(
+            ConsumerRecord<byte[], byte[]> record, boolean isTombstone) {
         var headers = new ArrayList<RecordHeader>();
         String contentType = null;
         for (Header header : record.headers()) {
@@ -209,7 +351,7 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
         long partition = record.partition();
         long offset = record.offset();
         Map<String, Object> details =
-                Map.of("partition", partition, "offset", offset, "deleted", value == null);
+                Map.of("partition", partition, "offset", offset, "deleted", isTombstone);
         return new BridgeRecord(
                 record.topic() + "-" + partition + "-" + offset,
                 record.topic(),
@@ -266,7 +408,11 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
 
     @Override
     public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
-        if (isPaused) {
+        blockedPartitions.keySet().retainAll(consumer.assignment());
+        if (settings.beginMillis() != null) {
+            unpositioned.addAll(partitions);
+        }
+        if (isPaused || settings.beginMillis() != null) {
             consumer.pause(partitions);
         }
     }
@@ -280,11 +426,13 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     @Override
     public void onPartitionsLost(Collection<TopicPartition> partitions) {
         partitions.forEach(offsetTrackers::remove);
+        partitions.forEach(unpositioned::remove);
     }
 
     @Override
     public void close() {
         isClosed = true;
+        LockSupport.unpark(thread);
         try {
             thread.join(DRAIN_TIMEOUT_NS / 1_000_000 + 2 * CLOSE_TIMEOUT.toMillis());
         } catch (InterruptedException e) {

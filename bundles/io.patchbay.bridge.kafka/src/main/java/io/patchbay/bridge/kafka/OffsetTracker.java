@@ -9,27 +9,40 @@ import java.util.concurrent.Future;
  * unprocessed record. Not thread-safe.
  */
 final class OffsetTracker {
-    private final ArrayDeque<PendingRecord> pending = new ArrayDeque<>();
-    private long committedOffset;
-    private long committableOffset;
+    private static final int MIN_COMPACT_SIZE = 1024;
 
-    private record PendingRecord(long offset, CompletableFuture<Void> done) {}
+    private final ArrayDeque<PendingRecord> pending = new ArrayDeque<>();
+    private int compactAtSize = MIN_COMPACT_SIZE;
+    private long committedOffset;
+    private long nextOffset;
+
+    private record PendingRecord(long offset, CompletableFuture<Void> done) {
+        boolean isProcessed() {
+            return done.state() == Future.State.SUCCESS;
+        }
+    }
 
     OffsetTracker(long position) {
         this.committedOffset = position;
-        this.committableOffset = position;
+        this.nextOffset = position;
     }
 
     void add(long offset, CompletableFuture<Void> done) {
         pending.add(new PendingRecord(offset, done));
+        nextOffset = offset + 1;
+        if (pending.size() >= compactAtSize) {
+            // Processed records must not accumulate behind one that is being retried.
+            pending.removeIf(PendingRecord::isProcessed);
+            compactAtSize = Math.max(MIN_COMPACT_SIZE, 2 * pending.size());
+        }
     }
 
     /** Returns the offset at which to resume after a restart. */
     long committableOffset() {
-        while (!pending.isEmpty() && pending.getFirst().done().state() == Future.State.SUCCESS) {
-            committableOffset = pending.removeFirst().offset() + 1;
+        while (!pending.isEmpty() && pending.getFirst().isProcessed()) {
+            pending.removeFirst();
         }
-        return committableOffset;
+        return pending.isEmpty() ? nextOffset : pending.getFirst().offset();
     }
 
     boolean needsCommit() {

@@ -5,10 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.OrderingBarrier;
 import io.patchbay.api.bridge.SendResult;
+import io.patchbay.api.bridge.Sink;
 
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Metric;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
@@ -25,8 +28,35 @@ class ProducerSession {
     protected final Producer<byte[], byte[]> producer;
     private final OrderingBarrier barrier = new OrderingBarrier();
 
+    private final ClientMemory memory = new ClientMemory();
+    private final Metric totalBytes;
+    private final Metric availableBytes;
+    private volatile boolean isTopicFixed;
+
     ProducerSession(Producer<byte[], byte[]> producer) {
         this.producer = producer;
+        this.totalBytes = metric(producer, "buffer-total-bytes");
+        this.availableBytes = metric(producer, "buffer-available-bytes");
+    }
+
+    private static Metric metric(Producer<?, ?> producer, String name) {
+        return producer.metrics().values().stream()
+                .filter(metric -> metric.metricName().name().equals(name))
+                .findAny()
+                .orElseThrow();
+    }
+
+    /** Charges the highest use of the buffer so far, because the producer pools its batches. */
+    final void chargeMemory() {
+        long used =
+                ((Number) totalBytes.metricValue()).longValue()
+                        - ((Number) availableBytes.metricValue()).longValue();
+        memory.set(Math.max(memory.bytes(), used));
+    }
+
+    /** Sets whether a missing permission for a topic is retried; see {@link Sink#useFixedTopic}. */
+    final void setTopicFixed(boolean isFixed) {
+        isTopicFixed = isFixed;
     }
 
     /**
@@ -80,7 +110,11 @@ class ProducerSession {
             return SendResult.ACCEPTED;
         }
         SendResult result = KafkaErrorClassifier.classify(failure);
-        if (result instanceof SendResult.Rejected rejected && !mayReject()) {
+        boolean isMappingAtFault =
+                isTopicFixed
+                        && KafkaErrorClassifier.unwrap(failure)
+                                instanceof TopicAuthorizationException;
+        if (result instanceof SendResult.Rejected rejected && (isMappingAtFault || !mayReject())) {
             result = new SendResult.Retry(rejected.cause());
         }
         if (result instanceof SendResult.Retry retry) {
@@ -109,6 +143,7 @@ class ProducerSession {
 
     /** Closes the producer, waiting up to five seconds for in-flight records. */
     void close() {
+        memory.set(0);
         producer.close(CLOSE_TIMEOUT);
     }
 }

@@ -21,7 +21,7 @@ final class ProducerSettings {
     private static final int MAX_IN_FLIGHT_REQUESTS = 5;
 
     private static final int BATCH_BYTES = 128 * 1024;
-    private static final int BUFFER_BYTES = 32 * 1024 * 1024;
+    private static final int MAX_BATCH_BYTES = 32 * 1024 * 1024;
 
     private final Map<String, Object> config = new HashMap<>();
 
@@ -30,7 +30,7 @@ final class ProducerSettings {
         boolean isIdempotent = acks.equals("all");
         int limit = isIdempotent ? MAX_IN_FLIGHT_REQUESTS : Integer.MAX_VALUE;
         int inFlight = options.getInt("partition_onwire_limit", MAX_IN_FLIGHT_REQUESTS, 1, limit);
-        int batchBytes = options.getInt("max_batch_size", BATCH_BYTES, 0, BUFFER_BYTES);
+        int batchBytes = options.getInt("max_batch_size", BATCH_BYTES, 0, MAX_BATCH_BYTES);
         config.put(ProducerConfig.ACKS_CONFIG, acks);
         config.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, isIdempotent);
         config.put(
@@ -42,7 +42,7 @@ final class ProducerSettings {
                 ProducerConfig.RETRY_BACKOFF_MS_CONFIG, millis(options, "retry_backoff_ms", 100));
         config.put(ProducerConfig.LINGER_MS_CONFIG, millis(options, "max_linger_ms", 2));
         config.put(ProducerConfig.BATCH_SIZE_CONFIG, batchBytes);
-        config.put(ProducerConfig.BUFFER_MEMORY_CONFIG, (long) BUFFER_BYTES);
+        config.put(ProducerConfig.BUFFER_MEMORY_CONFIG, bufferBytes(batchBytes, clientConfig));
         config.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, (long) MAX_BLOCK_MS);
         config.putAll(clientConfig);
         config.put(ProducerConfig.CLIENT_ID_CONFIG, clientConfig.get("client.id") + "-" + mapping);
@@ -55,6 +55,13 @@ final class ProducerSettings {
         // Accepted but ignored: the bridge handles retries and back-pressure itself.
         List.of("max_retries", "max_linger_count", "partition_buffer_limit", "acknowledge")
                 .forEach(options::findString);
+    }
+
+    /** Leaves room for the largest request and batch, which the producer would otherwise reject. */
+    private static long bufferBytes(int batchBytes, Map<String, Object> clientConfig) {
+        String request = String.valueOf(clientConfig.get(ProducerConfig.MAX_REQUEST_SIZE_CONFIG));
+        long requestBytes = request.matches("[0-9]{1,10}") ? Long.parseLong(request) : 0;
+        return Math.max(ClientMemory.producerBufferBytes(), 2 * Math.max(requestBytes, batchBytes));
     }
 
     private static String acks(ConfigReader options) {

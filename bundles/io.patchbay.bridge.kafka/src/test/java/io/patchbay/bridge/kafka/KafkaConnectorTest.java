@@ -245,7 +245,7 @@ class KafkaConnectorTest {
     }
 
     @Test
-    void continuesConsumingAfterHandlerThrows() throws Exception {
+    void deadLettersRecordAndCommitsAfterHandlerThrows() throws Exception {
         String topic = KafkaFixture.createTopic(1);
         var delegate = new RecordingRecordHandler(true);
         var failing =
@@ -271,6 +271,9 @@ class KafkaConnectorTest {
             send(sink, KafkaFixture.record(topic, "k", "good"));
 
             assertThat(delegate.awaitRecords(1).payloads()).containsExactly("good");
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> KafkaFixture.committedOffset("patchbay-in-" + topic, topic) == 2);
+            assertThat(delegate.deadLetterCauses).singleElement().asString().contains("a fault");
         }
     }
 
@@ -412,6 +415,142 @@ class KafkaConnectorTest {
 
         assertThat(handler.payloads().stream().distinct().filter(text -> !text.equals("before")))
                 .containsExactlyElementsOf(sent);
+    }
+
+    @Test
+    void reportsFailureOfConsumerThread() throws Exception {
+        String topic = KafkaFixture.createTopic(1);
+        var failing =
+                new RecordHandler() {
+                    @Override
+                    public CompletionStage<Void> accept(BridgeRecord record) {
+                        throw new NoClassDefFoundError("gone");
+                    }
+
+                    @Override
+                    public CompletionStage<Void> deadLetter(BridgeRecord record, String cause) {
+                        throw new AssertionError(cause);
+                    }
+                };
+
+        try (BrokerConnection connection = KafkaFixture.connect();
+                Sink sink = connection.sink("out", options());
+                Source source =
+                        connection.source("in-" + topic, 0, options("topics", topic), failing)) {
+            send(sink, KafkaFixture.record(topic, "k", "x"));
+
+            await().atMost(Duration.ofMinutes(1)).until(source::hasFailed);
+            assertThat(source.currentError()).get().asString().contains("gone");
+        }
+        assertThat(KafkaFixture.committedOffset("patchbay-in-" + topic, topic)).isEqualTo(-1);
+    }
+
+    @Test
+    void retriesWhileFixedTopicIsMissing() throws Exception {
+        try (BrokerConnection connection = KafkaFixture.connect();
+                Sink sink = connection.sink("out", options())) {
+            sink.useFixedTopic();
+            BridgeRecord first = KafkaFixture.record("late", "k", "first");
+            assertThat(sendOnce(sink, first))
+                    .isEqualTo(SendResult.retry("topic late does not exist"));
+
+            KafkaFixture.BROKER.createTopic("late", 1);
+
+            assertThat(sendOnce(sink, KafkaFixture.record("late", "k", "second")))
+                    .as("a later record must not overtake")
+                    .isInstanceOf(SendResult.Retry.class);
+            assertThat(send(sink, first)).isEqualTo(SendResult.ACCEPTED);
+        }
+    }
+
+    @Test
+    void consumesTopicsByPatternFromTimeAndReportsLagWhilePaused() throws Exception {
+        String topic = KafkaFixture.createTopic(1);
+        var handler = new RecordingRecordHandler(true);
+        ConfigReader from =
+                options("topic_pattern", topic + "|nothing.*", "begin", "2020-01-01T00:00:02Z");
+
+        try (BrokerConnection connection = KafkaFixture.connect();
+                Sink sink = connection.sink("out", options())) {
+            sendNumbersAtSeconds(sink, topic, 4);
+            try (Source source = connection.source("in-" + topic, 0, from, handler)) {
+                assertThat(handler.awaitRecords(2).payloads()).containsExactly("2", "3");
+
+                source.pause();
+                await().atMost(Duration.ofMinutes(1))
+                        .until(
+                                () -> {
+                                    sendNumbersAtSeconds(sink, topic, 1);
+                                    return source.lag() >= 3;
+                                });
+            }
+        }
+    }
+
+    @Test
+    void resetsOffsetsToPositionOrTime() throws Exception {
+        String topic = KafkaFixture.createTopic(1);
+        Map<Object, Long> expected =
+                Map.of(
+                        "earliest",
+                        0L,
+                        "latest",
+                        4L,
+                        1L,
+                        1L,
+                        99L,
+                        4L,
+                        "2020-01-01T01:00:02+01:00",
+                        2L,
+                        "2100-01-01T00:00:00Z",
+                        4L);
+
+        try (BrokerConnection connection = KafkaFixture.connect();
+                Sink sink = connection.sink("out", options())) {
+            sendNumbersAtSeconds(sink, topic, 4);
+            for (var entry : expected.entrySet()) {
+                assertThat(
+                                connection.resetOffsets(
+                                        "in-" + topic,
+                                        options("topics", topic),
+                                        options("to", entry.getKey())))
+                        .containsExactly(
+                                Map.of(
+                                        "topic",
+                                        topic,
+                                        "partition",
+                                        0L,
+                                        "offset",
+                                        entry.getValue()));
+                assertThat(KafkaFixture.committedOffset("patchbay-in-" + topic, topic))
+                        .isEqualTo(entry.getValue());
+            }
+            assertThatThrownBy(
+                            () ->
+                                    connection.resetOffsets(
+                                            "in",
+                                            options("topics", topic),
+                                            options("to", "yesterday")))
+                    .isInstanceOf(ConfigException.class);
+        }
+    }
+
+    /** Sends the numbers from 0, each with a timestamp that many seconds into 2020. */
+    private static void sendNumbersAtSeconds(Sink sink, String topic, int count) {
+        for (int i = 0; i < count; i++) {
+            byte[] text = Integer.toString(i).getBytes(UTF_8);
+            send(
+                    sink,
+                    new BridgeRecord(
+                            topic + i,
+                            topic,
+                            null,
+                            List.of(),
+                            text,
+                            null,
+                            1_577_836_800_000L + i * 1000L,
+                            Dict.EMPTY));
+        }
     }
 
     private static SendResult sendTo(Map<String, Object> settings, String topic) throws Exception {

@@ -12,6 +12,8 @@ import io.patchbay.wamp.Dict;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,5 +77,17 @@ final class KafkaFixture {
                 "text/plain",
                 1_700_000_000_000L,
                 options);
+    }
+
+    /** Returns the group's offset for partition 0, or -1 if it has none. */
+    static long committedOffset(String group, String topic) throws Exception {
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", BROKER.plainEndpoint()))) {
+            OffsetAndMetadata offset =
+                    admin.listConsumerGroupOffsets(group)
+                            .partitionsToOffsetAndMetadata()
+                            .get()
+                            .get(new TopicPartition(topic, 0));
+            return offset == null ? -1 : offset.offset();
+        }
     }
 }

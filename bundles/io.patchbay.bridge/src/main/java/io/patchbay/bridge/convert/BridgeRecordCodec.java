@@ -21,12 +21,28 @@ import java.util.Map;
  * _base64}. Null values are omitted.
  */
 public final class BridgeRecordCodec {
+    private static final String UNREADABLE = "unreadable";
     private static final String BASE64 = "_base64";
 
     private BridgeRecordCodec() {}
 
     public static byte[] write(BridgeRecord record) {
-        var json = new LinkedHashMap<String, Object>();
+        return write(record, new LinkedHashMap<>());
+    }
+
+    /** Encodes a record whose content is lost, which distinguishes it from a tombstone. */
+    public static byte[] writeUnreadable(BridgeRecord record) {
+        return write(record, new LinkedHashMap<>(Map.of(UNREADABLE, "the content is lost")));
+    }
+
+    /**
+     * Returns whether the dead letter has the content of its record, so that it can be replayed.
+     */
+    public static boolean hasContent(byte[] content) throws IOException {
+        return content.length > 0 && !toMap(content).containsKey(UNREADABLE);
+    }
+
+    private static byte[] write(BridgeRecord record, Map<String, Object> json) {
         json.put("id", record.id());
         json.put("topic", record.topic());
         putBytes(json, "key", record.key());

@@ -21,7 +21,7 @@ public final class LoopDetector {
     /** The record header that carries the path. Events carry it in {@link #DETAIL}. */
     public static final String HEADER = "x-bridge-path";
 
-    static final String DETAIL = "x_bridge_path";
+    public static final String DETAIL = "x_bridge_path";
 
     /** A path of this length is treated as a loop. */
     private static final int MAX_HOPS = 16;

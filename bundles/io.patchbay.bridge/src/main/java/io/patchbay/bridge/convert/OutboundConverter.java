@@ -12,6 +12,7 @@ import io.patchbay.expression.ExpressionCompiler;
 import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.expression.Template;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.Format;
@@ -37,6 +38,7 @@ public final class OutboundConverter {
     private final boolean writesTombstones;
     private final @Nullable Template filter;
     private final @Nullable Template topic;
+    private final boolean hasFixedTopic;
     private final Template key;
     private final Template value;
     private final Template headers;
@@ -64,6 +66,10 @@ public final class OutboundConverter {
                 action.has("topic")
                         ? expressions.compile(action.getString("topic"), "/action/topic")
                         : null;
+        hasFixedTopic =
+                topic == null
+                        ? spec.match() != null && spec.match().policy() == MatchPolicy.EXACT
+                        : topic.isConstant();
         key = expressions.compile(action.value("key"), "/action/key");
         Object valueTemplate = action.has("value") ? action.value("value") : "{{event}}";
         value = expressions.compile(valueTemplate, "/action/value");
@@ -101,6 +107,11 @@ public final class OutboundConverter {
         constantOptions.remove(ENCODING);
         constantOptions.remove(TOMBSTONES);
         return expressions.compile(dynamic, "/action/options");
+    }
+
+    /** Returns whether all records go to the same topic. */
+    public boolean hasFixedTopic() {
+        return hasFixedTopic;
     }
 
     /** Returns the options that do not depend on the event. */

@@ -1,6 +1,7 @@
 package io.patchbay.bridge.inbound;
 
 import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.bridge.BrokerConnection;
 import io.patchbay.api.bridge.Source;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.convert.BridgeRecordCodec;
@@ -12,8 +13,10 @@ import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.bridge.mapping.SupervisedConnection;
 import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.wamp.Dict;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,10 +32,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A mapping that publishes broker records to a realm, for the shards assigned to this node. */
 public final class InboundMapping extends RunningMapping {
     private static final Logger LOG = LoggerFactory.getLogger(InboundMapping.class);
+    private static final int REPLAY_PAGE_SIZE = 1000;
     private static final long CLOSE_POLL_NANOS = 100_000_000;
 
     private final Runnable assignmentListener = this::onAssignmentChanged;
@@ -147,6 +152,7 @@ public final class InboundMapping extends RunningMapping {
             clearError();
             while (canUseLink() && !hasRevokedShards && shards.equals(assignedShards())) {
                 link.awaitSignal(1_000_000_000);
+                requireAlive(sources, publishers);
             }
         } finally {
             clearInterrupt();
@@ -158,21 +164,41 @@ public final class InboundMapping extends RunningMapping {
         }
     }
 
+    /** Throws if a source or publisher has stopped, so that all of them are opened again. */
+    private static void requireAlive(List<Source> sources, List<InboundPublisher> publishers) {
+        for (Source source : sources) {
+            if (source.hasFailed()) {
+                throw new ConnectorException(
+                        source.currentError().orElse("the source has stopped"), null);
+            }
+        }
+        for (InboundPublisher publisher : publishers) {
+            if (publisher.hasFailed()) {
+                throw new IllegalStateException(publisher.currentError());
+            }
+        }
+    }
+
     @Override
     protected String inputError() {
         if (!context.isRoutingReady().getAsBoolean()) {
             return "waiting for the router to start";
         }
-        return activeSources.stream()
-                .flatMap(source -> source.currentError().stream())
+        return Stream.concat(
+                        activePublishers.stream().map(InboundPublisher::currentError),
+                        activeSources.stream().flatMap(source -> source.currentError().stream()))
+                .filter(error -> !error.isEmpty())
                 .findFirst()
                 .orElse("");
     }
 
     @Override
     public QueueDepth queueDepth() {
+        List<InboundPublisher> publishers = activePublishers;
         return new QueueDepth(
-                activePublishers.stream().mapToInt(InboundPublisher::pendingCount).sum(), 0, 0);
+                publishers.stream().mapToInt(InboundPublisher::pendingCount).sum(),
+                publishers.stream().mapToLong(InboundPublisher::pendingBytes).sum(),
+                0);
     }
 
     @Override
@@ -189,19 +215,21 @@ public final class InboundMapping extends RunningMapping {
         int replayed = 0;
         Throwable failure = null;
         var selectedIds = new HashSet<>(selectDeadLetterIds(ids));
-        for (DeadLetter deadLetter : deadLetters.list(-1, Integer.MAX_VALUE)) {
-            if (failure instanceof TimeoutException) {
-                break; // the remaining ones would time out too
-            }
-            if (selectedIds.contains(deadLetter.id())) {
-                try {
-                    BridgeRecord record = BridgeRecordCodec.read(deadLetter.content());
-                    publishers.getFirst().replay(record).toCompletableFuture().join();
-                    replayed += deadLetters.remove(List.of(deadLetter.id()));
-                } catch (CompletionException e) {
-                    failure = ErrorMessages.unwrap(e);
+        List<DeadLetter> page = deadLetters.list(-1, REPLAY_PAGE_SIZE);
+        while (!page.isEmpty() && !(failure instanceof TimeoutException)) {
+            for (DeadLetter deadLetter : page) {
+                // After a timeout, the remaining ones would time out too.
+                if (selectedIds.contains(deadLetter.id())
+                        && !(failure instanceof TimeoutException)) {
+                    try {
+                        replay(deadLetter, publishers.getFirst());
+                        replayed += deadLetters.remove(List.of(deadLetter.id()));
+                    } catch (CompletionException | IOException e) {
+                        failure = ErrorMessages.unwrap(e);
+                    }
                 }
             }
+            page = deadLetters.list(page.getLast().id(), REPLAY_PAGE_SIZE);
         }
         if (replayed == 0 && failure != null) {
             throw new IOException(
@@ -218,5 +246,49 @@ public final class InboundMapping extends RunningMapping {
         } catch (IOException e) {
             return Map.of("unreadable", e.toString());
         }
+    }
+
+    private static void replay(DeadLetter deadLetter, InboundPublisher publisher)
+            throws IOException {
+        if (!BridgeRecordCodec.hasContent(deadLetter.content())) {
+            throw new IOException("the dead letter has no content");
+        }
+        publisher.replay(BridgeRecordCodec.read(deadLetter.content())).toCompletableFuture().join();
+    }
+
+    @Override
+    protected BridgeRecord toRecord(DeadLetter deadLetter) {
+        byte[] content = deadLetter.content();
+        try {
+            if (BridgeRecordCodec.hasContent(content)) {
+                return BridgeRecordCodec.read(content);
+            }
+        } catch (IOException e) {
+            LOG.debug("Mapping {}: forwarding a dead letter in its stored form", spec().name(), e);
+        }
+        return new BridgeRecord(
+                "",
+                "",
+                null,
+                List.of(),
+                content,
+                "application/json",
+                deadLetter.time(),
+                Dict.EMPTY);
+    }
+
+    /**
+     * Moves the position at which the mapping continues; see {@link BrokerConnection#resetOffsets}.
+     * Blocks. The mapping must be paused.
+     */
+    public List<Map<String, Object>> resetOffsets(ConfigReader position) throws Exception {
+        SupervisedConnection connection = link.connection();
+        if (connection == null) {
+            throw new IOException("link " + spec().link() + " is not open");
+        }
+        List<Map<String, Object>> offsets =
+                connection.resetOffsets(spec().name(), spec().sourceOptions(), position);
+        LOG.info("Mapping {}: reset offsets to {}", spec().name(), offsets);
+        return offsets;
     }
 }

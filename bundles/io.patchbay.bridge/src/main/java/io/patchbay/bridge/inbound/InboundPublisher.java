@@ -4,46 +4,57 @@ import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.RecordHandler;
 import io.patchbay.api.bridge.Source;
 import io.patchbay.api.session.LocalSession;
-import io.patchbay.api.session.WampException;
-import io.patchbay.bridge.convert.BridgeRecordCodec;
 import io.patchbay.bridge.convert.ConversionException;
 import io.patchbay.bridge.convert.InboundConverter;
 import io.patchbay.bridge.mapping.RealmSessionTracker;
 import io.patchbay.bridge.outbound.KeyedSendQueue;
-import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.queue.DeadLetterQueue;
+import io.patchbay.bridge.support.BufferAccount;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
-import io.patchbay.wamp.Uri;
+import io.patchbay.bridge.support.MemorySizes;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * Publishes the records of a source to a realm, sequentially per topic and key, and retries them
- * according to the delivery policy. Thread-safe.
+ * Publishes the records of a source to a realm in order per topic and key, and retries them
+ * according to the delivery policy. Thread-safe. Conversion and disk writes run on a dedicated
+ * thread.
+ *
+ * <p>Publications are pipelined in the order of arrival. When the router refuses one, it skips the
+ * later ones with the same key, and all of them are retried in order. Calls are sequential per key.
  */
 final class InboundPublisher implements RecordHandler, AutoCloseable {
-    /** The source is paused at this number of pending records and resumed at half of it. */
-    private static final int MAX_PENDING_RECORDS = 2000;
+    private static final Logger LOG = LoggerFactory.getLogger(InboundPublisher.class);
 
     /** Timeout for replaying one dead letter. */
     private static final int REPLAY_TIMEOUT_S = 10;
+
+    /** The number of retries after application errors, if the mapping has no retry limit. */
+    private static final int APPLICATION_RETRY_LIMIT = 10;
 
     /** How long buffered records are still published after {@link #close}. */
     private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -51,15 +62,17 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     /** How long after {@link #close} requests in flight are awaited. */
     private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(4);
 
-    private static final long READY_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** How long all requests may remain unanswered before that is reported. */
+    private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** Errors that would recur on a retry. */
-    private static final Set<Uri> PERMANENT_ERRORS =
-            Set.of(
-                    Uri.of("wamp.error.invalid_argument"),
-                    Uri.of("wamp.error.invalid_uri"),
-                    Uri.of("wamp.error.not_authorized"),
-                    Uri.of("wamp.error.option_not_allowed"));
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** With this many requests in flight, the thread lingers to handle results in batches. */
+    private static final int LINGER_THRESHOLD = 100;
+
+    private static final long LINGER_NANOS = 500_000;
+    private static final int MAX_BATCH_SIZE = 1000;
 
     private final InboundConverter converter;
     private final RealmSessionTracker sessionTracker;
@@ -67,36 +80,60 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     private final MappingStats stats;
     private final DeadLetterQueue deadLetters;
     private final BooleanSupplier isRoutingReady;
+    private final Thread thread =
+            Thread.ofPlatform().name("bridge-publisher").daemon().unstarted(this::run);
+    private final InboundBuffer buffer = new InboundBuffer();
+    private final Queue<PendingRecord> arrivals = new ConcurrentLinkedQueue<>();
+    private final Queue<Completion> completions = new ConcurrentLinkedQueue<>();
+    private volatile boolean isParked;
+    private volatile boolean hasFailed;
+    private volatile long closedAtNanos;
+    private volatile String pauseCause = "";
+    private volatile long lastResultNanos;
+    private volatile boolean isAwaitingResults;
 
-    /** Results of the records that wait for a retry. */
-    private final Set<CompletableFuture<Void>> delayed = new HashSet<>();
-
-    /** The queues of all keys with pending records. */
+    // The remaining fields are confined to the thread.
     private final Map<KeyedSendQueue.Key, KeyedQueue> queues = new HashMap<>();
+    private final Deque<KeyedQueue> readyQueues = new ArrayDeque<>();
+    private final PriorityQueue<KeyedQueue> retrySchedule =
+            new PriorityQueue<>((a, b) -> Long.signum(a.retryAtNanos - b.retryAtNanos));
+    private final Set<PendingRecord> inFlight = new HashSet<>();
+    private final List<PendingRecord> unstoredDeadLetters = new ArrayList<>();
+    private final BufferAccount requestMemory =
+            new BufferAccount("the requests of an inbound mapping");
+    private long nextSequence;
+    private long resumeAtNanos = System.nanoTime();
+    private int consecutivePauses;
 
-    private @Nullable Source source;
-    private int pendingCount;
-    private boolean isPaused;
-    private boolean isClosed;
-    private long closedAtNanos;
-
-    /** The pending records of one topic and key. At most one is in flight. */
+    /** The pending records of one topic and key. */
     private static final class KeyedQueue {
-        final Queue<PendingRecord> pending = new ArrayDeque<>(2);
-        boolean isInFlight;
+        final KeyedSendQueue.Key key;
 
-        /** Whether a thread is draining this queue and will pick up the next record. */
-        boolean isDraining;
+        /** The records that are not in flight, oldest first. */
+        final Queue<PendingRecord> waiting =
+                new PriorityQueue<>(1, (a, b) -> Long.compare(a.sequence, b.sequence));
 
-        /**
-         * Set when a record has failed. Later records then fail too, so that they are redelivered
-         * in order.
-         */
-        @Nullable Throwable failure;
+        int inFlight;
+        int maxInFlight = Integer.MAX_VALUE;
+        boolean isReady;
+        long retryAtNanos;
+
+        /** Set on the session's thread when a request fails, and cleared when the retry is due. */
+        volatile boolean isBlocked;
+
+        KeyedQueue(KeyedSendQueue.Key key) {
+            this.key = key;
+        }
+
+        boolean canSend() {
+            return !isBlocked && inFlight < maxInFlight && !waiting.isEmpty();
+        }
     }
 
-    private record PendingRecord(BridgeRecord record, CompletableFuture<Void> done) {}
+    private record Completion(
+            KeyedQueue queue, PendingRecord pending, @Nullable Throwable failure) {}
 
+    /** Creates a publisher and starts its thread, which runs until the publisher is closed. */
     InboundPublisher(
             InboundConverter converter,
             RealmSessionTracker sessionTracker,
@@ -110,255 +147,417 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         this.stats = stats;
         this.deadLetters = deadLetters;
         this.isRoutingReady = isRoutingReady;
+        thread.start();
     }
 
     /** Sets the source to apply back-pressure to. It may already have delivered records. */
-    synchronized void setSource(Source newSource) {
-        source = newSource;
-        updateBackPressure();
+    void setSource(Source source) {
+        buffer.setSource(source);
     }
 
     @Override
     public CompletionStage<Void> accept(BridgeRecord record) {
-        var key = KeyedSendQueue.Key.of(record);
-        var done = new CompletableFuture<Void>();
-        KeyedQueue queue;
-        synchronized (this) {
-            if (isClosed) {
-                return CompletableFuture.failedFuture(stopped());
-            }
-            stats.received.increment();
-            queue = queues.computeIfAbsent(key, newKey -> new KeyedQueue());
-            queue.pending.add(new PendingRecord(record, done));
-            pendingCount++;
-            updateBackPressure();
-        }
-        done.whenComplete(
-                (ignored, failure) -> {
-                    release(queue, failure);
-                    drain(key, queue);
-                });
-        drain(key, queue);
-        return done;
-    }
-
-    private synchronized void release(KeyedQueue queue, @Nullable Throwable failure) {
-        queue.isInFlight = false;
-        queue.failure = failure;
-        pendingCount--;
-        if (isClosed && pendingCount == 0) {
-            notifyAll();
-        }
-        updateBackPressure();
-    }
-
-    /**
-     * Publishes queued records until the queue is empty or a record does not complete
-     * synchronously.
-     */
-    private void drain(KeyedSendQueue.Key key, KeyedQueue queue) {
-        PendingRecord next;
-        while ((next = claimNext(key, queue)) != null) {
-            Throwable failure = queue.failure;
-            if (failure == null) {
-                publish(next, 1);
-            } else {
-                next.done().completeExceptionally(failure);
-            }
-            synchronized (this) {
-                queue.isDraining = false;
-            }
-        }
-    }
-
-    private synchronized @Nullable PendingRecord claimNext(
-            KeyedSendQueue.Key key, KeyedQueue queue) {
-        if (queue.isDraining || queue.isInFlight) {
-            return null;
-        }
-        PendingRecord next = queue.pending.poll();
-        queue.isInFlight = next != null;
-        queue.isDraining = next != null;
-        if (next == null) {
-            queues.remove(key, queue);
-        }
-        return next;
+        return submit(new PendingRecord(record, false));
     }
 
     @Override
     public CompletionStage<Void> deadLetter(BridgeRecord record, String cause) {
-        stats.received.increment();
-        var done = new CompletableFuture<Void>();
-        deadLetter(new PendingRecord(record, done), cause);
-        return done;
+        var pending = new PendingRecord(record, false);
+        pending.deadLetterCause = cause;
+        pending.isUnreadable = record.payload() == null;
+        return submit(pending);
     }
 
     /**
      * Makes one attempt to publish a dead-lettered record. The stage fails if the attempt fails.
      */
     CompletionStage<?> replay(BridgeRecord record) {
-        if (isClosed() || !isRoutingReady.getAsBoolean()) {
-            return CompletableFuture.failedStage(
-                    new IOException("cannot replay: the mapping is stopped or not ready"));
-        }
-        try {
-            InboundConverter.Request request = convert(record);
-            if (request == null) {
-                return CompletableFuture.completedStage(null);
-            }
-            Optional<LocalSession> session = sessionTracker.session();
-            return request.send(session.orElseThrow(() -> new IOException(missingRealmMessage())))
-                    .toCompletableFuture()
-                    .orTimeout(REPLAY_TIMEOUT_S, TimeUnit.SECONDS);
-        } catch (ConversionException | IOException e) {
-            return CompletableFuture.failedStage(e);
-        }
-    }
-
-    private InboundConverter.@Nullable Request convert(BridgeRecord record)
-            throws ConversionException {
-        synchronized (converter) {
-            return converter.convert(record);
-        }
-    }
-
-    private String missingRealmMessage() {
-        return "realm " + converter.realm() + " does not exist";
-    }
-
-    /** Pauses or resumes the source. The caller must hold this object's lock. */
-    private void updateBackPressure() {
-        int limit = isPaused ? MAX_PENDING_RECORDS / 2 + 1 : MAX_PENDING_RECORDS;
-        boolean shouldPause = isClosed || pendingCount >= limit;
-        if (source != null && shouldPause != isPaused) {
-            isPaused = shouldPause;
-            if (shouldPause) {
-                source.pause();
-            } else {
-                source.resume();
-            }
-        }
-    }
-
-    private void publish(PendingRecord pending, int attempt) {
-        if (isDrainExpired()) {
-            pending.done.completeExceptionally(stopped());
-            return;
-        }
         if (!isRoutingReady.getAsBoolean()) {
-            schedule(READY_POLL_NANOS, pending.done, () -> publish(pending, attempt));
+            return CompletableFuture.failedStage(
+                    new IOException("cannot replay: the mapping is not ready"));
+        }
+        return submit(new PendingRecord(record, true))
+                .orTimeout(REPLAY_TIMEOUT_S, TimeUnit.SECONDS);
+    }
+
+    private CompletableFuture<Void> submit(PendingRecord pending) {
+        Runnable enqueue =
+                () -> {
+                    stats.received.increment();
+                    arrivals.add(pending);
+                };
+        if (!buffer.add(pending.memoryBytes, enqueue)) {
+            return CompletableFuture.failedFuture(stopped());
+        }
+        wake();
+        return pending.done;
+    }
+
+    @Override
+    public boolean isFull() {
+        return buffer.isFull();
+    }
+
+    private void wake() {
+        if (isParked) {
+            isParked = false;
+            LockSupport.unpark(thread);
+        }
+    }
+
+    private void run() {
+        try {
+            while (!isFinished()) {
+                boolean isBusy = processCompletions() | runDueRetries() | sendBatch();
+                storeDeadLetters();
+                isAwaitingResults = !inFlight.isEmpty();
+                if (Thread.interrupted()) {
+                    LOG.debug("Ignoring an interrupt, which would close the dead-letter files");
+                }
+                if (inFlight.size() >= LINGER_THRESHOLD && isBusy) {
+                    LockSupport.parkNanos(this, LINGER_NANOS);
+                } else if (!isBusy) {
+                    awaitWork();
+                }
+            }
+        } catch (RuntimeException | Error e) {
+            LOG.error("The publisher of an inbound mapping failed; reopening the source", e);
+            pauseCause = "the publisher failed: " + e;
+            hasFailed = true;
+        } finally {
+            close();
+            returnAll();
+        }
+    }
+
+    /** Returns whether the publisher is closed and has no further result to wait for. */
+    private boolean isFinished() {
+        if (!buffer.isClosed()) {
+            return false;
+        }
+        boolean canContinue = mayPublish() && !(arrivals.isEmpty() && readyQueues.isEmpty());
+        return (inFlight.isEmpty() && !canContinue)
+                || System.nanoTime() - closedAtNanos >= SETTLE_NANOS;
+    }
+
+    private boolean mayPublish() {
+        long now = System.nanoTime();
+        return now - resumeAtNanos >= 0
+                && !(buffer.isClosed() && now - closedAtNanos >= DRAIN_NANOS);
+    }
+
+    private void awaitWork() {
+        long now = System.nanoTime();
+        long nanos = buffer.isClosed() ? POLL_NANOS : IDLE_NANOS;
+        if (!retrySchedule.isEmpty() && !buffer.isClosed()) {
+            nanos = Math.min(nanos, retrySchedule.element().retryAtNanos - now);
+        }
+        if (!pauseCause.isEmpty()) {
+            nanos = Math.min(nanos, Math.max(resumeAtNanos - now, LINGER_NANOS));
+        }
+        isParked = true;
+        if (completions.isEmpty() && (arrivals.isEmpty() || !canSend()) && !isFinished()) {
+            LockSupport.parkNanos(this, nanos);
+        }
+        isParked = false;
+    }
+
+    private boolean canSend() {
+        return mayPublish() && !requestMemory.isFull(InboundBuffer.MAX_BYTES);
+    }
+
+    /** Sends records that have been waiting, and then new ones. Returns whether there were any. */
+    private boolean sendBatch() {
+        int count = 0;
+        while (count < MAX_BATCH_SIZE && canSend()) {
+            KeyedQueue queue = readyQueues.poll();
+            if (queue != null) {
+                queue.isReady = false;
+                sendNext(queue);
+            } else if (!arrivals.isEmpty()) {
+                enqueue(arrivals.remove());
+            } else {
+                break;
+            }
+            count++;
+        }
+        return count > 0;
+    }
+
+    private void enqueue(PendingRecord pending) {
+        if (pending.deadLetterCause != null) {
+            deadLetter(pending, pending.deadLetterCause);
             return;
+        }
+        pending.sequence = nextSequence++;
+        KeyedQueue queue =
+                queues.computeIfAbsent(KeyedSendQueue.Key.of(pending.record), KeyedQueue::new);
+        queue.waiting.add(pending);
+        sendNext(queue);
+    }
+
+    private void sendNext(KeyedQueue queue) {
+        if (queue.canSend()) {
+            Optional<LocalSession> session = sessionTracker.session();
+            if (!isRoutingReady.getAsBoolean()) {
+                pause("waiting for the router to start", POLL_NANOS);
+            } else if (session.isEmpty()) {
+                pause("realm " + converter.realm() + " does not exist", POLL_NANOS);
+            } else if (trySend(queue, queue.waiting.element(), session.get())) {
+                queue.waiting.remove();
+                resume();
+            }
+        }
+        update(queue);
+    }
+
+    /** Returns false if the environment has failed, so that the record must be retried. */
+    private boolean trySend(KeyedQueue queue, PendingRecord pending, LocalSession session) {
+        if (pending.done.isDone()) {
+            giveBack(pending, stopped()); // a replay that has timed out
+            return true;
         }
         InboundConverter.Request request;
         try {
-            request = convert(pending.record);
-        } catch (ConversionException e) {
-            deadLetter(pending, String.valueOf(e.getMessage()));
-            return;
+            synchronized (converter) {
+                request = converter.convert(pending.record);
+            }
+        } catch (ConversionException | StackOverflowError e) {
+            deadLetter(
+                    pending, Objects.toString(e.getMessage(), "the record is nested too deeply"));
+            return true;
+        } catch (RuntimeException | LinkageError e) {
+            pauseAfterFailure(ErrorMessages.describe(e));
+            return false;
         }
-        Optional<LocalSession> session = sessionTracker.session();
         if (request == null) {
-            pending.done.complete(null);
-        } else if (session.isEmpty()) {
-            handleRetriableFailure(pending, attempt, missingRealmMessage());
+            complete(pending);
+        } else if (mayPublish()) {
+            send(queue, pending, request, session);
         } else {
-            request.send(session.get())
-                    .whenComplete((result, e) -> handleResult(pending, attempt, e));
+            return false; // the publisher was closed during a slow conversion
         }
+        return true;
     }
 
-    private void handleResult(PendingRecord pending, int attempt, @Nullable Throwable failure) {
-        if (failure == null) {
-            stats.delivered.increment();
-            stats.clearOngoingError();
-            pending.done.complete(null);
-            return;
+    private void send(
+            KeyedQueue queue,
+            PendingRecord pending,
+            InboundConverter.Request request,
+            LocalSession session) {
+        if (inFlight.isEmpty()) {
+            lastResultNanos = System.nanoTime();
         }
-        Throwable cause = ErrorMessages.unwrap(failure);
-        String message = ErrorMessages.describe(cause);
-        if (cause instanceof WampException wampException
-                && PERMANENT_ERRORS.contains(wampException.error())) {
-            deadLetter(pending, message);
-        } else {
-            handleRetriableFailure(pending, attempt, message);
-        }
+        pending.requestBytes = MemorySizes.of(request.payload());
+        requestMemory.add(pending.requestBytes);
+        inFlight.add(pending);
+        queue.inFlight++;
+        queue.maxInFlight = request.isCall() ? 1 : queue.maxInFlight;
+        CompletionStage<?> result =
+                request.isCall()
+                        ? request.send(session)
+                        : session.publishIf(
+                                () -> !queue.isBlocked,
+                                request.target(),
+                                request.options(),
+                                request.payload());
+        result.whenComplete((ignored, failure) -> onResult(queue, pending, failure));
     }
 
-    private void handleRetriableFailure(PendingRecord pending, int attempt, String cause) {
-        if (!policy.isAtLeastOnce()) {
+    /** Hands a result to the thread. Runs before the session routes the next publication. */
+    private void onResult(KeyedQueue queue, PendingRecord pending, @Nullable Throwable failure) {
+        Throwable cause = failure == null ? null : ErrorMessages.unwrap(failure);
+        if (cause != null && FailureKind.of(cause) != FailureKind.PERMANENT) {
+            queue.isBlocked = true;
+        }
+        completions.add(new Completion(queue, pending, cause));
+        wake();
+    }
+
+    private boolean processCompletions() {
+        boolean madeProgress = false;
+        Completion completion;
+        while ((completion = completions.poll()) != null) {
+            madeProgress = true;
+            KeyedQueue queue = completion.queue;
+            PendingRecord pending = completion.pending;
+            inFlight.remove(pending);
+            requestMemory.add(-pending.requestBytes);
+            queue.inFlight--;
+            if (completion.failure == null) {
+                stats.delivered.increment();
+                stats.clearOngoingError();
+                complete(pending);
+                // After a retry, the pipeline grows by one with each result.
+                queue.maxInFlight = Math.max(queue.maxInFlight, queue.maxInFlight + 1);
+            } else {
+                handleFailure(queue, pending, completion.failure);
+            }
+            if (queue.isBlocked && queue.inFlight == 0) {
+                scheduleRetry(queue);
+            } else {
+                update(queue);
+            }
+        }
+        if (madeProgress) {
+            lastResultNanos = System.nanoTime();
+        }
+        return madeProgress;
+    }
+
+    private void handleFailure(KeyedQueue queue, PendingRecord pending, Throwable failure) {
+        FailureKind kind = FailureKind.of(failure);
+        String cause = ErrorMessages.describe(failure);
+        pending.failures += kind == FailureKind.SKIPPED ? 0 : 1;
+        pending.applicationFailures += kind == FailureKind.APPLICATION ? 1 : 0;
+        if (kind == FailureKind.SKIPPED) {
+            queue.waiting.add(pending);
+        } else if (kind == FailureKind.PERMANENT || pending.isReplay) {
+            deadLetter(pending, cause);
+        } else if (!policy.isAtLeastOnce()) {
             stats.recordError(cause);
             stats.droppedAtMostOnce.increment();
-            pending.done.complete(null);
-        } else if (policy.retryLimit() > 0 && attempt > policy.retryLimit()) {
-            deadLetter(pending, "failed after " + attempt + " attempts: " + cause);
+            complete(pending);
+        } else if (policy.retryLimit() > 0
+                ? pending.failures > policy.retryLimit()
+                : pending.applicationFailures > APPLICATION_RETRY_LIMIT) {
+            stats.clearOngoingError();
+            deadLetter(pending, "failed after " + pending.failures + " attempts: " + cause);
         } else {
             stats.recordRetry(cause);
-            scheduleRetry(attempt, pending.done, () -> publish(pending, attempt + 1));
+            queue.waiting.add(pending);
         }
     }
 
-    /**
-     * Runs the task after the backoff delay, or fails the record if the publisher is closed by
-     * then.
-     */
-    private void scheduleRetry(int attempt, CompletableFuture<Void> done, Runnable task) {
-        schedule(policy.backoff().jitteredDelayNanos(attempt), done, task);
+    /** Schedules a blocked queue, without a delay if its oldest record has not failed itself. */
+    private void scheduleRetry(KeyedQueue queue) {
+        int failures = queue.waiting.isEmpty() ? 0 : queue.waiting.element().failures;
+        queue.retryAtNanos =
+                System.nanoTime()
+                        + (failures == 0 ? 0 : policy.backoff().jitteredDelayNanos(failures));
+        retrySchedule.add(queue);
     }
 
-    private void schedule(long delayNanos, CompletableFuture<Void> done, Runnable task) {
-        if (!addDelayed(done)) {
-            done.completeExceptionally(stopped());
+    private boolean runDueRetries() {
+        boolean madeProgress = false;
+        while (!retrySchedule.isEmpty()
+                && !buffer.isClosed()
+                && retrySchedule.element().retryAtNanos - System.nanoTime() <= 0) {
+            KeyedQueue queue = retrySchedule.remove();
+            queue.isBlocked = false;
+            queue.maxInFlight = 1;
+            update(queue);
+            madeProgress = true;
+        }
+        return madeProgress;
+    }
+
+    /** Marks a queue as ready if it can send, or removes it if it is empty. */
+    private void update(KeyedQueue queue) {
+        if (queue.canSend() && !queue.isReady) {
+            queue.isReady = true;
+            readyQueues.add(queue);
+        } else if (queue.waiting.isEmpty() && queue.inFlight == 0 && !queue.isBlocked) {
+            queues.remove(queue.key, queue);
+        }
+    }
+
+    /** Stops sending records of all keys because of a condition that no record has caused. */
+    private void pause(String cause, long nanos) {
+        pauseCause = cause;
+        resumeAtNanos = System.nanoTime() + nanos;
+    }
+
+    private void pauseAfterFailure(String cause) {
+        stats.recordError(cause);
+        stats.retried.increment();
+        pause(cause, policy.backoff().jitteredDelayNanos(++consecutivePauses));
+    }
+
+    private void resume() {
+        if (!pauseCause.isEmpty() && unstoredDeadLetters.isEmpty()) {
+            pauseCause = "";
+            consecutivePauses = 0;
+        }
+    }
+
+    private void deadLetter(PendingRecord pending, String cause) {
+        if (pending.isReplay) {
+            giveBack(pending, new IOException(cause));
+        } else {
+            pending.deadLetterCause = cause;
+            stats.recordError(cause);
+            unstoredDeadLetters.add(pending);
+        }
+    }
+
+    private void storeDeadLetters() {
+        if (unstoredDeadLetters.isEmpty() || System.nanoTime() - resumeAtNanos < 0) {
             return;
         }
-        Executor delayedExecutor =
-                CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS);
-        delayedExecutor.execute(
-                () -> {
-                    if (removeDelayed(done)) {
-                        task.run();
-                    }
-                });
+        try {
+            deadLetters.add(unstoredDeadLetters.stream().map(PendingRecord::toDeadLetter).toList());
+        } catch (IOException e) {
+            pauseAfterFailure("failed to write to the dead-letter queue: " + e);
+            return;
+        }
+        stats.failed.add(unstoredDeadLetters.size());
+        unstoredDeadLetters.forEach(this::complete);
+        unstoredDeadLetters.clear();
+        resume();
     }
 
-    private synchronized boolean addDelayed(CompletableFuture<Void> done) {
-        return !isClosed && delayed.add(done);
+    /** Lets the source acknowledge the record. */
+    private void complete(PendingRecord pending) {
+        pending.done.complete(null);
+        buffer.remove(pending.memoryBytes);
     }
 
-    private synchronized boolean removeDelayed(CompletableFuture<Void> done) {
-        return delayed.remove(done);
+    /** Leaves the record with the broker, or in the dead-letter queue if it was replayed. */
+    private void giveBack(PendingRecord pending, IOException cause) {
+        stats.returned.increment();
+        pending.done.completeExceptionally(cause);
+        buffer.remove(pending.memoryBytes);
     }
 
-    private synchronized boolean isDrainExpired() {
-        return isClosed && System.nanoTime() - closedAtNanos >= DRAIN_NANOS;
+    private void returnAll() {
+        var remaining = new HashSet<>(inFlight);
+        remaining.addAll(unstoredDeadLetters);
+        queues.values().forEach(queue -> remaining.addAll(queue.waiting));
+        remaining.addAll(arrivals);
+        requestMemory.add(-requestMemory.bytes());
+        stats.clearOngoingError();
+        IOException cause = stopped();
+        remaining.forEach(pending -> giveBack(pending, cause));
     }
 
     private static IOException stopped() {
         return new IOException("the mapping has stopped");
     }
 
-    private synchronized boolean isClosed() {
-        return isClosed;
+    int pendingCount() {
+        return buffer.count();
     }
 
-    private void deadLetter(PendingRecord pending, String cause) {
-        stats.failed.increment();
-        stats.recordError(cause);
-        byte[] content = BridgeRecordCodec.write(pending.record);
-        storeDeadLetter(DeadLetter.of(cause, content), 1, pending.done);
+    long pendingBytes() {
+        return buffer.bytes();
     }
 
-    private void storeDeadLetter(DeadLetter deadLetter, int attempt, CompletableFuture<Void> done) {
-        try {
-            deadLetters.add(List.of(deadLetter));
-            done.complete(null);
-        } catch (IOException e) {
-            stats.recordError("failed to write to the dead-letter queue: " + e);
-            scheduleRetry(attempt, done, () -> storeDeadLetter(deadLetter, attempt + 1, done));
+    /**
+     * Returns whether the thread has ended unexpectedly, so that the publisher must be replaced.
+     */
+    boolean hasFailed() {
+        return hasFailed;
+    }
+
+    /** Returns the reason that no record can be published, or an empty string if there is none. */
+    String currentError() {
+        if (pauseCause.isEmpty()
+                && isAwaitingResults
+                && System.nanoTime() - lastResultNanos > STALL_NANOS) {
+            return "waiting for the callee, or for the queue of an outbound mapping";
         }
-    }
-
-    synchronized int pendingCount() {
-        return pendingCount;
+        return pauseCause;
     }
 
     /**
@@ -366,31 +565,18 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
      * time, because a broker may not redeliver them (MQTT QoS 0); the rest stay unacknowledged.
      */
     @Override
-    public void close() {
-        List<CompletableFuture<Void>> canceled;
-        synchronized (this) {
-            if (isClosed) {
-                return;
-            }
-            isClosed = true;
+    public synchronized void close() {
+        if (!buffer.isClosed()) {
             closedAtNanos = System.nanoTime();
-            canceled = List.copyOf(delayed);
-            delayed.clear();
-            updateBackPressure();
+            buffer.close();
+            LockSupport.unpark(thread);
         }
-        canceled.forEach(done -> done.completeExceptionally(stopped()));
     }
 
     /** If closed, waits for a bounded time until every record is accepted or left to the broker. */
-    synchronized void awaitSettled() {
+    void awaitSettled() {
         try {
-            while (isClosed && pendingCount > 0) {
-                long remaining = closedAtNanos + SETTLE_NANOS - System.nanoTime();
-                if (remaining <= 0) {
-                    return;
-                }
-                TimeUnit.NANOSECONDS.timedWait(this, remaining);
-            }
+            buffer.awaitEmpty(closedAtNanos + SETTLE_NANOS + 2 * POLL_NANOS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

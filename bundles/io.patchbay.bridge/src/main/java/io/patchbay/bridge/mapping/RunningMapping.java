@@ -1,5 +1,6 @@
 package io.patchbay.bridge.mapping;
 
+import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.bridge.convert.ConversionContext;
 import io.patchbay.bridge.convert.LoopDetector;
@@ -14,6 +15,7 @@ import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.support.retry.Backoff;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +46,7 @@ public abstract class RunningMapping implements AutoCloseable {
     private final Thread thread;
     private volatile MappingSpec spec;
     private volatile boolean isClosed;
+    private volatile @Nullable DeadLetterForwarder activeForwarder;
     private volatile String currentError = "";
 
     /**
@@ -60,7 +63,8 @@ public abstract class RunningMapping implements AutoCloseable {
         this.context = context;
         this.stats = stats;
         this.deadLetters =
-                new DeadLetterQueue(directory().resolve("dead-letters"), spec.maxDeadLetterBytes());
+                new DeadLetterQueue(
+                        directory().resolve("dead-letters"), spec.deadLetters().maxBytes());
         this.thread =
                 Thread.ofPlatform().name("bridge-" + spec.name()).daemon().unstarted(this::run);
     }
@@ -125,7 +129,8 @@ public abstract class RunningMapping implements AutoCloseable {
             if (connection == null) {
                 continue;
             }
-            try {
+            try (var forwarder = DeadLetterForwarder.start(this, connection)) {
+                activeForwarder = forwarder;
                 processConnection(connection);
                 attempts = 0;
             } catch (InvalidExpressionException
@@ -142,6 +147,7 @@ public abstract class RunningMapping implements AutoCloseable {
                     backOff(Backoff.RECONNECT.jitteredDelayNanos(attempts));
                 }
             } finally {
+                activeForwarder = null;
                 link.release();
             }
         }
@@ -270,6 +276,9 @@ public abstract class RunningMapping implements AutoCloseable {
     /** Returns a human-readable view of a dead letter's content. */
     public abstract Map<String, Object> describe(DeadLetter deadLetter);
 
+    /** Returns the content of a dead letter as a record for the dead-letter topic. */
+    protected abstract BridgeRecord toRecord(DeadLetter deadLetter);
+
     public final Map<String, Object> status() {
         QueueDepth depth = queueDepth();
         var status = new LinkedHashMap<String, Object>();
@@ -278,12 +287,17 @@ public abstract class RunningMapping implements AutoCloseable {
         status.put("state", state());
         status.put("error", currentError());
         status.put("received", stats.received.sum());
+        status.put("recovered", stats.recovered.sum());
+        status.put("returned", stats.returned.sum());
         status.put("delivered", stats.delivered.sum());
         status.put("retried", stats.retried.sum());
         status.put("failed", stats.failed.sum());
         status.put("filtered", stats.filtered.sum());
         status.put("looped", stats.looped.sum());
         status.put("dropped", dropCounts());
+        status.put("corrupt_bytes", corruptBytes());
+        DeadLetterForwarder forwarder = activeForwarder;
+        status.put("dead_letter_error", forwarder == null ? "" : forwarder.currentError());
         status.put("dead_letters", (long) deadLetters.size());
         status.put("queued", depth.size());
         status.put("queued_bytes", depth.bytes());
@@ -303,10 +317,30 @@ public abstract class RunningMapping implements AutoCloseable {
     /** Returns the number of dropped events and records by reason. */
     public final Map<String, Long> dropCounts() {
         return Map.of(
-                "full", stats.droppedFull.sum(),
-                "expired", stats.droppedExpired.sum(),
-                "at_most_once", stats.droppedAtMostOnce.sum(),
-                "dead_letter_overflow", deadLetters.dropped());
+                "full",
+                stats.droppedFull.sum(),
+                "expired",
+                stats.droppedExpired.sum(),
+                "at_most_once",
+                stats.droppedAtMostOnce.sum(),
+                "corrupt",
+                stats.droppedCorrupt.sum(),
+                "dead_letter_overflow",
+                deadLetters.dropped());
+    }
+
+    /** Returns the number of damaged bytes skipped in the queue and the dead-letter queue. */
+    public final long corruptBytes() {
+        return stats.corruptBytes.sum() + deadLetters.corruptBytes();
+    }
+
+    /**
+     * Returns a name that is unique per node, because brokers disconnect a client when another
+     * connects with the same ID.
+     */
+    protected final String sinkName() {
+        String node = context.shardAssignment().localNodeName();
+        return node.isEmpty() ? spec.name() : spec.name() + "-" + node;
     }
 
     public static long ageMillis(long timestamp) {

@@ -14,6 +14,7 @@ import io.patchbay.wamp.Uri;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -62,10 +63,15 @@ public final class SupervisedConnection implements BrokerConnection {
                 .findFirst();
     }
 
-    /** Creates a sink; see {@link BrokerConnection#sink}. */
-    public SupervisedSink openSink(RunningMapping mapping, String name, ConfigReader options)
+    /**
+     * Creates a sink; see {@link BrokerConnection#sink}.
+     *
+     * @param role distinguishes the sinks of one mapping, each of which has its own thread
+     */
+    public SupervisedSink openSink(
+            RunningMapping mapping, String role, String name, ConfigReader options)
             throws Exception {
-        ConnectorExecutor executor = executor(mapping.spec().name() + "/sink");
+        ConnectorExecutor executor = executor(mapping.spec().name() + "/" + role);
         BooleanSupplier isStopping = () -> !mapping.canUseLink();
         Sink sink = executor.call("sink", isStopping, () -> connection.sink(name, options));
         return new SupervisedSink(sink, executor, isStopping);
@@ -80,6 +86,16 @@ public final class SupervisedConnection implements BrokerConnection {
         Callable<Source> open = () -> connection.source(name, shard, options, handler);
         return new SupervisedSource(
                 executor.call("source", () -> !mapping.canUseLink(), open), executor);
+    }
+
+    @Override
+    public List<Map<String, Object>> resetOffsets(
+            String mapping, ConfigReader options, ConfigReader position) throws Exception {
+        return executor("/offsets")
+                .call(
+                        "resetOffsets",
+                        () -> false,
+                        () -> connection.resetOffsets(mapping, options, position));
     }
 
     @Override
@@ -175,6 +191,15 @@ public final class SupervisedConnection implements BrokerConnection {
                 PluginGuard.logFailure(
                         LOG, "Connector failed to report its lag", executor.connector, e);
                 return 0;
+            }
+        }
+
+        @Override
+        public boolean hasFailed() {
+            try {
+                return failure.isPresent() || statusExecutor.query("hasFailed", source::hasFailed);
+            } catch (ConnectorException e) {
+                return false; // currentError reports a status call that hangs
             }
         }
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -145,6 +146,11 @@ public final class SupervisedSink implements Sink {
             outstanding.forEach(result -> result.completeExceptionally(cause));
             throw cause;
         }
+    }
+
+    @Override
+    public void useFixedTopic() {
+        executor.query("useFixedTopic", Executors.callable(sink::useFixedTopic));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.queue.DeadLetterQueue;
 import io.patchbay.bridge.queue.Outbox;
 import io.patchbay.bridge.queue.QueuedEventCodec;
+import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.wamp.format.ByteSink;
 
 import java.io.IOException;
@@ -18,6 +19,7 @@ final class DeadLetterBatch {
     private final QueuedEventCodec codec;
     private final List<Outbox.Entry> entries = new ArrayList<>();
     private final List<DeadLetter> pending = new ArrayList<>();
+    private long bytes;
 
     DeadLetterBatch(Outbox outbox, DeadLetterQueue deadLetters, QueuedEventCodec codec) {
         this.outbox = outbox;
@@ -28,14 +30,23 @@ final class DeadLetterBatch {
     void add(Outbox.Entry entry, String cause) {
         ByteSink event = codec.write(entry.event());
         entries.add(entry);
+        bytes += entry.event().memoryBytes() + event.length();
         pending.add(DeadLetter.of(cause, Arrays.copyOf(event.array(), event.length())));
     }
 
-    /** Persists the dead letters and only then acknowledges their outbox entries. */
-    void commit() throws IOException {
+    /** Returns the size of the uncommitted dead letters. */
+    long bytes() {
+        return bytes;
+    }
+
+    /** Persists the dead letters and only then acknowledges and counts their outbox entries. */
+    void commit(MappingStats stats) throws IOException {
         if (!entries.isEmpty()) {
             deadLetters.add(pending);
-            entries.forEach(outbox::acknowledge);
+            for (Outbox.Entry entry : entries) {
+                stats.failed.add(outbox.acknowledge(entry) ? 1 : 0);
+            }
+            bytes = 0;
             entries.clear();
             pending.clear();
         }

@@ -2,6 +2,7 @@ package io.patchbay.bridge.outbound;
 
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.bridge.queue.Outbox;
+import io.patchbay.bridge.support.MemorySizes;
 
 import org.jspecify.annotations.Nullable;
 
@@ -26,12 +27,14 @@ public final class KeyedSendQueue {
         final Outbox.Entry entry;
         final BridgeRecord record;
         final KeyedSendQueue queue;
+        final long memoryBytes;
         boolean isDone;
 
         Item(Outbox.Entry entry, BridgeRecord record, KeyedSendQueue queue) {
             this.entry = entry;
             this.record = record;
             this.queue = queue;
+            this.memoryBytes = entry.event().memoryBytes() + MemorySizes.of(record);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.patchbay.bridge.outbound;
 
+import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.convert.OutboundConverter;
 import io.patchbay.bridge.failover.QueueReplicator.ReplicationHandle;
@@ -17,6 +18,8 @@ import io.patchbay.bridge.queue.QueuedEventCodec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.json.Json;
+import io.patchbay.wamp.Dict;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -181,7 +184,7 @@ public final class OutboundMapping extends RunningMapping {
 
     private Outbox openOutbox() throws IOException {
         return spec().delivery().isAtLeastOnce()
-                ? new DurableOutbox(queueDirectory(), context.formats())
+                ? new DurableOutbox(queueDirectory(), context.formats(), stats)
                 : new MemoryOutbox();
     }
 
@@ -192,6 +195,10 @@ public final class OutboundMapping extends RunningMapping {
     @Override
     protected String inputError() {
         String overdue = overdueResult;
+        String writeError = subscription.writer().currentError();
+        if (!writeError.isEmpty()) {
+            return writeError;
+        }
         return overdue.isEmpty() ? subscription.currentError() : overdue;
     }
 
@@ -209,8 +216,11 @@ public final class OutboundMapping extends RunningMapping {
         var converter = new OutboundConverter(spec(), conversionContext(connection));
         ConfigReader options =
                 spec().reader("/action/options", converter.constantOptions().asMap());
-        try (SupervisedSink sink = connection.openSink(this, sinkName(), options)) {
+        try (SupervisedSink sink = connection.openSink(this, "sink", sinkName(), options)) {
             spec().unknownKeys().check(options);
+            if (converter.hasFixedTopic()) {
+                sink.useFixedTopic();
+            }
             var codec = new QueuedEventCodec(context.formats());
             var failed = new DeadLetterBatch(currentOutbox, deadLetters, codec);
             DeliveryPolicy policy = spec().delivery();
@@ -247,15 +257,6 @@ public final class OutboundMapping extends RunningMapping {
     }
 
     /**
-     * Returns a name that is unique per node, because brokers disconnect a client when another
-     * connects with the same ID.
-     */
-    private String sinkName() {
-        String node = context.shardAssignment().localNodeName();
-        return node.isEmpty() ? spec().name() : spec().name() + "-" + node;
-    }
-
-    /**
      * Waits for the previous follower's progress, to avoid resending events that it took over while
      * this node was down.
      */
@@ -282,9 +283,10 @@ public final class OutboundMapping extends RunningMapping {
     @Override
     public QueueDepth queueDepth() {
         Outbox queue = outbox;
+        long unwritten = subscription.writer().unwrittenEvents();
         return queue == null
-                ? new QueueDepth(0, 0, 0)
-                : new QueueDepth(queue.size(), queue.bytes(), queue.oldestTimestamp());
+                ? new QueueDepth(unwritten, 0, 0)
+                : new QueueDepth(unwritten + queue.size(), queue.bytes(), queue.oldestTimestamp());
     }
 
     @Override
@@ -312,7 +314,10 @@ public final class OutboundMapping extends RunningMapping {
         var replayed = new ArrayList<Long>();
         var events = new ArrayList<QueuedEvent>();
         for (DeadLetter deadLetter : batch) {
-            Optional<QueuedEvent> event = codec.read(deadLetter.content());
+            Optional<QueuedEvent> event =
+                    deadLetter.content().length == 0
+                            ? Optional.empty()
+                            : codec.read(deadLetter.content());
             if (event.isPresent()) {
                 replayed.add(deadLetter.id());
                 events.add(event.get().withCurrentTimestamp());
@@ -341,5 +346,12 @@ public final class OutboundMapping extends RunningMapping {
             view.put("unreadable", e.toString());
         }
         return view;
+    }
+
+    @Override
+    protected BridgeRecord toRecord(DeadLetter deadLetter) {
+        byte[] json = Json.write(describe(deadLetter));
+        return new BridgeRecord(
+                "", "", null, List.of(), json, "application/json", deadLetter.time(), Dict.EMPTY);
     }
 }

@@ -7,10 +7,10 @@ import io.patchbay.api.session.WampException;
 import io.patchbay.bridge.convert.ConversionException;
 import io.patchbay.bridge.convert.OutboundConverter;
 import io.patchbay.bridge.queue.Outbox;
+import io.patchbay.bridge.support.BufferAccount;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
-import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.InvalidOptionException;
 
 import org.jspecify.annotations.Nullable;
@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
@@ -32,8 +33,12 @@ final class OutboxDispatcher {
     /** Maximum number of records read from the outbox and not yet completed. */
     private static final int MAX_BUFFERED_RECORDS = 10_000;
 
-    private static final long MAX_BUFFERED_BYTES =
-            Math.min(32L << 20, NodeMemory.SHARED.limit() / 8);
+    private static final long MAX_BUFFERED_BYTES = BufferAccount.share(8, 32L << 20);
+
+    /** Limits one read, so that completions, dead letters and a stop are handled promptly. */
+    private static final int MAX_READ_ENTRIES = 10_000;
+
+    private static final long MAX_DEAD_LETTER_BATCH_BYTES = 1 << 20;
 
     /**
      * With this many records in flight, the dispatcher lingers to batch events and completions.
@@ -62,7 +67,16 @@ final class OutboxDispatcher {
     private volatile boolean isParked;
     private volatile boolean isWakeupRequested;
     private int bufferedRecords;
-    private long bufferedBytes;
+    private final BufferAccount memory = new BufferAccount("an outbound mapping");
+
+    /**
+     * The entry whose conversion failed for a reason other than its content. It is retried first.
+     */
+    private Outbox.@Nullable Entry unconverted;
+
+    private int conversionAttempts;
+    private long conversionRetryNanos;
+
     private int inFlight;
     private boolean needsFlush;
     private boolean isDraining;
@@ -104,7 +118,7 @@ final class OutboxDispatcher {
                 needsFlush = false;
                 sink.flush();
             }
-            deadLetterBatch.commit();
+            deadLetterBatch.commit(stats);
             outbox.checkpoint();
             if (!isBusy) {
                 awaitWork();
@@ -125,13 +139,16 @@ final class OutboxDispatcher {
             }
         }
         processCompletions();
-        deadLetterBatch.commit();
+        memory.add(-memory.bytes());
+        deadLetterBatch.commit(stats);
         outbox.checkpoint();
     }
 
     private void awaitWork() {
         KeyedSendQueue next = retrySchedule.peek();
-        park(next == null ? IDLE_NANOS : next.retryAtNanos - System.nanoTime());
+        long now = System.nanoTime();
+        long nanos = next == null ? IDLE_NANOS : next.retryAtNanos - now;
+        park(unconverted == null ? nanos : Math.min(nanos, conversionRetryNanos - now));
     }
 
     private void park(long nanos) {
@@ -143,18 +160,32 @@ final class OutboxDispatcher {
     }
 
     private boolean readOutbox() throws IOException {
-        boolean madeProgress = false;
-        while (bufferedRecords < MAX_BUFFERED_RECORDS
-                && bufferedBytes < MAX_BUFFERED_BYTES
-                && completions.isEmpty()) {
+        int count = 0;
+        if (unconverted != null && System.nanoTime() - conversionRetryNanos >= 0) {
+            Outbox.Entry entry = unconverted;
+            unconverted = null;
+            if (!entry.isAcknowledged()) {
+                enqueue(entry);
+            }
+            count++;
+        }
+        while (count < MAX_READ_ENTRIES && canRead()) {
             Outbox.Entry entry = outbox.next();
             if (entry == null) {
                 break;
             }
-            madeProgress = true;
+            count++;
             enqueue(entry);
         }
-        return madeProgress;
+        return count > 0;
+    }
+
+    private boolean canRead() {
+        return unconverted == null
+                && bufferedRecords < MAX_BUFFERED_RECORDS
+                && !memory.isFull(MAX_BUFFERED_BYTES)
+                && deadLetterBatch.bytes() < MAX_DEAD_LETTER_BATCH_BYTES
+                && completions.isEmpty();
     }
 
     private void enqueue(Outbox.Entry entry) {
@@ -164,6 +195,19 @@ final class OutboxDispatcher {
         } catch (ConversionException e) {
             deadLetter(entry, String.valueOf(e.getMessage()));
             return;
+        } catch (StackOverflowError e) {
+            deadLetter(entry, "the event is nested too deeply");
+            return;
+        } catch (RuntimeException | LinkageError e) {
+            stats.recordRetry(ErrorMessages.describe(e));
+            unconverted = entry;
+            conversionRetryNanos =
+                    System.nanoTime() + policy.backoff().jitteredDelayNanos(++conversionAttempts);
+            return;
+        }
+        if (conversionAttempts > 0) {
+            conversionAttempts = 0;
+            stats.clearOngoingError();
         }
         if (record == null) {
             outbox.acknowledge(entry);
@@ -171,9 +215,10 @@ final class OutboxDispatcher {
         }
         var key = KeyedSendQueue.Key.of(record);
         KeyedSendQueue queue = queues.computeIfAbsent(key, KeyedSendQueue::new);
-        queue.pending.addLast(new KeyedSendQueue.Item(entry, record, queue));
+        var item = new KeyedSendQueue.Item(entry, record, queue);
+        queue.pending.addLast(item);
         bufferedRecords++;
-        bufferedBytes += record.payloadOrEmpty().length;
+        memory.add(item.memoryBytes);
         sendReady(queue);
     }
 
@@ -187,14 +232,16 @@ final class OutboxDispatcher {
             if (item.entry.isAcknowledged()) {
                 finish(item); // dropped from the outbox while waiting
             } else if (policy.isExpired(item.record.timestamp())) {
-                stats.droppedExpired.increment();
-                acknowledge(item);
+                acknowledge(item, stats.droppedExpired);
             } else {
                 send(item);
             }
         }
         if (queue.isEmpty()) {
             queues.remove(queue.key);
+            if (queues.isEmpty() && unconverted == null) {
+                stats.clearOngoingError(); // nothing is left to retry
+            }
         }
     }
 
@@ -230,10 +277,9 @@ final class OutboxDispatcher {
         KeyedSendQueue.Item item = completion.item();
         switch (resultOf(completion)) {
             case SendResult.Accepted accepted -> {
-                stats.delivered.increment();
                 stats.clearOngoingError();
                 item.queue.resetBackoff();
-                acknowledge(item);
+                acknowledge(item, stats.delivered);
             }
             case SendResult.Rejected rejected -> {
                 stats.clearOngoingError();
@@ -283,14 +329,15 @@ final class OutboxDispatcher {
             item.queue.markForRetry(cause);
         } else {
             stats.recordError(cause);
-            stats.droppedAtMostOnce.increment();
-            acknowledge(item);
+            acknowledge(item, stats.droppedAtMostOnce);
         }
     }
 
-    private void acknowledge(KeyedSendQueue.Item item) {
+    private void acknowledge(KeyedSendQueue.Item item, LongAdder outcome) {
         finish(item);
-        outbox.acknowledge(item.entry);
+        if (outbox.acknowledge(item.entry)) {
+            outcome.increment();
+        }
     }
 
     private void finish(KeyedSendQueue.Item item) {
@@ -300,7 +347,7 @@ final class OutboxDispatcher {
 
     private void release(KeyedSendQueue.Item item) {
         bufferedRecords--;
-        bufferedBytes -= item.record.payloadOrEmpty().length;
+        memory.add(-item.memoryBytes);
     }
 
     private boolean runDueRetries() {
@@ -316,7 +363,7 @@ final class OutboxDispatcher {
     }
 
     private void deadLetter(Outbox.Entry entry, String cause) {
-        stats.failed.increment();
+
         stats.recordError(cause);
         deadLetterBatch.add(entry, cause);
     }

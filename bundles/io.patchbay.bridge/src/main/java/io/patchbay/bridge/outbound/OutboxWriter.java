@@ -1,12 +1,13 @@
 package io.patchbay.bridge.outbound;
 
 import io.patchbay.api.session.EventTaps;
+import io.patchbay.bridge.convert.LoopDetector;
 import io.patchbay.bridge.queue.Outbox;
 import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.spec.MappingSpec.OverflowPolicy;
+import io.patchbay.bridge.support.BufferAccount;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
-import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 
@@ -25,6 +26,9 @@ import java.util.function.Supplier;
  * Buffers published events and writes them to an outbox in batches (group commit). Events may
  * arrive before the outbox is open, which delays their acknowledgement. Publishing threads only
  * take a short lock and never wait for I/O.
+ *
+ * <p>Events of inbound mappings are batched separately and wait while the queue or the disk is
+ * full. Rejecting them would make the inbound mapping publish them again, behind later events.
  */
 public final class OutboxWriter implements EventTaps.TapHandler {
     private static final Logger LOG = LoggerFactory.getLogger(OutboxWriter.class);
@@ -33,10 +37,11 @@ public final class OutboxWriter implements EventTaps.TapHandler {
      * Maximum size of the unwritten batch. Back-pressure slows network publishers before this limit
      * is reached.
      */
-    private static final long MAX_PENDING_BYTES =
-            Math.min(64L << 20, NodeMemory.SHARED.limit() / 8);
+    private static final long MAX_PENDING_BYTES = BufferAccount.share(8, 64L << 20);
 
-    private static final int EVENT_OVERHEAD_BYTES = 128;
+    /** How long a failed write is reported, and how long waiting events are not written again. */
+    private static final long WRITE_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private static final long CAPACITY_POLL_MILLIS = 5;
 
     /**
@@ -48,12 +53,21 @@ public final class OutboxWriter implements EventTaps.TapHandler {
     private final String name;
     private final String topic;
     private final MappingStats stats;
+    private final BufferAccount memory = new BufferAccount("the unwritten events of a mapping");
     private Batch pendingBatch = new Batch();
+    private Batch inboundBatch = new Batch();
+
+    /** The oldest inbound events, while they are being written or are waiting for capacity. */
+    private Batch heldBatch = new Batch();
+
+    private long unwrittenEvents;
+    private volatile String writeError = "";
+    private volatile long writeErrorNanos;
     private boolean isClosed;
 
     /** Events that are committed together. */
     private static final class Batch {
-        final List<QueuedEvent> events = new ArrayList<>();
+        List<QueuedEvent> events = new ArrayList<>();
         final CompletableFuture<Void> stored = new CompletableFuture<>();
         long bytes;
     }
@@ -81,23 +95,62 @@ public final class OutboxWriter implements EventTaps.TapHandler {
         String eventTopic = details.isEmpty() ? topic : details.string("topic", topic);
         Dict otherDetails = details.has("topic") ? details.without("topic") : details;
         long now = System.currentTimeMillis();
-        return add(new QueuedEvent(eventTopic, publication, now, otherDetails, payload));
+        var event = new QueuedEvent(eventTopic, publication, now, otherDetails, payload);
+        // Only in-process sessions publish decoded payloads, apart from empty ones.
+        boolean isInbound = payload.format() == null && details.has(LoopDetector.DETAIL);
+        return add(event, event.memoryBytes(), isInbound);
     }
 
     /** Buffers an event. The stage completes when the event is stored. */
-    synchronized CompletionStage<Void> add(QueuedEvent event) {
-        if (isClosed || pendingBatch.bytes > MAX_PENDING_BYTES) {
+    CompletionStage<Void> add(QueuedEvent event) {
+        return add(event, event.memoryBytes(), false);
+    }
+
+    private synchronized CompletionStage<Void> add(
+            QueuedEvent event, long bytes, boolean isInbound) {
+        Batch batch = isInbound ? inboundBatch : pendingBatch;
+        stats.received.increment();
+        if (isClosed || batch.bytes > MAX_PENDING_BYTES) {
             stats.droppedFull.increment();
             return CompletableFuture.failedFuture(
                     new IOException("the bridge is overloaded or has stopped"));
         }
-        stats.received.increment();
-        pendingBatch.events.add(event);
-        pendingBatch.bytes += EVENT_OVERHEAD_BYTES + event.payload().length();
-        if (pendingBatch.events.size() == 1) {
+        batch.events.add(event);
+        batch.bytes += bytes;
+        memory.add(bytes);
+        unwrittenEvents++;
+        if (batch.events.size() == 1) {
             notifyAll();
         }
-        return pendingBatch.stored;
+        return batch.stored;
+    }
+
+    /** Returns the number of buffered events that are not in the outbox yet. */
+    synchronized long unwrittenEvents() {
+        return unwrittenEvents;
+    }
+
+    /** Returns the cause of a recently failed write, or an empty string if there is none. */
+    String currentError() {
+        return System.nanoTime() - writeErrorNanos < WRITE_RETRY_NANOS ? writeError : "";
+    }
+
+    /** Stops counting a batch that is written or rejected. Returns its number of events. */
+    private synchronized int release(Batch batch) {
+        int count = batch.events.size();
+        unwrittenEvents -= count;
+        memory.add(-batch.bytes);
+        batch.events = List.of();
+        batch.bytes = 0;
+        if (batch == heldBatch) {
+            heldBatch = new Batch();
+        }
+        return count;
+    }
+
+    private void reject(Batch batch, Exception cause) {
+        stats.droppedFull.add(release(batch));
+        batch.stored.completeExceptionally(cause);
     }
 
     /**
@@ -126,8 +179,9 @@ public final class OutboxWriter implements EventTaps.TapHandler {
 
     /** Fails the buffered events when no worker remains to write them. */
     public synchronized void rejectPending() {
-        stats.droppedFull.add(pendingBatch.events.size());
-        pendingBatch.stored.completeExceptionally(new IOException("the bridge has stopped"));
+        isClosed = true;
+        List.of(heldBatch, inboundBatch, pendingBatch)
+                .forEach(batch -> reject(batch, new IOException("the bridge has stopped")));
     }
 
     /** The thread that writes to one outbox. */
@@ -165,7 +219,10 @@ public final class OutboxWriter implements EventTaps.TapHandler {
                     isLast = awaitEvents();
                     Batch batch = takeBatch();
                     if (!batch.events.isEmpty()) {
-                        write(batch);
+                        write(batch, false);
+                    }
+                    if (!hasFailed) {
+                        writeInbound();
                     }
                 }
             } catch (InterruptedException e) {
@@ -176,7 +233,7 @@ public final class OutboxWriter implements EventTaps.TapHandler {
         /** Waits for events or shutdown, and returns whether the next batch is the last. */
         private boolean awaitEvents() throws InterruptedException {
             synchronized (OutboxWriter.this) {
-                while (pendingBatch.events.isEmpty() && !shouldStop()) {
+                while (unwrittenEvents == 0 && !shouldStop()) {
                     OutboxWriter.this.wait();
                 }
                 return shouldStop();
@@ -194,32 +251,56 @@ public final class OutboxWriter implements EventTaps.TapHandler {
             }
         }
 
-        private void write(Batch batch) throws InterruptedException {
+        private void writeInbound() throws InterruptedException {
+            Batch batch;
+            synchronized (OutboxWriter.this) {
+                if (heldBatch.events.isEmpty() && !inboundBatch.events.isEmpty()) {
+                    heldBatch = inboundBatch;
+                    inboundBatch = new Batch();
+                }
+                batch = heldBatch;
+            }
+            if (!batch.events.isEmpty() && currentError().isEmpty()) {
+                write(batch, true);
+            }
+        }
+
+        /**
+         * Writes a batch. If that is not possible, an inbound batch is kept and any other is
+         * rejected.
+         */
+        private void write(Batch batch, boolean isInbound) throws InterruptedException {
             try {
                 if (ensureCapacity(batch)) {
                     outbox.add(batch.events);
+                    release(batch);
+                    writeError = "";
                     whenReplicated.get().thenRun(() -> batch.stored.complete(null));
-                } else {
-                    stats.droppedFull.add(batch.events.size());
-                    batch.stored.completeExceptionally(new IOException("the queue is full"));
+                } else if (!isInbound) {
+                    reject(batch, new IOException("the queue is full"));
                 }
-            } catch (IOException | RuntimeException e) {
+            } catch (IOException | RuntimeException | LinkageError | StackOverflowError e) {
                 hasFailed = true;
-                stats.droppedFull.add(batch.events.size());
-                stats.recordError("failed to write to the queue: " + e);
+                writeErrorNanos = System.nanoTime();
+                writeError = "failed to write to the queue: " + e;
+                stats.recordError(writeError);
+                boolean isKept = isInbound && e instanceof IOException;
                 LOG.error(
-                        "Failed to write {} events to the queue of mapping {};"
-                                + " dropping them and reopening the queue",
+                        "Failed to write {} events to the queue of mapping {}; {} them and reopening the queue",
                         batch.events.size(),
                         name,
+                        isKept ? "keeping" : "rejecting",
                         e);
-                batch.stored.completeExceptionally(e);
+                if (!isKept) {
+                    reject(batch, new IOException(writeError, e));
+                }
             }
             onWrite.run();
         }
 
         private boolean ensureCapacity(Batch batch) throws IOException, InterruptedException {
-            while (outbox.bytes() + batch.bytes > limits.maxBytes() && outbox.size() > 0) {
+            long maxBytes = outbox.capacity(limits.maxBytes());
+            while (outbox.bytes() + batch.bytes > maxBytes && outbox.size() > 0) {
                 boolean isExpired = limits.policy().isExpired(outbox.oldestTimestamp());
                 int expired = isExpired ? outbox.dropOldest(1) : 0;
                 if (expired > 0) {
@@ -233,7 +314,7 @@ public final class OutboxWriter implements EventTaps.TapHandler {
                     case DROP_OLDEST -> {
                         long bytesBefore = outbox.bytes();
                         stats.droppedFull.add(
-                                outbox.dropOldest(bytesBefore + batch.bytes - limits.maxBytes()));
+                                outbox.dropOldest(bytesBefore + batch.bytes - maxBytes));
                         if (outbox.bytes() >= bytesBefore) {
                             return false;
                         }
@@ -243,6 +324,7 @@ public final class OutboxWriter implements EventTaps.TapHandler {
                             return false;
                         }
                         Thread.sleep(CAPACITY_POLL_MILLIS);
+                        maxBytes = outbox.capacity(limits.maxBytes());
                     }
                 }
             }

@@ -2,6 +2,11 @@ package io.patchbay.bridge.queue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.patchbay.bridge.support.BufferAccount;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -19,6 +24,17 @@ public final class DeadLetterQueue implements AutoCloseable {
     private static final byte TYPE_REMOVAL = 2;
     private static final int HEADER_BYTES = 1 + Long.BYTES + Integer.BYTES;
 
+    /** Leaves room in the journal's write buffer, which holds at least 32 MiB. */
+    private static final int MAX_ENTRY_BYTES = 24 << 20;
+
+    private static final int MAX_UNCOMMITTED_BYTES = 4 << 20;
+    private static final int MAX_CAUSE_LENGTH = 4096;
+
+    /** The size at which {@link #list} ends a page early. */
+    private static final long MAX_PAGE_BYTES = BufferAccount.share(16, 16 << 20);
+
+    private static final Logger LOG = LoggerFactory.getLogger(DeadLetterQueue.class);
+
     private final Path directory;
     private final long limitBytes;
     private Journal journal;
@@ -30,6 +46,7 @@ public final class DeadLetterQueue implements AutoCloseable {
 
     private long bytes;
     private long dropped;
+    private long corruptBytes;
 
     /**
      * Opens the queue and rebuilds its index from the journal.
@@ -44,6 +61,17 @@ public final class DeadLetterQueue implements AutoCloseable {
             for (byte[] record = reader.next(); record != null; record = reader.next()) {
                 apply(JournalRecord.endingAt(reader.position(), record));
             }
+            countCorruption(reader.corruptBytes() + journal.truncatedBytes());
+        }
+    }
+
+    private void countCorruption(long skippedBytes) {
+        if (skippedBytes > 0) {
+            corruptBytes += skippedBytes;
+            LOG.error(
+                    "Skipped {} corrupt bytes of dead-letter queue {}; their entries are lost",
+                    skippedBytes,
+                    directory);
         }
     }
 
@@ -74,18 +102,35 @@ public final class DeadLetterQueue implements AutoCloseable {
         }
     }
 
-    /** Appends dead letters. They are durable when this method returns. */
+    /**
+     * Appends dead letters. They are durable when this method returns. Of an entry that is too
+     * large, only the cause is kept, and it counts as {@linkplain #dropped dropped}.
+     */
     public synchronized void add(Collection<DeadLetter> batch) throws IOException {
         reopenIfFailed();
         var added = new TreeMap<Long, Long>();
         for (DeadLetter deadLetter : batch) {
-            byte[] cause = deadLetter.cause().getBytes(UTF_8);
-            var record =
-                    ByteBuffer.allocate(HEADER_BYTES + cause.length + deadLetter.content().length);
+            String text = deadLetter.cause();
+            byte[] cause =
+                    text.substring(0, Math.min(text.length(), MAX_CAUSE_LENGTH)).getBytes(UTF_8);
+            byte[] content = deadLetter.content();
+            long size = (long) Journal.HEADER_BYTES + HEADER_BYTES + cause.length + content.length;
+            if (size > Math.min(limitBytes, MAX_ENTRY_BYTES)) {
+                LOG.error(
+                        "Dropping the content of a dead letter of {} bytes, which is too large for {}",
+                        size,
+                        directory);
+                content = new byte[0];
+                dropped++;
+            }
+            var record = ByteBuffer.allocate(HEADER_BYTES + cause.length + content.length);
             record.put(TYPE_DEAD_LETTER).putLong(deadLetter.time()).putInt(cause.length).put(cause);
-            record.put(deadLetter.content());
+            record.put(content);
             long start = journal.append(record.array(), record.capacity());
             added.put(start, start + Journal.HEADER_BYTES + record.capacity());
+            if (journal.uncommittedBytes() >= MAX_UNCOMMITTED_BYTES) {
+                commit();
+            }
         }
         commit();
         added.forEach(this::addToIndex);
@@ -111,7 +156,10 @@ public final class DeadLetterQueue implements AutoCloseable {
         hasFailed = false;
     }
 
-    /** Returns the dead letters after the given ID, oldest first. */
+    /**
+     * Returns the dead letters after the given ID, oldest first. A page of large entries may have
+     * fewer than the limit; only an empty page marks the end.
+     */
     public synchronized List<DeadLetter> list(long after, int limit) throws IOException {
         var list = new ArrayList<DeadLetter>();
         Long first = index.higherKey(after);
@@ -119,11 +167,13 @@ public final class DeadLetterQueue implements AutoCloseable {
             return list;
         }
         try (var reader = new JournalReader(journal, first)) {
+            long pageBytes = 0;
             byte[] record = reader.next();
-            while (record != null && list.size() < limit) {
+            while (record != null && list.size() < limit && pageBytes < MAX_PAGE_BYTES) {
                 long id = reader.position() - record.length - Journal.HEADER_BYTES;
                 if (index.containsKey(id)) {
                     list.add(decode(id, ByteBuffer.wrap(record)));
+                    pageBytes += record.length;
                 }
                 record = reader.next();
             }
@@ -171,6 +221,11 @@ public final class DeadLetterQueue implements AutoCloseable {
 
     public synchronized int size() {
         return index.size();
+    }
+
+    /** Returns the number of damaged bytes that were skipped on open. */
+    public synchronized long corruptBytes() {
+        return corruptBytes;
     }
 
     /** Returns the number of entries evicted because of the size limit. */

@@ -1,6 +1,8 @@
 package io.patchbay.bridge.queue;
 
+import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.wamp.format.ByteSink;
+import io.patchbay.wamp.format.EncodeLimitException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -15,12 +17,16 @@ import java.util.Optional;
 
 /**
  * A journal-backed outbox that survives crashes. Events after the last checkpoint are sent again
- * after a restart.
+ * after a restart. Damaged parts of the journal are skipped, logged and counted.
  */
 public final class DurableOutbox implements Outbox {
     private static final Logger LOG = LoggerFactory.getLogger(DurableOutbox.class);
     private static final long SEGMENT_BYTES = 32L << 20;
 
+    private static final int MAX_UNCOMMITTED_BYTES = 8 << 20;
+
+    private final Path directory;
+    private final MappingStats stats;
     private final Journal journal;
     private final JournalReader reader;
 
@@ -33,27 +39,62 @@ public final class DurableOutbox implements Outbox {
     private final InFlightEntries inFlight;
     private byte @Nullable [] undecodedRecord;
     private long size;
+
+    /** The events before {@link #countedEnd} that are part of the size and have not been read. */
+    private long unread;
+
+    private long countedEnd;
+    private boolean isClosed;
     private volatile Runnable onChange = () -> {};
 
     public DurableOutbox(Path directory, FormatLookup formats) throws IOException {
-        this(directory, formats, SEGMENT_BYTES);
+        this(directory, formats, new MappingStats());
     }
 
-    DurableOutbox(Path directory, FormatLookup formats, long segmentBytes) throws IOException {
+    /**
+     * Opens or creates an outbox.
+     *
+     * @param stats counts the events that are recovered, returned or lost to damage
+     */
+    public DurableOutbox(Path directory, FormatLookup formats, MappingStats stats)
+            throws IOException {
+        this(directory, formats, stats, SEGMENT_BYTES);
+    }
+
+    DurableOutbox(Path directory, FormatLookup formats, MappingStats stats, long segmentBytes)
+            throws IOException {
+        this.directory = directory;
+        this.stats = stats;
         this.journal = Journal.open(directory, segmentBytes);
         this.checkpoint = JournalCheckpoint.open(directory.resolve("settled"), journal);
         this.inFlight = new InFlightEntries(checkpoint.position());
         this.encoder = new QueuedEventCodec(formats);
         this.decoder = new QueuedEventCodec(formats);
         this.size = countRecords();
+        this.unread = size;
+        this.countedEnd = journal.end();
         this.reader = new JournalReader(journal, checkpoint.position());
+        stats.recovered.add(size);
+        long missingBytes = journal.truncatedBytes() + checkpoint.missingBytes();
+        if (missingBytes > 0) {
+            stats.corruptBytes.add(missingBytes);
+            LOG.warn(
+                    "Queue {} has {} corrupt or missing bytes at its start or end, which are skipped."
+                            + " This is harmless after a crash or a failed write; otherwise events were lost",
+                    directory,
+                    missingBytes);
+        }
     }
 
+    /** Counts the stored events. Each damaged region counts as one, as in {@link #readRecord}. */
     private long countRecords() throws IOException {
         long count = 0;
         try (var scanner = new JournalReader(journal, checkpoint.position())) {
-            while (scanner.next() != null) {
-                count++;
+            boolean hasRecord = true;
+            while (hasRecord) {
+                long corruptBefore = scanner.corruptBytes();
+                hasRecord = scanner.next() != null;
+                count += (hasRecord ? 1 : 0) + (scanner.corruptBytes() > corruptBefore ? 1 : 0);
             }
         }
         return count;
@@ -61,15 +102,86 @@ public final class DurableOutbox implements Outbox {
 
     @Override
     public void add(List<QueuedEvent> events) throws IOException {
+        reclaimSpace();
+        int appended = 0;
         for (QueuedEvent event : events) {
-            ByteSink bytes = encoder.write(event);
-            journal.append(bytes.array(), bytes.length());
+            appended += append(event) ? 1 : 0;
+            if (journal.uncommittedBytes() >= MAX_UNCOMMITTED_BYTES) {
+                journal.commit();
+            }
         }
         journal.commit();
         synchronized (this) {
-            size += events.size();
+            size += appended;
+            unread += appended;
+            countedEnd = journal.end();
         }
         onChange.run();
+    }
+
+    private boolean append(QueuedEvent event) throws IOException {
+        try {
+            ByteSink bytes = encoder.write(event);
+            if (bytes.length() >= MAX_UNCOMMITTED_BYTES) {
+                journal.commit();
+            }
+            journal.append(bytes.array(), bytes.length());
+            return true;
+        } catch (EncodeLimitException | IllegalArgumentException e) {
+            if (event.payload().format() != null) {
+                throw e; // the publisher gets an error
+            }
+            // An inbound mapping would publish the record again forever.
+            LOG.error(
+                    "Dropping an event on topic {} that is too large for queue {}",
+                    event.topic(),
+                    directory,
+                    e);
+            stats.droppedFull.increment();
+            return false;
+        }
+    }
+
+    /**
+     * Deletes the active segment if all its events are acknowledged and the disk is nearly full.
+     */
+    private synchronized void reclaimSpace() throws IOException {
+        if (checkpoint.position() == journal.end() && journal.isLowOnSpace()) {
+            journal.startSegment();
+            reader.close(); // an open file keeps its space
+            journal.deleteSegmentsBefore(journal.end());
+        }
+    }
+
+    /** Reads the next record, and accounts for the events that damage has destroyed before it. */
+    private byte @Nullable [] readRecord() throws IOException {
+        long corruptBefore = reader.corruptBytes();
+        byte[] record = reader.next();
+        long skippedBytes = reader.corruptBytes() - corruptBefore;
+        unread -= record == null ? 0 : 1;
+        long lost =
+                Math.max(skippedBytes > 0 ? 1 : 0, reader.position() >= countedEnd ? unread : 0);
+        if (lost > 0) {
+            unread -= lost;
+            countLoss(lost, skippedBytes);
+        }
+        if (record == null) {
+            inFlight.skipTo(reader.position());
+        }
+        return record;
+    }
+
+    private void countLoss(long events, long bytes) {
+        size -= events;
+        stats.droppedCorrupt.add(events);
+        stats.corruptBytes.add(bytes);
+        stats.recordError("skipped corrupt data in the queue");
+        LOG.error(
+                "Skipped {} corrupt bytes before position {} of queue {}; at least {} events are lost",
+                bytes,
+                reader.position(),
+                directory,
+                events);
     }
 
     @Override
@@ -82,12 +194,13 @@ public final class DurableOutbox implements Outbox {
         }
         while (true) {
             if (undecodedRecord == null) {
-                undecodedRecord = reader.next();
+                undecodedRecord = readRecord();
             }
             if (undecodedRecord == null) {
                 return null;
             }
             Optional<QueuedEvent> event = decoder.read(undecodedRecord);
+            int length = undecodedRecord.length;
             undecodedRecord = null;
             if (event.isPresent()) {
                 String originalId = event.get().id();
@@ -96,7 +209,8 @@ public final class DurableOutbox implements Outbox {
                 inFlight.add(entry);
                 return entry;
             }
-            size--;
+            inFlight.skipTo(reader.position());
+            countLoss(1, length);
         }
     }
 
@@ -108,11 +222,13 @@ public final class DurableOutbox implements Outbox {
     }
 
     @Override
-    public synchronized void acknowledge(Entry entry) {
-        if (!entry.isAcknowledged) {
-            size--;
-            inFlight.acknowledge(entry);
+    public synchronized boolean acknowledge(Entry entry) {
+        if (entry.isAcknowledged) {
+            return false;
         }
+        size--;
+        inFlight.acknowledge(entry);
+        return true;
     }
 
     @Override
@@ -135,7 +251,7 @@ public final class DurableOutbox implements Outbox {
         if (inFlight.isEmpty() && inFlight.head() < end) {
             dropped += undecodedRecord == null ? 0 : 1;
             undecodedRecord = null;
-            while (reader.position() < end && reader.next() != null) {
+            while (reader.position() < end && readRecord() != null) {
                 dropped++;
             }
             inFlight.skipTo(reader.position());
@@ -148,7 +264,7 @@ public final class DurableOutbox implements Outbox {
     /** Acknowledges all events before the position, because another node has taken them over. */
     public synchronized void acknowledge(long position) throws IOException {
         if (position > inFlight.head()) {
-            discardBefore(Math.min(position, journal.end()));
+            stats.returned.add(discardBefore(Math.min(position, journal.end())));
         }
     }
 
@@ -213,13 +329,12 @@ public final class DurableOutbox implements Outbox {
         return size;
     }
 
-    /** Returns the number of corrupt bytes skipped. */
-    public synchronized long corruptBytes() {
-        return reader.corruptBytes();
-    }
-
     @Override
     public synchronized void close() throws IOException {
+        if (!isClosed) {
+            isClosed = true;
+            stats.returned.add(size);
+        }
         try (journal;
                 reader;
                 checkpoint) {

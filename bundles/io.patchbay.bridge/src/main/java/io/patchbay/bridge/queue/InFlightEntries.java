@@ -1,13 +1,21 @@
 package io.patchbay.bridge.queue;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
 import java.util.List;
 
-/** The entries read from an outbox and not yet acknowledged, in queue order. Not thread-safe. */
+/**
+ * The entries read from an outbox and not yet acknowledged, as a doubly linked list in queue order.
+ * An acknowledged entry is unlinked at once, so a stalled entry retains no later ones. Not
+ * thread-safe.
+ */
 final class InFlightEntries {
-    private final Deque<Outbox.Entry> entries = new ArrayDeque<>();
-    private long head;
+    private Outbox.@Nullable Entry first;
+    private Outbox.@Nullable Entry last;
+
+    /** The position up to which the outbox has been read. */
+    private long tail;
 
     /**
      * Creates an empty list.
@@ -15,23 +23,45 @@ final class InFlightEntries {
      * @param head the position before which all entries are acknowledged
      */
     InFlightEntries(long head) {
-        this.head = head;
+        this.tail = head;
     }
 
     void add(Outbox.Entry entry) {
-        entries.addLast(entry);
+        entry.start = tail;
+        tail = entry.end;
+        entry.previous = last;
+        if (last == null) {
+            first = entry;
+        } else {
+            last.next = entry;
+        }
+        last = entry;
     }
 
+    /** Removes an entry that is not yet acknowledged. */
     void acknowledge(Outbox.Entry entry) {
         entry.isAcknowledged = true;
-        while (!entries.isEmpty() && entries.getFirst().isAcknowledged) {
-            head = entries.removeFirst().end;
+        if (entry.previous == null) {
+            first = entry.next;
+        } else {
+            entry.previous.next = entry.next;
         }
+        if (entry.next == null) {
+            last = entry.previous;
+        } else {
+            entry.next.previous = entry.previous;
+        }
+        entry.previous = null;
+        entry.next = null;
     }
 
     /** Returns the unacknowledged entries in order. */
     List<Outbox.Entry> unacknowledged() {
-        return entries.stream().filter(entry -> !entry.isAcknowledged).toList();
+        var entries = new ArrayList<Outbox.Entry>();
+        for (Outbox.Entry entry = first; entry != null; entry = entry.next) {
+            entries.add(entry);
+        }
+        return entries;
     }
 
     /**
@@ -42,29 +72,29 @@ final class InFlightEntries {
      */
     int discardBefore(long end) {
         int discarded = 0;
-        while (head < end && !entries.isEmpty()) {
-            Outbox.Entry oldest = entries.getFirst();
-            discarded += oldest.isAcknowledged ? 0 : 1;
-            acknowledge(oldest);
+        while (first != null && first.start < end) {
+            acknowledge(first);
+            discarded++;
         }
         return discarded;
     }
 
-    /** Advances the acknowledged position. Requires that no entries are in flight. */
+    /** Advances the read position past bytes that yield no entry. */
     void skipTo(long position) {
-        head = position;
+        tail = position;
     }
 
     boolean isEmpty() {
-        return entries.isEmpty();
+        return first == null;
     }
 
     /** Returns the publication time of the first entry, or 0 if there is none. */
     long oldestTimestamp() {
-        return entries.isEmpty() ? 0 : entries.getFirst().event().timestamp();
+        return first == null ? 0 : first.event().timestamp();
     }
 
+    /** Returns the position before which all entries are acknowledged. */
     long head() {
-        return head;
+        return first == null ? tail : first.start;
     }
 }

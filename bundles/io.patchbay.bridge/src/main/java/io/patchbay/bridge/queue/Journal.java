@@ -31,6 +31,7 @@ public final class Journal implements AutoCloseable {
 
     public static final int MAX_RECORD_BYTES = 64 << 20;
 
+    private static final int MIN_RECLAIM_BYTES = 64 << 10;
     private static final String SUFFIX = ".log";
 
     private final Path folder;
@@ -45,6 +46,7 @@ public final class Journal implements AutoCloseable {
     private long activeSegmentStart;
     private volatile long end;
     private volatile boolean isUnwritable;
+    private long truncatedBytes;
 
     /**
      * Opens or creates a journal.
@@ -86,6 +88,7 @@ public final class Journal implements AutoCloseable {
             }
         }
         activeSegment.truncate(validEnd - activeSegmentStart);
+        truncatedBytes = end - validEnd;
         end = validEnd;
     }
 
@@ -104,6 +107,9 @@ public final class Journal implements AutoCloseable {
      * @return the position of the record
      */
     public long append(byte[] record, int length) {
+        if (length > MAX_RECORD_BYTES) {
+            throw new IllegalArgumentException("the record exceeds " + MAX_RECORD_BYTES + " bytes");
+        }
         long position = end + batch.length();
         int offset = batch.length();
         batch.putInt(0);
@@ -131,9 +137,7 @@ public final class Journal implements AutoCloseable {
         }
         try {
             if (end - activeSegmentStart >= segmentBytes) {
-                FileChannel full = activeSegment;
-                activeSegment = createSegment(end);
-                full.close();
+                startSegment();
             }
             var bytes = ByteBuffer.wrap(batch.array(), 0, batch.length());
             while (bytes.hasRemaining()) {
@@ -146,6 +150,29 @@ public final class Journal implements AutoCloseable {
         }
         end = end + batch.length();
         batch.reset();
+    }
+
+    /** Starts a new segment, so that the active one can be deleted. Requires the writing thread. */
+    void startSegment() throws IOException {
+        FileChannel full = activeSegment;
+        activeSegment = createSegment(end);
+        full.close();
+    }
+
+    /** Returns whether the active segment holds data and the disk has little room for more. */
+    boolean isLowOnSpace() {
+        return end - activeSegmentStart >= MIN_RECLAIM_BYTES
+                && folder.toFile().getUsableSpace() < 2 * segmentBytes;
+    }
+
+    /** Returns the number of bytes that are appended and not yet committed. */
+    int uncommittedBytes() {
+        return batch.length();
+    }
+
+    /** Returns the number of invalid bytes that were removed from the end on open. */
+    long truncatedBytes() {
+        return truncatedBytes;
     }
 
     /**

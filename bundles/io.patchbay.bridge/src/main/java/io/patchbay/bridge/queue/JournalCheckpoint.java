@@ -20,12 +20,14 @@ final class JournalCheckpoint implements AutoCloseable {
 
     private final FileChannel file;
     private long journalId;
+    private long missingBytes;
     private volatile long position;
 
     static JournalCheckpoint open(Path path, Journal journal) throws IOException {
         var checkpoint = new JournalCheckpoint(path);
         boolean isValid = checkpoint.read();
         if (isValid && checkpoint.position <= journal.end()) {
+            checkpoint.missingBytes = Math.max(0, journal.start() - checkpoint.position);
             checkpoint.position = Math.max(checkpoint.position, journal.start());
         } else {
             checkpoint.position = isValid ? journal.end() : journal.start();
@@ -75,6 +77,11 @@ final class JournalCheckpoint implements AutoCloseable {
      */
     long journalId() {
         return journalId;
+    }
+
+    /** Returns the number of bytes between the stored position and the oldest segment on open. */
+    long missingBytes() {
+        return missingBytes;
     }
 
     void regenerateJournalId() throws IOException {

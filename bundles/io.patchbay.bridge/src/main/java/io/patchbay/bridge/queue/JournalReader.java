@@ -79,8 +79,10 @@ public final class JournalReader implements AutoCloseable {
                 skipTo(position + Journal.HEADER_BYTES + length);
                 return record;
             }
-            corruptBytes++;
-            skipTo(position + 1);
+            // Without a complete header, the segment ends here or its file is truncated.
+            long skipped = fill(Journal.HEADER_BYTES) ? 1 : end - position;
+            corruptBytes += skipped;
+            skipTo(position + skipped);
         }
     }
 

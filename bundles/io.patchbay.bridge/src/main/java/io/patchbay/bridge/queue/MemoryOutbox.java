@@ -1,5 +1,7 @@
 package io.patchbay.bridge.queue;
 
+import io.patchbay.bridge.support.BufferAccount;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
@@ -12,26 +14,27 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /** An in-memory outbox for mappings with at-most-once delivery. */
 public final class MemoryOutbox implements Outbox {
-    private static final long EVENT_OVERHEAD_BYTES = 128L;
+    private static final long MAX_BYTES = BufferAccount.share(8, Long.MAX_VALUE);
 
     private final String idPrefix = Long.toHexString(ThreadLocalRandom.current().nextLong());
     private final Deque<QueuedEvent> pending = new ArrayDeque<>();
     private final SequencedSet<Entry> inFlight = new LinkedHashSet<>();
     private long sequence;
     private long size;
-    private long bytes;
+    private final BufferAccount memory = new BufferAccount("an at-most-once queue");
 
     @Override
     public synchronized void add(List<QueuedEvent> events) {
         for (QueuedEvent event : events) {
             pending.addLast(event);
-            bytes += estimateBytes(event);
+            memory.add(event.memoryBytes());
         }
         size += events.size();
     }
 
-    private static long estimateBytes(QueuedEvent event) {
-        return EVENT_OVERHEAD_BYTES + event.payload().length();
+    @Override
+    public synchronized long capacity(long maxBytes) {
+        return memory.capacity(Math.min(maxBytes, MAX_BYTES));
     }
 
     @Override
@@ -53,12 +56,14 @@ public final class MemoryOutbox implements Outbox {
     }
 
     @Override
-    public synchronized void acknowledge(Entry entry) {
-        if (inFlight.remove(entry)) {
-            entry.isAcknowledged = true;
-            size--;
-            bytes -= estimateBytes(entry.event());
+    public synchronized boolean acknowledge(Entry entry) {
+        if (!inFlight.remove(entry)) {
+            return false;
         }
+        entry.isAcknowledged = true;
+        size--;
+        memory.add(-entry.event().memoryBytes());
+        return true;
     }
 
     @Override
@@ -66,9 +71,9 @@ public final class MemoryOutbox implements Outbox {
 
     @Override
     public synchronized int dropOldest(long bytesToFree) {
-        long targetBytes = bytes - bytesToFree;
+        long targetBytes = memory.bytes() - bytesToFree;
         int dropped = 0;
-        while (bytes > targetBytes && size > 0) {
+        while (memory.bytes() > targetBytes && size > 0) {
             acknowledge(inFlight.isEmpty() ? Objects.requireNonNull(next()) : inFlight.getFirst());
             dropped++;
         }
@@ -77,7 +82,7 @@ public final class MemoryOutbox implements Outbox {
 
     @Override
     public synchronized long bytes() {
-        return bytes;
+        return memory.bytes();
     }
 
     @Override
@@ -94,5 +99,7 @@ public final class MemoryOutbox implements Outbox {
     }
 
     @Override
-    public void close() {}
+    public synchronized void close() {
+        memory.add(-memory.bytes());
+    }
 }

@@ -12,6 +12,11 @@ import java.util.List;
 public interface Outbox extends AutoCloseable {
     /** An event that has been read. It remains in the outbox until it is acknowledged. */
     final class Entry {
+        /** The links and the start position are maintained by {@link InFlightEntries}. */
+        @Nullable Entry previous;
+
+        @Nullable Entry next;
+        long start;
         final long end;
         volatile boolean isAcknowledged;
         private final String id;
@@ -51,8 +56,19 @@ public interface Outbox extends AutoCloseable {
      */
     int rewind() throws IOException;
 
-    /** Marks an entry as no longer needing delivery. */
-    void acknowledge(Entry entry);
+    /**
+     * Marks an entry as no longer needing delivery.
+     *
+     * @return false if the entry was already dropped, and has therefore been counted
+     */
+    boolean acknowledge(Entry entry);
+
+    /**
+     * Returns the number of bytes that the outbox may currently hold, given its configured limit.
+     */
+    default long capacity(long maxBytes) {
+        return maxBytes;
+    }
 
     /** Persists the acknowledged position. */
     void checkpoint() throws IOException;

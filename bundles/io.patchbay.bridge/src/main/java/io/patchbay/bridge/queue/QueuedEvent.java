@@ -1,5 +1,6 @@
 package io.patchbay.bridge.queue;
 
+import io.patchbay.bridge.support.MemorySizes;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 
@@ -19,9 +20,19 @@ public record QueuedEvent(
         long timestamp,
         Dict details,
         Payload payload) {
+    private static final int OVERHEAD_BYTES = 128;
+
     public QueuedEvent(
             String topic, long publication, long timestamp, Dict details, Payload payload) {
         this(null, topic, publication, timestamp, details, payload);
+    }
+
+    /** Returns the estimated heap size in bytes. */
+    public long memoryBytes() {
+        return OVERHEAD_BYTES
+                + topic.length()
+                + (details.isEmpty() ? 0 : MemorySizes.ofValue(details.asMap()))
+                + MemorySizes.of(payload);
     }
 
     /** Returns a copy with the current time and no ID, as if newly published. */

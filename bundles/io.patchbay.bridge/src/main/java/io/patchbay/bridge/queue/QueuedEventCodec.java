@@ -2,7 +2,6 @@ package io.patchbay.bridge.queue;
 
 import static io.patchbay.support.binary.LengthPrefixed.readBytes;
 import static io.patchbay.support.binary.LengthPrefixed.readString;
-import static io.patchbay.support.binary.LengthPrefixed.writeBytes;
 import static io.patchbay.support.binary.LengthPrefixed.writeString;
 
 import io.patchbay.bridge.support.JsonValues;
@@ -10,6 +9,7 @@ import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.format.ByteArrayAccess;
 import io.patchbay.wamp.format.ByteSink;
 import io.patchbay.wamp.format.Format;
 
@@ -27,14 +27,18 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The binary encoding of queued events. Encoded payloads are stored unchanged, and others as JSON.
+ * The binary encoding of queued events. Encoded payloads are stored unchanged, and others with
+ * {@link ValueCodec}. Earlier versions wrote those and the details as JSON, which is still read.
  * Not thread-safe.
  */
 public final class QueuedEventCodec {
     private static final Logger LOG = LoggerFactory.getLogger(QueuedEventCodec.class);
 
     /** The format name stored for a payload that was never encoded. */
-    private static final String NO_FORMAT = "";
+    private static final String VALUES_FORMAT = "#";
+
+    /** The name that earlier versions stored for such a payload. */
+    private static final String JSON_VALUES_FORMAT = "";
 
     /** The key under which an explicit event ID is stored in the details. */
     private static final String ID_DETAIL = "x_bridge_id";
@@ -54,7 +58,7 @@ public final class QueuedEventCodec {
         writeString(sink, event.topic());
         String id = event.id();
         Dict details = id == null ? event.details() : event.details().with(ID_DETAIL, id);
-        writeBytes(sink, details.isEmpty() ? new byte[0] : Json.write(details.asMap()));
+        writeDetails(details);
         Payload payload = event.payload();
         sink.put(payload.count());
         Format format = payload.format();
@@ -62,11 +66,21 @@ public final class QueuedEventCodec {
             writeString(sink, format.name());
             sink.put(payload.bytes(), payload.offset(), payload.length());
         } else if (payload.count() > 0) {
-            writeString(sink, NO_FORMAT);
-            byte[] values = Json.write(List.of(payload.args(), payload.kwargs()));
-            sink.put(values, 0, values.length);
+            writeString(sink, VALUES_FORMAT);
+            ValueCodec.write(sink, payload.args());
+            ValueCodec.write(sink, payload.kwargs());
         }
         return sink;
+    }
+
+    private void writeDetails(Dict details) {
+        int lengthOffset = sink.length();
+        sink.putInt(0);
+        if (!details.isEmpty()) {
+            ValueCodec.write(sink, details.asMap());
+            ByteArrayAccess.putInt(
+                    sink.array(), lengthOffset, sink.length() - lengthOffset - Integer.BYTES);
+        }
     }
 
     /**
@@ -102,7 +116,10 @@ public final class QueuedEventCodec {
             return Payload.EMPTY;
         }
         String name = readString(buffer);
-        if (name.equals(NO_FORMAT)) {
+        if (name.equals(VALUES_FORMAT)) {
+            return Payload.of(ValueCodec.readList(buffer), ValueCodec.readMap(buffer));
+        }
+        if (name.equals(JSON_VALUES_FORMAT)) {
             byte[] values = new byte[buffer.remaining()];
             buffer.get(values);
             List<?> parts = (List<?>) Objects.requireNonNull(Json.read(values));
@@ -113,8 +130,14 @@ public final class QueuedEventCodec {
                 format, buffer.array(), buffer.position(), buffer.remaining(), count);
     }
 
-    private static Dict readDetails(byte[] json) throws InvalidJsonException {
-        return json.length == 0 ? Dict.EMPTY : Dict.of(toStringMap(Json.read(json)));
+    private static Dict readDetails(byte[] bytes) throws InvalidJsonException {
+        if (bytes.length == 0) {
+            return Dict.EMPTY;
+        }
+        return Dict.of(
+                bytes[0] == '{'
+                        ? toStringMap(Json.read(bytes))
+                        : ValueCodec.readMap(ByteBuffer.wrap(bytes)));
     }
 
     /** Converts a JSON object to WAMP values, which use {@code Long} instead of {@code Integer}. */
@@ -136,9 +159,17 @@ public final class QueuedEventCodec {
             case Integer number -> number.longValue();
             case Map<?, ?> map -> toStringMap(map);
             case List<?> list -> toList(list);
-            case String text when text.startsWith("\0") ->
-                    Base64.getDecoder().decode(text.substring(1));
+            case String text when text.startsWith("\0") -> decodeBinary(text);
             case null, default -> value;
         };
+    }
+
+    /** JSON did not escape strings that begin with a zero byte, so this may be text after all. */
+    private static Object decodeBinary(String text) {
+        try {
+            return Base64.getDecoder().decode(text.substring(1));
+        } catch (IllegalArgumentException e) {
+            return text;
+        }
     }
 }

@@ -42,7 +42,7 @@ public record MappingSpec(
         Map<String, Object> action,
         DeliveryPolicy delivery,
         Queue queue,
-        long maxDeadLetterBytes,
+        DeadLetters deadLetters,
         int shards,
         boolean isPaused,
         boolean isRequiredForReadiness,
@@ -119,8 +119,14 @@ public record MappingSpec(
             @WhenAbsent("30s") Duration max,
             @WhenAbsent(value = "0", max = 1_000_000) int limit) {}
 
-    record DeadLetters(
-            @WhenAbsent(value = "256MiB", min = 1 << 16, max = 1L << 50) long maxBytes) {}
+    /**
+     * The dead-letter settings.
+     *
+     * @param topic the topic on the mapping's link to which dead letters are moved
+     */
+    public record DeadLetters(
+            @WhenAbsent(value = "256MiB", min = 1 << 16, max = 1L << 50) long maxBytes,
+            Optional<String> topic) {}
 
     /** Parses a mapping and rejects unknown keys. */
     public static MappingSpec read(Map<String, Object> json) {
@@ -145,7 +151,7 @@ public record MappingSpec(
                 mapping.action,
                 new DeliveryPolicy(isAtLeastOnce, backoff, retry.limit, mapping.queue.maxAge),
                 mapping.queue,
-                mapping.deadLetters.maxBytes,
+                mapping.deadLetters,
                 mapping.shards,
                 mapping.paused,
                 mapping.ready,
@@ -193,7 +199,7 @@ public record MappingSpec(
                 action,
                 delivery,
                 queue,
-                maxDeadLetterBytes,
+                deadLetters,
                 shards,
                 paused,
                 isRequiredForReadiness,

@@ -3,11 +3,25 @@ package io.patchbay.bridge.support;
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 
-/** The counters and recent errors of a mapping. Thread-safe. */
+/**
+ * The counters and recent errors of a mapping. Each event or record that is {@link #received} or
+ * {@link #recovered} is either still queued or counted in exactly one outcome; see {@link
+ * #unresolved}. Thread-safe.
+ */
 public final class MappingStats {
     /** Events or records received by the mapping. */
     public final LongAdder received = new LongAdder();
+
+    /** Events found in the queue on disk when it was opened. */
+    public final LongAdder recovered = new LongAdder();
+
+    /**
+     * Events and records that left the mapping without a result and are kept elsewhere: at the
+     * broker for redelivery, on disk when the queue was closed, or by the node that took them over.
+     */
+    public final LongAdder returned = new LongAdder();
 
     public final LongAdder delivered = new LongAdder();
 
@@ -31,6 +45,14 @@ public final class MappingStats {
     public final LongAdder droppedExpired = new LongAdder();
     public final LongAdder droppedAtMostOnce = new LongAdder();
 
+    /**
+     * Queued events lost to disk damage. A lower bound, because their number is not always known.
+     */
+    public final LongAdder droppedCorrupt = new LongAdder();
+
+    /** Bytes of the queue that were skipped because they are damaged or missing. */
+    public final LongAdder corruptBytes = new LongAdder();
+
     private volatile @Nullable ErrorInfo lastError;
 
     /** The first retriable error since the destination last accepted or rejected a record. */
@@ -42,6 +64,26 @@ public final class MappingStats {
      * @param time milliseconds since the epoch
      */
     public record ErrorInfo(String cause, long time) {}
+
+    /**
+     * Returns the number of events without an outcome. At rest, it equals the size of the queue.
+     */
+    public long unresolved() {
+        long outcomes =
+                Stream.of(
+                                delivered,
+                                failed,
+                                filtered,
+                                looped,
+                                returned,
+                                droppedFull,
+                                droppedExpired,
+                                droppedAtMostOnce,
+                                droppedCorrupt)
+                        .mapToLong(LongAdder::sum)
+                        .sum();
+        return received.sum() + recovered.sum() - outcomes;
+    }
 
     public void recordError(String cause) {
         lastError = new ErrorInfo(cause, System.currentTimeMillis());

@@ -1,11 +1,16 @@
 package io.patchbay.bridge.inbound;
 
+import static io.patchbay.bridge.BridgeInvariant.assertCountersAddUp;
+
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.session.WampException;
 import io.patchbay.bridge.FakeRealm;
+import io.patchbay.bridge.convert.BridgeRecordCodec;
 import io.patchbay.bridge.convert.ConversionContext;
 import io.patchbay.bridge.convert.InboundConverter;
 import io.patchbay.bridge.convert.LoopDetector;
@@ -17,11 +22,14 @@ import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.serializer.json.JsonSerializer;
+import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.support.retry.Backoff;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
 
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,11 +39,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 class InboundPublisherTest {
     private static final FormatLookup FORMATS = name -> Optional.of(new JsonSerializer());
+
+    private static final Map<String, Object> PUBLISH =
+            Map.of("type", "wamp_publish", "realm", FakeRealm.NAME);
+    private static final Map<String, Object> CALL =
+            Map.of("type", "wamp_call", "realm", FakeRealm.NAME, "procedure", "com.example");
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir Path directory;
 
@@ -47,9 +64,10 @@ class InboundPublisherTest {
     private InboundPublisher publisher;
     private volatile boolean isRoutingReady = true;
 
+    private volatile Function<String, Uri> uriOf = Uri::of;
+
     /** Creates a publisher that filters out records with the value {@code false}. */
-    @BeforeEach
-    void open() throws Exception {
+    private void open(Map<String, Object> action) throws Exception {
         MappingSpec spec =
                 MappingSpec.read(
                         Map.of(
@@ -62,18 +80,27 @@ class InboundPublisherTest {
                                 "filter",
                                 "{{record.value}}",
                                 "action",
-                                Map.of("type", "wamp_publish", "realm", FakeRealm.NAME)));
+                                action));
         var loopDetector = new LoopDetector(() -> "o", "test");
         var converter =
                 new InboundConverter(
                         spec,
-                        new ConversionContext(TemplateContext.EMPTY, loopDetector, FORMATS, stats));
+                        new ConversionContext(
+                                new TemplateContext(
+                                        Map.of(), Uri::toString, topic -> uriOf.apply(topic)),
+                                loopDetector,
+                                FORMATS,
+                                stats));
         deadLetters = new DeadLetterQueue(directory, 1 << 20);
         publisher =
                 new InboundPublisher(
                         converter,
                         sessionTracker,
-                        new DeliveryPolicy(true, Backoff.RECONNECT, 0, Duration.ZERO),
+                        new DeliveryPolicy(
+                                true,
+                                new Backoff(Duration.ofMillis(1), Duration.ofMillis(5)),
+                                0,
+                                Duration.ZERO),
                         stats,
                         deadLetters,
                         () -> isRoutingReady);
@@ -81,7 +108,12 @@ class InboundPublisherTest {
 
     @AfterEach
     void close() throws IOException {
+        assertCountersAddUp(stats, publisher::pendingCount);
         publisher.close();
+        realm.publications.forEach(
+                it -> it.result().completeExceptionally(new IOException("closed")));
+        publisher.awaitSettled();
+        assertCountersAddUp(stats, () -> 0);
         sessionTracker.close();
         deadLetters.close();
     }
@@ -101,81 +133,206 @@ class InboundPublisherTest {
                 .toCompletableFuture();
     }
 
-    @Test
-    void publishesRecordsOfOneKeySequentially() {
-        accept("true");
-        CompletableFuture<Void> second = accept("\"second\"");
-        assertThat(realm.publications).hasSize(1);
+    private FakeRealm.Publication next() throws InterruptedException {
+        return realm.publications.poll(1, TimeUnit.MINUTES);
+    }
 
-        realm.publications.remove().result().complete(1L);
+    /**
+     * Answers the next request as the router does, and returns its argument unless it was skipped.
+     */
+    private Object route(Throwable failure) throws InterruptedException {
+        FakeRealm.Publication request = next();
+        if (!request.condition().getAsBoolean()) {
+            request.result().completeExceptionally(new CancellationException());
+            return "skipped";
+        }
+        // The publisher's callback must run before the next request is routed.
+        await().pollInterval(Duration.ofMillis(1))
+                .atMost(TIMEOUT)
+                .until(() -> request.result().getNumberOfDependents() > 0);
+        if (failure == null) {
+            request.result().complete(1L);
+        } else {
+            request.result().completeExceptionally(failure);
+        }
+        return request.payload().args().getFirst();
+    }
 
-        FakeRealm.Publication next = realm.publications.remove();
-        assertThat(next.payload().args()).containsExactly("second");
-        assertThat(second).isNotDone();
-        next.result().complete(2L);
-        assertThat(second).isCompleted();
-        assertThat(publisher.pendingCount()).isZero();
+    private void awaitRequests(int count) {
+        await().atMost(TIMEOUT).until(() -> realm.publications.size() == count);
     }
 
     @Test
-    void drainsManyFilteredRecordsBehindInFlightRecord() {
-        accept("true");
+    void pipelinesPublicationsAndRetriesInOrderAfterRefusal() throws Exception {
+        open(PUBLISH);
+        List<CompletableFuture<Void>> results = Stream.of("1", "2", "3").map(this::accept).toList();
+        awaitRequests(3);
+
+        assertThat(route(null)).isEqualTo(1L);
+        assertThat(route(new WampException(WampException.QUOTA_EXCEEDED, Payload.EMPTY)))
+                .isEqualTo(2L);
+        assertThat(route(null)).isEqualTo("skipped");
+        assertThat(results.get(1)).isNotDone();
+
+        assertThat(route(null)).isEqualTo(2L);
+        assertThat(route(null)).isEqualTo(3L);
+        assertThat(results).allSatisfy(result -> assertThat(result).succeedsWithin(TIMEOUT));
+        assertThat(stats.retried.sum()).isEqualTo(1);
+    }
+
+    @Test
+    void callsSequentiallyAndDrainsFilteredRecords() throws Exception {
+        open(CALL);
+        accept("1");
         for (int i = 0; i < 100_000; i++) {
             accept("false");
         }
-        CompletableFuture<Void> last = accept("true");
+        CompletableFuture<Void> last = accept("2");
+        awaitRequests(1);
+        assertThat(stats.filtered.sum()).isZero();
 
-        realm.publications.remove().result().complete(1L);
-        realm.publications.remove().result().complete(2L);
+        assertThat(route(null)).isEqualTo(1L);
+        assertThat(route(null)).isEqualTo(2L);
 
-        assertThat(last).isCompleted();
+        assertThat(last).succeedsWithin(TIMEOUT);
         assertThat(stats.filtered.sum()).isEqualTo(100_000);
-        assertThat(publisher.pendingCount()).isZero();
     }
 
     @Test
-    void failsRecordsQueuedBehindFailedRecord() {
-        accept("true");
-        CompletableFuture<Void> second = accept("\"second\"");
-        publisher.close();
-        realm.publications.remove().result().completeExceptionally(new IOException("not now"));
+    void deadLettersRecordThatCalleeKeepsRejectingButNotDuringOutage() throws Exception {
+        open(CALL);
+        CompletableFuture<Void> poison = accept("1");
+        accept("2");
 
-        assertThat(second).isCompletedExceptionally();
+        for (int i = 0; i < 20; i++) {
+            assertThat(route(new WampException(WampError.NO_SUCH_PROCEDURE, Payload.EMPTY)))
+                    .isEqualTo(1L);
+        }
+        for (int i = 0; i < 11; i++) {
+            assertThat(route(new WampException(Uri.of("com.example.bad"), Payload.EMPTY)))
+                    .isEqualTo(1L);
+        }
+
+        assertThat(route(null)).isEqualTo(2L);
+        assertThat(poison).succeedsWithin(TIMEOUT);
+        assertThat(BridgeRecordCodec.read(deadLetters.list(-1, 1).getFirst().content()).payload())
+                .asString(UTF_8)
+                .isEqualTo("1");
+    }
+
+    @Test
+    void failsRecordsQueuedBehindFailedRecord() throws Exception {
+        open(CALL);
+        accept("true");
+        CompletableFuture<Void> second = accept("2");
+        awaitRequests(1);
+        publisher.close();
+
+        route(new IOException("not now"));
+
+        assertThat(second)
+                .failsWithin(TIMEOUT)
+                .withThrowableThat()
+                .withMessageContaining("stopped");
         assertThat(realm.publications).isEmpty();
     }
 
     @Test
     void holdsRecordsUntilRoutingIsReady() throws Exception {
         isRoutingReady = false;
+        open(PUBLISH);
         accept("true");
+        await().atMost(TIMEOUT).until(() -> publisher.currentError().startsWith("waiting"));
         assertThat(realm.publications).isEmpty();
 
         isRoutingReady = true;
 
-        assertThat(realm.publications.poll(1, TimeUnit.MINUTES)).isNotNull();
+        assertThat(route(null)).isEqualTo(true);
         assertThat(stats.retried.sum()).isZero();
     }
 
     @Test
-    void publishesNothingAfterSettling() {
+    void pausesWhileConversionFailsForLocalReason() throws Exception {
+        uriOf =
+                topic -> {
+                    throw new UnsatisfiedLinkError("codec");
+                };
+        open(PUBLISH);
+        accept("1");
+        accept("2");
+        await().atMost(TIMEOUT).until(() -> stats.retried.sum() > 20);
+        assertThat(publisher.currentError()).contains("codec");
+
+        uriOf = Uri::of;
+
+        assertThat(route(null)).isEqualTo(1L);
+        assertThat(route(null)).isEqualTo(2L);
+        assertThat(publisher.currentError()).isEmpty();
+        assertThat(deadLetters.size()).isZero();
+    }
+
+    @Test
+    void boundsBufferInBytesAndChargesBudget() throws Exception {
+        open(CALL);
+        long before = NodeMemory.SHARED.bridges().used();
+        int count = 0;
+        while (!publisher.isFull()) {
+            accept('"' + "x".repeat(400_000) + '"');
+            count++;
+        }
+
+        assertThat(count * 400_000L).isLessThan(InboundBuffer.MAX_BYTES + 400_000);
+        assertThat(NodeMemory.SHARED.bridges().used() - before).isGreaterThan(count * 400_000L);
+
+        for (int i = 0; i < count; i++) {
+            route(null);
+        }
+        await().atMost(TIMEOUT).until(() -> NodeMemory.SHARED.bridges().used() <= before);
+        assertThat(publisher.isFull()).isFalse();
+    }
+
+    @Test
+    void publishesNothingAfterSettling() throws Exception {
+        open(CALL);
         accept("true");
         CompletableFuture<Void> buffered = accept("true");
+        FakeRealm.Publication first = next();
+
         publisher.close();
         publisher.awaitSettled();
+        first.result().complete(1L);
 
-        realm.publications.remove().result().complete(1L);
-
-        assertThat(buffered).isCompletedExceptionally();
+        assertThat(buffered)
+                .failsWithin(TIMEOUT)
+                .withThrowableThat()
+                .withMessageContaining("stopped");
         assertThat(realm.publications).isEmpty();
     }
 
     @Test
-    void retriesFailedDeadLetterWrite() {
-        Thread.currentThread().interrupt(); // closes the file
-        CompletableFuture<Void> unreadable = accept("{");
-        assertThat(Thread.interrupted()).isTrue();
+    void retriesFailedDeadLetterWrite() throws Exception {
+        open(PUBLISH);
+        uriOf =
+                topic -> {
+                    Thread.currentThread().interrupt(); // closes the file
+                    throw new IllegalArgumentException("invalid topic");
+                };
 
-        assertThat(unreadable).succeedsWithin(Duration.ofMinutes(1));
+        assertThat(accept("1")).succeedsWithin(TIMEOUT);
+
+        assertThat(stats.retried.sum()).isPositive();
         assertThat(deadLetters.size()).isEqualTo(1);
+    }
+
+    @Test
+    void marksDeadLetterWithoutContentAsUnreadable() throws Exception {
+        open(PUBLISH);
+        var record = new BridgeRecord("1", "t", null, List.of(), null, null, 0, Dict.EMPTY);
+
+        assertThat(publisher.deadLetter(record, "corrupt")).succeedsWithin(TIMEOUT);
+
+        assertThat(BridgeRecordCodec.hasContent(deadLetters.list(-1, 1).getFirst().content()))
+                .isFalse();
+        assertThat(BridgeRecordCodec.hasContent(BridgeRecordCodec.write(record))).isTrue();
     }
 }

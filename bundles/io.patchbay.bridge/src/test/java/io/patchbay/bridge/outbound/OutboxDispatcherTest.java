@@ -1,5 +1,7 @@
 package io.patchbay.bridge.outbound;
 
+import static io.patchbay.bridge.BridgeInvariant.assertCountersAddUp;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -26,6 +28,7 @@ import io.patchbay.support.retry.Backoff;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,6 +52,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** Tests the dispatcher with stub sinks and real queues. */
@@ -64,17 +69,19 @@ class OutboxDispatcherTest {
     @TempDir Path directory;
 
     private final MappingStats stats = new MappingStats();
+    private Function<Uri, String> topicOf = Uri::toString;
     private Outbox outbox;
     private DeadLetterQueue deadLetters;
 
     @BeforeEach
     void open() throws IOException {
-        outbox = new DurableOutbox(directory.resolve("queue"), NO_FORMATS);
+        outbox = new DurableOutbox(directory.resolve("queue"), NO_FORMATS, stats);
         deadLetters = new DeadLetterQueue(directory.resolve("dead"), 1 << 20);
     }
 
     @AfterEach
     void close() throws IOException {
+        assertCountersAddUp(stats, outbox::size);
         outbox.close();
         deadLetters.close();
     }
@@ -110,11 +117,12 @@ class OutboxDispatcherTest {
                                         "key", "{{event.args |> head}}",
                                         "value", "{{event.args |> nth(2)}}",
                                         "options", Map.of("encoding", "string"))));
+        stats.received.add(outbox.size());
         var converter =
                 new OutboundConverter(
                         spec,
                         new ConversionContext(
-                                TemplateContext.EMPTY,
+                                new TemplateContext(Map.of(), topicOf, Uri::of),
                                 new LoopDetector(() -> "o", "test"),
                                 NO_FORMATS,
                                 stats));
@@ -320,6 +328,7 @@ class OutboxDispatcherTest {
     private void dropAllButLast() {
         try {
             assertThat(outbox.dropOldest(outbox.bytes() * 2 / 3)).isEqualTo(2);
+            stats.droppedFull.add(2);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -362,5 +371,46 @@ class OutboxDispatcherTest {
         assertThat(stats.delivered.sum()).isZero();
         assertThat(deadLetters.list(-1, 10).getFirst().cause())
                 .startsWith("/action/value: event.args");
+    }
+
+    @Test
+    void retriesConversionInOrderAfterEnvironmentFailure() throws Exception {
+        publish(3, 1);
+        var calls = new AtomicInteger();
+        topicOf =
+                uri -> {
+                    int call = calls.incrementAndGet();
+                    if (call >= 2 && call <= 5) {
+                        throw new NoClassDefFoundError("codec");
+                    }
+                    return "topic";
+                };
+        var sent = new ArrayList<String>();
+
+        run(
+                record -> {
+                    sent.add(text(record));
+                    return CompletableFuture.completedStage(SendResult.ACCEPTED);
+                },
+                new DeliveryPolicy(true, POLICY.backoff(), 1, Duration.ZERO));
+
+        assertThat(sent).containsExactly("0", "1", "2");
+        assertThat(deadLetters.size()).isZero();
+    }
+
+    @Test
+    void countsEventOnceIfDroppedWhileInFlight() throws Exception {
+        publish(3, 1);
+
+        run(
+                record -> {
+                    if (text(record).equals("0")) {
+                        dropAllButLast();
+                    }
+                    return CompletableFuture.completedStage(SendResult.ACCEPTED);
+                },
+                POLICY);
+
+        assertThat(stats.delivered.sum()).isEqualTo(1);
     }
 }

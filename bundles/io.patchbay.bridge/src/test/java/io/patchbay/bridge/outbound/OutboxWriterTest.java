@@ -1,8 +1,11 @@
 package io.patchbay.bridge.outbound;
 
+import static io.patchbay.bridge.BridgeInvariant.assertCountersAddUp;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.patchbay.bridge.convert.LoopDetector;
 import io.patchbay.bridge.queue.DurableOutbox;
 import io.patchbay.bridge.queue.MemoryOutbox;
 import io.patchbay.bridge.queue.Outbox;
@@ -211,5 +214,30 @@ class OutboxWriterTest {
             assertThat(memory.next().event().publication()).isEqualTo(2);
             assertThat(worker.hasFailed()).isFalse();
         }
+    }
+
+    @Test
+    void keepsInboundEventsInOrderWhileQueueIsFull() throws Exception {
+        OutboxWriter writer = createWriter(OverflowPolicy.DROP_NEWEST);
+        Dict inbound = Dict.of(LoopDetector.DETAIL, "hop");
+        try (OutboxWriter.Worker worker =
+                writer.start(outbox, limits, OutboxWriterTest::noReplication, () -> {})) {
+            writer.onPublish(0, inbound, Payload.of("x".repeat(CAPACITY_BYTES)))
+                    .toCompletableFuture()
+                    .join();
+            var first = writer.onPublish(1, inbound, Payload.of("x")).toCompletableFuture();
+            assertThatThrownBy(publish(writer, 9)::join).hasMessageContaining("the queue is full");
+            var second = writer.onPublish(2, inbound, Payload.of("x")).toCompletableFuture();
+            assertThat(first).isNotDone();
+            assertCountersAddUp(stats, () -> outbox.size() + writer.unwrittenEvents());
+
+            outbox.acknowledge(outbox.next());
+            second.join();
+
+            assertThat(first).isCompleted();
+            assertThat(worker.hasFailed()).isFalse();
+        }
+        assertThat(outbox.next().event().publication()).isEqualTo(1);
+        assertThat(outbox.next().event().publication()).isEqualTo(2);
     }
 }

@@ -84,4 +84,19 @@ class DeadLetterQueueTest {
             assertThat(causes(queue)).containsExactly("cause 0", "cause 0", "cause 1");
         }
     }
+
+    @Test
+    void oversizedEntryKeepsItsCauseAndEvictsNoOthers(@TempDir Path folder) throws IOException {
+        try (var queue = new DeadLetterQueue(folder, 1000)) {
+            queue.add(
+                    List.of(
+                            DeadLetter.of("small", new byte[10]),
+                            DeadLetter.of("large", new byte[1000])));
+
+            assertThat(queue.list(-1, 10))
+                    .extracting(DeadLetter::cause)
+                    .containsExactly("small", "large");
+            assertThat(queue.dropped()).isEqualTo(1);
+        }
+    }
 }

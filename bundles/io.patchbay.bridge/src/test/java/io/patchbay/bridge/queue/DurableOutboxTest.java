@@ -2,13 +2,17 @@ package io.patchbay.bridge.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,9 +22,10 @@ import java.util.stream.IntStream;
 
 class DurableOutboxTest {
     @TempDir Path directory;
+    private final MappingStats stats = new MappingStats();
 
     private DurableOutbox open() throws IOException {
-        return new DurableOutbox(directory, name -> Optional.empty(), 4096);
+        return new DurableOutbox(directory, name -> Optional.empty(), stats, 4096);
     }
 
     private static List<QueuedEvent> events(int first, int count) {
@@ -165,6 +170,51 @@ class DurableOutboxTest {
             assertThat(outbox.bytes()).isZero();
             assertThat(outbox.size()).isZero();
             assertThat(directory.toFile().listFiles()).hasSizeLessThanOrEqualTo(3);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void countsEventsLostToDamage(boolean isDamagedWhileOpen) throws IOException {
+        Outbox outbox = open();
+        outbox.add(events(0, 100));
+        stats.received.add(100);
+        if (!isDamagedWhileOpen) {
+            outbox.close();
+        }
+        try (var file =
+                new RandomAccessFile(directory.resolve("0".repeat(16) + ".log").toFile(), "rw")) {
+            file.seek(1000);
+            file.write(new byte[1000]);
+        }
+
+        try (Outbox damaged = isDamagedWhileOpen ? outbox : open()) {
+            for (Outbox.Entry next = damaged.next(); next != null; next = damaged.next()) {
+                damaged.acknowledge(next);
+                stats.delivered.increment();
+            }
+
+            assertThat(damaged.size()).isZero();
+            assertThat(damaged.bytes()).isZero();
+        }
+        assertThat(stats.delivered.sum()).isBetween(80L, 95L);
+        assertThat(stats.droppedCorrupt.sum())
+                .isEqualTo(isDamagedWhileOpen ? 100 - stats.delivered.sum() : 1);
+        assertThat(stats.corruptBytes.sum()).isBetween(1000L, 1200L);
+        assertThat(stats.unresolved()).isZero();
+    }
+
+    @Test
+    void releasesAcknowledgedEntriesBehindStalledEntry() throws IOException {
+        try (Outbox outbox = open()) {
+            outbox.add(events(0, 3));
+            Outbox.Entry stalled = outbox.next();
+            take(outbox, 2).forEach(outbox::acknowledge);
+
+            assertThat(stalled.next).isNull();
+            assertThat(outbox.bytes()).isPositive();
+            outbox.acknowledge(stalled);
+            assertThat(outbox.bytes()).isZero();
         }
     }
 }

@@ -2,6 +2,7 @@ package io.patchbay.bridge.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 
@@ -24,7 +25,12 @@ class OutboxReplicaTest {
 
     @BeforeEach
     void publish() throws IOException {
-        original = new DurableOutbox(directory.resolve("original"), NO_FORMATS, SEGMENT_BYTES);
+        original =
+                new DurableOutbox(
+                        directory.resolve("original"),
+                        NO_FORMATS,
+                        new MappingStats(),
+                        SEGMENT_BYTES);
         for (int i = 0; i < 100; i++) {
             var event = new QueuedEvent("topic", i, 1000, Dict.EMPTY, Payload.of("event"));
             original.add(List.of(event));

@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 
@@ -118,9 +119,20 @@ final class LocalClient extends InProcessSession implements LocalSession {
 
     @Override
     public CompletionStage<Long> publish(Uri topic, Dict options, Payload payload) {
+        return publishIf(() -> true, topic, options, payload);
+    }
+
+    @Override
+    public CompletionStage<Long> publishIf(
+            BooleanSupplier condition, Uri topic, Dict options, Payload payload) {
         Dict acknowledged = options.with("acknowledge", true);
         return request(
-                id -> new Message.Publish(id, acknowledged, topic, payload),
+                id -> {
+                    if (!condition.getAsBoolean()) {
+                        throw new CancellationException();
+                    }
+                    return new Message.Publish(id, acknowledged, topic, payload);
+                },
                 response -> ((Message.Published) response).publication());
     }
 

@@ -34,6 +34,8 @@ public final class NodeMemory {
     private final MemoryBudget root = new MemoryBudget("the node", null, this::limit, 1);
     private final MemoryBudget internal =
             new MemoryBudget("cluster links and hand-offs", root, this::limit, RESERVE_WEIGHT);
+    private final MemoryBudget bridges =
+            new MemoryBudget("the bridges", root, () -> limit() / 2, RESERVE_WEIGHT);
     private final Map<Uri, WeakReference<RealmMemory>> realms = new ConcurrentHashMap<>();
     private volatile long limit;
 
@@ -68,6 +70,11 @@ public final class NodeMemory {
     /** Returns the reserve for cluster links and for tasks queued between event loops. */
     public MemoryBudget internal() {
         return internal;
+    }
+
+    /** Returns the budget for the buffers of bridge mappings and of their broker clients. */
+    public MemoryBudget bridges() {
+        return bridges;
     }
 
     /** Creates the budget for peers that have not authenticated. */

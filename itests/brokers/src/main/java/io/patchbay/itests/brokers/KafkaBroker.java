@@ -187,6 +187,7 @@ public final class KafkaBroker implements AutoCloseable {
         inter.broker.listener.name=PLAIN
         log.dirs=%5$s/data
         auto.create.topics.enable=false
+        log.retention.ms=-1
         group.initial.rebalance.delay.ms=0
         offsets.topic.num.partitions=1
         offsets.topic.replication.factor=1

@@ -338,6 +338,15 @@ final class AdminOperations {
                         "Get the status and counters of a mapping"),
                 put(mapping + "/paused", "bondy.bridge.pause", "Pause a mapping"),
                 delete(mapping + "/paused", "bondy.bridge.resume", "Resume a mapping"),
+                post(
+                        mapping + "/restart",
+                        "bondy.bridge.restart",
+                        "Restart a mapping on this node"),
+                put(
+                                mapping + "/offsets",
+                                "bondy.bridge.offsets.reset",
+                                "Reset the offsets of a paused inbound mapping")
+                        .body("Position"),
                 get(
                                 deadLetters,
                                 "bondy.bridge.dead_letter.list",

@@ -1,0 +1,49 @@
+package io.patchbay.bridge.inbound;
+
+import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.bridge.convert.BridgeRecordCodec;
+import io.patchbay.bridge.queue.DeadLetter;
+import io.patchbay.bridge.support.MemorySizes;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.CompletableFuture;
+
+/** A consumed record that has no result yet. Confined to the publisher's thread once queued. */
+final class PendingRecord {
+    final BridgeRecord record;
+    final long memoryBytes;
+    final CompletableFuture<Void> done = new CompletableFuture<>();
+
+    /** Whether this is a replayed dead letter, which gets one attempt. */
+    final boolean isReplay;
+
+    /** The reason that the record is to become a dead letter, or {@code null}. */
+    @Nullable String deadLetterCause;
+
+    /** Whether the source could not read the record's content. */
+    boolean isUnreadable;
+
+    /** The position in the order of arrival. */
+    long sequence;
+
+    /** The size of the converted request while it is in flight. */
+    long requestBytes;
+
+    int failures;
+    int applicationFailures;
+
+    PendingRecord(BridgeRecord record, boolean isReplay) {
+        this.record = record;
+        this.memoryBytes = MemorySizes.of(record);
+        this.isReplay = isReplay;
+    }
+
+    DeadLetter toDeadLetter() {
+        byte[] content =
+                isUnreadable
+                        ? BridgeRecordCodec.writeUnreadable(record)
+                        : BridgeRecordCodec.write(record);
+        return DeadLetter.of(String.valueOf(deadLetterCause), content);
+    }
+}

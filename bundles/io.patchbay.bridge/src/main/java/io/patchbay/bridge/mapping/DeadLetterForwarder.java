@@ -1,0 +1,211 @@
+package io.patchbay.bridge.mapping;
+
+import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.bridge.RecordHeader;
+import io.patchbay.api.bridge.SendResult;
+import io.patchbay.api.config.ConfigReader;
+import io.patchbay.bridge.queue.DeadLetter;
+import io.patchbay.bridge.support.ErrorMessages;
+import io.patchbay.support.retry.Backoff;
+import io.patchbay.wamp.Dict;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Moves the dead letters of a mapping to a broker topic, on a dedicated thread. A dead letter stays
+ * in the local queue until the broker has accepted it, and for good if the broker rejects it.
+ */
+final class DeadLetterForwarder implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DeadLetterForwarder.class);
+    private static final String HEADER_PREFIX = "x-dead-letter-";
+    private static final int BATCH_SIZE = 500;
+    private static final long POLL_MILLIS = 200;
+    private static final long STOP_TIMEOUT_MILLIS = 2000;
+
+    private final RunningMapping mapping;
+    private final SupervisedConnection connection;
+    private final String topic;
+    private final Thread thread;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private volatile String currentError = "";
+
+    /** The ID up to which dead letters have been moved or rejected. */
+    private long position = -1;
+
+    private int failures;
+
+    private DeadLetterForwarder(
+            RunningMapping mapping, SupervisedConnection connection, String topic) {
+        this.mapping = mapping;
+        this.connection = connection;
+        this.topic = topic;
+        this.thread =
+                Thread.ofPlatform()
+                        .name("bridge-dead-letters-" + mapping.spec().name())
+                        .daemon()
+                        .unstarted(this::run);
+    }
+
+    /** Starts a forwarder, or returns {@code null} if the mapping has no dead-letter topic. */
+    static @Nullable DeadLetterForwarder start(
+            RunningMapping mapping, SupervisedConnection connection) {
+        Optional<String> topic = mapping.spec().deadLetters().topic();
+        if (topic.isEmpty()) {
+            return null;
+        }
+        var forwarder = new DeadLetterForwarder(mapping, connection, topic.get());
+        forwarder.thread.start();
+        return forwarder;
+    }
+
+    /** Returns why dead letters cannot be moved, or an empty string. */
+    String currentError() {
+        return currentError;
+    }
+
+    private void run() {
+        long delayMillis = 0;
+        try {
+            while (!closed.await(delayMillis, TimeUnit.MILLISECONDS)) {
+                delayMillis = forwardAll();
+            }
+        } catch (InterruptedException e) {
+            LOG.debug("Mapping {}: dead-letter forwarder interrupted", mapping.spec().name(), e);
+        }
+    }
+
+    /**
+     * Forwards dead letters until closed or a failure. Returns the delay before the next attempt.
+     */
+    private long forwardAll() {
+        try {
+            if (mapping.deadLetters.list(position, 1).isEmpty()) {
+                return POLL_MILLIS;
+            }
+            String name = mapping.sinkName() + "-dead-letters";
+            try (SupervisedSink sink =
+                    connection.openSink(mapping, "dead-letters", name, ConfigReader.of(Map.of()))) {
+                sink.useFixedTopic();
+                int batchSize = sink.supportsPipelining() ? BATCH_SIZE : 1;
+                while (!closed.await(
+                        forwardBatch(sink, batchSize) ? 0 : POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+                    failures = 0;
+                    currentError = "";
+                }
+            }
+            return 0;
+        } catch (Exception | LinkageError e) {
+            String error =
+                    "failed to move dead letters to topic "
+                            + topic
+                            + ": "
+                            + ErrorMessages.describe(e);
+            if (!error.equals(currentError) && closed.getCount() > 0) {
+                LOG.warn("Mapping {}: {}; retrying", mapping.spec().name(), error);
+            }
+            currentError = error;
+            return TimeUnit.NANOSECONDS.toMillis(Backoff.RECONNECT.jitteredDelayNanos(++failures));
+        }
+    }
+
+    /** Returns whether there were dead letters to forward. */
+    private boolean forwardBatch(SupervisedSink sink, int batchSize) throws Exception {
+        List<DeadLetter> batch = mapping.deadLetters.list(position, batchSize);
+        if (batch.isEmpty()) {
+            return false;
+        }
+        List<CompletableFuture<SendResult>> results =
+                batch.stream()
+                        .map(deadLetter -> send(sink, deadLetter).toCompletableFuture())
+                        .toList();
+        sink.flush();
+        var moved = new ArrayList<Long>();
+        try {
+            for (int i = 0; i < batch.size(); i++) {
+                long id = batch.get(i).id();
+                switch (await(sink, results.get(i))) {
+                    case SendResult.Accepted accepted -> moved.add(id);
+                    case SendResult.Rejected rejected ->
+                            mapping.stats.recordError(
+                                    "a dead letter stays on this node: " + rejected.cause());
+                    case SendResult.Retry retry -> throw new IOException(retry.cause());
+                }
+                position = id;
+            }
+        } finally {
+            mapping.deadLetters.remove(moved);
+        }
+        return true;
+    }
+
+    private SendResult await(SupervisedSink sink, CompletableFuture<SendResult> result)
+            throws InterruptedException, ExecutionException {
+        while (true) {
+            try {
+                return result.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException e) {
+                sink.checkResults();
+                if (closed.getCount() == 0) {
+                    return SendResult.retry("the mapping has stopped");
+                }
+            }
+        }
+    }
+
+    private CompletionStage<SendResult> send(SupervisedSink sink, DeadLetter deadLetter) {
+        BridgeRecord original = mapping.toRecord(deadLetter);
+        if (original.topic().equals(topic)) {
+            // The mapping consumes its own dead-letter topic, so forwarding would never end.
+            return CompletableFuture.completedStage(
+                    SendResult.rejected("it came from the dead-letter topic"));
+        }
+        var headers = new ArrayList<>(original.headers());
+        headers.add(RecordHeader.of(HEADER_PREFIX + "mapping", mapping.spec().name()));
+        headers.add(
+                RecordHeader.of(
+                        HEADER_PREFIX + "cause", deadLetter.cause().replaceAll("\\p{Cc}", " ")));
+        if (!original.id().isEmpty()) {
+            headers.add(RecordHeader.of(HEADER_PREFIX + "topic", original.topic()));
+            headers.add(RecordHeader.of(HEADER_PREFIX + "id", original.id()));
+            headers.add(
+                    RecordHeader.of(
+                            HEADER_PREFIX + "timestamp", Long.toString(original.timestamp())));
+        }
+        String id = mapping.sinkName() + "-" + deadLetter.time() + "-" + deadLetter.id();
+        return sink.send(
+                new BridgeRecord(
+                        id,
+                        topic,
+                        original.key(),
+                        headers,
+                        original.payload(),
+                        original.contentType(),
+                        deadLetter.time(),
+                        Dict.EMPTY));
+    }
+
+    /** Stops the thread without an interrupt, which would close the dead-letter files. */
+    @Override
+    public void close() {
+        closed.countDown();
+        try {
+            thread.join(STOP_TIMEOUT_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
