@@ -104,7 +104,10 @@ class AdminPathsIT {
                                                                         + path)));
 
         assertThat(served).isNotEmpty();
-        assertThat(OperationCoverage.declaredBy(getClass())).containsExactlyElementsOf(served);
+        // Offsets need a Kafka broker.
+        assertThat(OperationCoverage.declaredBy(getClass(), BrokersIT.class))
+                .filteredOn(operation -> operation.contains(" /"))
+                .containsExactlyElementsOf(served);
     }
 
     @Test
@@ -577,6 +580,7 @@ class AdminPathsIT {
         "GET /bridges/{mapping}/status",
         "PUT /bridges/{mapping}/paused",
         "DELETE /bridges/{mapping}/paused",
+        "POST /bridges/{mapping}/restart",
         "GET /bridges/{mapping}/dead_letters",
         "POST /bridges/{mapping}/dead_letters",
         "DELETE /bridges/{mapping}/dead_letters",
@@ -626,6 +630,8 @@ class AdminPathsIT {
             admin.sendOk("POST", deadLetters);
             RouterProcess.eventually().until(() -> server.hooks().size() == 1);
             assertThat(server.bodies().getFirst()).contains("bridged");
+            admin.sendOk("POST", "/bridges/people/restart");
+            expect(404, admin.send("POST", "/bridges/nothing/restart"));
             server.respondWith(400);
             addUser("bridged2");
             RouterProcess.eventually().until(() -> getList(deadLetters).size() == 1);

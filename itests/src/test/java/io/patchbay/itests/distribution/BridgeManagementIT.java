@@ -95,6 +95,7 @@ class BridgeManagementIT {
         "bondy.bridge.remove",
         "bondy.bridge.pause",
         "bondy.bridge.resume",
+        "bondy.bridge.restart",
         "bondy.bridge.status",
         "bondy.bridge.check"
     })
@@ -125,6 +126,13 @@ class BridgeManagementIT {
                             () ->
                                     assertThat(status(admin, "people"))
                                             .containsEntry("state", "paused")
+                                            .containsEntry("queued", 1L));
+            admin.result("bondy.bridge.restart", "people");
+            eventually()
+                    .untilAsserted(
+                            () ->
+                                    assertThat(status(admin, "people"))
+                                            .containsEntry("recovered", 1L)
                                             .containsEntry("queued", 1L));
             admin.result("bondy.bridge.resume", "people");
             awaitHook("people", "bob");

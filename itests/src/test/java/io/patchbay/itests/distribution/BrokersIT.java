@@ -7,8 +7,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.patchbay.itests.brokers.KafkaBroker;
 import io.patchbay.itests.brokers.MqttBroker;
+import io.patchbay.itests.client.Caller;
 import io.patchbay.itests.client.Client;
+import io.patchbay.itests.client.Exercises;
 import io.patchbay.itests.client.Format;
+import io.patchbay.itests.client.OperationCoverage;
 import io.patchbay.itests.client.PluginJar;
 import io.patchbay.itests.client.Wamp;
 import io.patchbay.testkit.TestCertificate;
@@ -31,6 +34,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -60,7 +64,8 @@ class BrokersIT {
 
     private static final String BIDIRECTIONAL_SPEC =
             """
-            {"links": [{"name": "kafka", "connector": "kafka", "endpoints": "%s"}],
+            {"links": [{"name": "kafka", "connector": "kafka", "endpoints": "%s",
+               "properties": {"reconnect.backoff.max.ms": 500, "session.timeout.ms": 6000}}],
              "subscriptions": [
                {"name": "orders", "bridge": "kafka", "retry": {"max": "1s"},
                 "match": {"realm": "realm1", "topic": "com.example.orders"},
@@ -150,9 +155,8 @@ class BrokersIT {
     @Test
     void redeploysKafkaConnectorUnderLoadWithoutLoss() throws Exception {
         kafka.createTopic("orders", 3);
-        Path output = folder.resolve("orders.txt");
         try (RouterProcess router = RouterProcess.in(folder);
-                var consumer = kafka.consume("orders", output)) {
+                var consumer = new KafkaTopics(kafka).read("orders")) {
             String[] endpoint = kafka.plainEndpoint().split(":");
             Files.writeString(
                     router.etc("io.patchbay.bridge.cfg"),
@@ -163,7 +167,40 @@ class BrokersIT {
                     """
                             .formatted(endpoint[0], endpoint[1]));
             Files.writeString(router.etc("bridges.json"), BONDY_SPEC);
-            assertLosslessRedeploy(router, KAFKA, "kafka", output);
+            assertLosslessRedeploy(router, KAFKA, "kafka", consumer::values);
+        }
+    }
+
+    @Test
+    @Exercises({"PUT /bridges/{mapping}/offsets", "bondy.bridge.offsets.reset"})
+    void carriesArbitraryKafkaRecordsAndConsumesThemAgainAfterOffsetReset() throws Exception {
+        try (RouterProcess router =
+                RouterProcess.in(folder, "-Xmx256m")
+                        .withEnv("PATCHBAY_ADMIN_PASSWORD", AdminClient.PASSWORD)) {
+            router.deploy(KAFKA);
+            Files.writeString(
+                    router.etc("bridges.json"),
+"""
+{"links": [{"name": "kafka", "connector": "kafka", "endpoints": "%s",
+   "properties": {"metadata.max.age.ms": 500}}],
+ "subscriptions": [%s]}
+"""
+                            .formatted(kafka.plainEndpoint(), KafkaRoundTrip.MAPPINGS));
+            router.start();
+            var roundTrip = new KafkaRoundTrip(new KafkaTopics(kafka), router);
+            int count = roundTrip.run();
+
+            AdminClient admin = AdminClient.of(router);
+            Map<String, Object> position = Map.of("to", "earliest");
+            AdminClient.expect(
+                    400, admin.send("PUT", "/bridges/load/offsets", AdminClient.ADMIN, position));
+            admin.sendOk("PUT", "/bridges/load/paused");
+            assertThat(Caller.list(admin.sendOk("PUT", "/bridges/load/offsets", position)))
+                    .hasSize(3);
+            OperationCoverage.markCovered("bondy.bridge.offsets.reset"); // the path calls it
+            admin.sendOk("DELETE", "/bridges/load/paused");
+
+            eventually().until(() -> roundTrip.count("load", "delivered") == 2L * count);
         }
     }
 
@@ -180,11 +217,11 @@ class BrokersIT {
         kafka.createTopic("outage", 3);
         kafka.createTopic("work", 3);
         kafka.produceSequence("work", count);
-        Path output = folder.resolve("outage.txt");
+        List<String> received;
         var acknowledged = new HashSet<String>();
         List<String> processed = Collections.synchronizedList(new ArrayList<>());
         try (RouterProcess router = RouterProcess.in(folder);
-                var consumer = kafka.consume("outage", output)) {
+                var consumer = new KafkaTopics(kafka).read("outage")) {
             router.deploy(KAFKA);
             Files.writeString(
                     router.etc("bridges.json"),
@@ -210,15 +247,16 @@ class BrokersIT {
                 assertThat(acknowledged).hasSizeGreaterThanOrEqualTo(count);
                 kafka.restart();
 
-                longWait.until(() -> new HashSet<>(numbers(output)).containsAll(acknowledged));
+                longWait.until(() -> new HashSet<>(consumer.values()).containsAll(acknowledged));
                 longWait.until(() -> new HashSet<>(List.copyOf(processed)).size() == count);
             }
+            received = consumer.values();
         }
-        NumberPublisher.assertInOrder(numbers(output));
+        NumberPublisher.assertInOrder(received);
         NumberPublisher.assertInOrder(processed);
         System.out.printf(
                 "%d events acknowledged, %d records received; %d records sent, %d calls%n",
-                acknowledged.size(), numbers(output).size(), count, processed.size());
+                acknowledged.size(), received.size(), count, processed.size());
     }
 
     /**
@@ -281,7 +319,7 @@ class BrokersIT {
                        "action": {"topic": "orders", "value": "{{event.args |> head}}"}}]}
                     """
                             .formatted(mqtt.port()));
-            assertLosslessRedeploy(router, MQTT, "mqtt", output);
+            assertLosslessRedeploy(router, MQTT, "mqtt", () -> numbers(output));
         }
     }
 
@@ -347,20 +385,21 @@ class BrokersIT {
     }
 
     private static void assertLosslessRedeploy(
-            RouterProcess router, String connector, String link, Path output) throws Exception {
+            RouterProcess router, String connector, String link, Supplier<List<String>> output)
+            throws Exception {
         router.deploy(connector);
         router.start();
         try (var publisher = new NumberPublisher(router)) {
             var stopped = new AtomicBoolean();
             Thread load = publisher.publishUntil(stopped);
-            eventually().until(() -> lines(output).size() > 50);
+            eventually().until(() -> output.get().size() > 50);
 
             router.markLog();
             router.undeploy(connector);
             router.awaitLog("Link " + link + " is closed");
-            int countBefore = lines(output).size();
+            int countBefore = output.get().size();
             router.deploy(connector);
-            eventually().until(() -> lines(output).size() > countBefore + 50);
+            eventually().until(() -> output.get().size() > countBefore + 50);
             router.markLog();
             Files.write(
                     router.deployed(connector),
@@ -370,8 +409,8 @@ class BrokersIT {
             stopped.set(true);
             load.join();
 
-            eventually().until(() -> lines(output).containsAll(publisher.acknowledged()));
-            NumberPublisher.assertInOrder(numbers(output));
+            eventually().until(() -> output.get().containsAll(publisher.acknowledged()));
+            NumberPublisher.assertInOrder(output.get());
         }
     }
 

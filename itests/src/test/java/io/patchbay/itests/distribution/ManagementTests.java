@@ -8,6 +8,7 @@ public final class ManagementTests {
         TokensIT.class,
         ClusterManagementIT.class,
         BridgeManagementIT.class,
+        BrokersIT.class,
         ApiManagementIT.class,
         RpcGatewayIT.class,
         RelayIT.class,

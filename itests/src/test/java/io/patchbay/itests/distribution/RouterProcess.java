@@ -42,6 +42,8 @@ public final class RouterProcess implements AutoCloseable {
     private static final Pattern LISTENING =
             Pattern.compile("([a-z0-9-]+) listens on \\S*:(\\d+) \\(t(?:cp|ls)\\)");
 
+    private static final Pattern BRIDGE_LINK = Pattern.compile("Link \\S+ is open \\(");
+
     private Path home;
     private final Path base;
     private final Path output;
@@ -287,9 +289,17 @@ public final class RouterProcess implements AutoCloseable {
         return await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(20));
     }
 
+    /** Kills the router. If it has used a bridge link, first asserts that its counters add up. */
     @Override
     public void close() {
-        if (process != null) {
+        if (process == null) {
+            return;
+        }
+        try {
+            if (process.isAlive() && BRIDGE_LINK.matcher(log()).find()) {
+                BridgeInvariant.assertCountersAddUp(this);
+            }
+        } finally {
             kill();
         }
     }
