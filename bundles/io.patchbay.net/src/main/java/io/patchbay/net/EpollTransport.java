@@ -15,8 +15,8 @@ import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 
 /**
- * The Linux epoll transport. This is the only class that references Netty's native transport
- * packages; using it throws {@link LinkageError} if they are missing.
+ * The Linux epoll transport. Only the {@code Epoll} classes reference Netty's native transport
+ * packages; using them throws {@link LinkageError} if those are missing.
  */
 final class EpollTransport {
     /**
@@ -42,7 +42,8 @@ final class EpollTransport {
                 EpollServerDomainSocketChannel.class,
                 path -> new DomainSocketAddress(path.toString()),
                 EpollTransport::toJdkAddress,
-                EpollTransport::exposeWriteProgress);
+                EpollTransport::exposeWriteProgress,
+                EpollDeadPeerDetector::install);
     }
 
     private static SocketAddress toJdkAddress(SocketAddress address) {

@@ -1,6 +1,7 @@
 package io.patchbay.net;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -9,6 +10,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import io.netty.util.internal.PlatformDependent;
+import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
@@ -33,6 +35,7 @@ import org.slf4j.LoggerFactory;
 
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.time.Duration;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +62,7 @@ public final class EventLoops implements MetricSource {
     private static final int DEFAULT_MEMORY_DIVISOR = 6;
     private static final int MAX_LOOPS = 1024;
     private static final int STOP_TIMEOUT_S = 5;
+    private static final int MAX_DEAD_PEER_TIMEOUT_MS = 3_600_000;
 
     /** All configuration keys are read at router startup. */
     @ObjectClassDefinition(name = "Event loops")
@@ -78,14 +82,22 @@ public final class EventLoops implements MetricSource {
         @AttributeDefinition(
                 description = "Memory for all unauthenticated peers; 0 = one sixth of the heap")
         long unauthenticated_limit_bytes() default 0;
+
+        @AttributeDefinition(
+                description =
+                        "Time after which an unreachable TCP peer is disconnected, in milliseconds; 0 = use the system's settings")
+        int dead_peer_timeout_ms() default 40_000;
     }
 
-    private record Settings(int threads, String transport, long unauthenticatedLimit) {
+    private record Settings(
+            int threads, String transport, long unauthenticatedLimit, Duration deadPeerTimeout) {
         static Settings of(ConfigReader config) {
             return new Settings(
                     config.getInt("io.threads", 0, MAX_LOOPS),
                     config.getChoice("io.transport", "auto", "epoll", "nio"),
-                    readUnauthenticatedLimit(config));
+                    readUnauthenticatedLimit(config),
+                    Duration.ofMillis(
+                            config.getInt("dead.peer.timeout.ms", 0, MAX_DEAD_PEER_TIMEOUT_MS)));
         }
     }
 
@@ -178,6 +190,17 @@ public final class EventLoops implements MetricSource {
                     (double) node.count(action),
                     "action",
                     action.label());
+        }
+    }
+
+    /** Makes an accepted channel close when its peer becomes unreachable. */
+    void detectDeadPeer(Channel channel) {
+        if (!settings.deadPeerTimeout.isZero()) {
+            try {
+                transport.detectDeadPeer().accept(channel, settings.deadPeerTimeout);
+            } catch (ChannelException e) {
+                LOG.debug("Cannot set TCP keep-alive on {}; ignoring: {}", channel, e.toString());
+            }
         }
     }
 

@@ -14,13 +14,17 @@ public final class Heartbeat {
     /** Bounds the extra timeouts granted for data in network buffers. */
     private static final int MAX_EXTRA_TIMEOUTS = 12;
 
+    /** Activity is sampled in steps, so a ping is late by at most this fraction of the interval. */
+    private static final int CHECKS_PER_INTERVAL = 3;
+
     private final NettyConnection connection;
-    private final Duration interval;
+    private final Duration step;
     private final Duration timeout;
     private final Runnable ping;
     private final Runnable onTimeout;
     private boolean dataReceived;
     private boolean awaitingPong;
+    private int idleChecks;
     private Timer timer;
     private int readStateChanges;
     private long written;
@@ -34,7 +38,7 @@ public final class Heartbeat {
     /**
      * Starts the heartbeat.
      *
-     * @param interval the interval at which the peer is checked for inactivity
+     * @param interval the idle time after which the peer is pinged
      * @param timeout the time allowed for a response to a ping
      * @param ping sends a ping
      * @param onTimeout closes the connection
@@ -46,11 +50,11 @@ public final class Heartbeat {
             Runnable ping,
             Runnable onTimeout) {
         this.connection = connection;
-        this.interval = interval;
+        this.step = interval.dividedBy(CHECKS_PER_INTERVAL);
         this.timeout = timeout;
         this.ping = ping;
         this.onTimeout = onTimeout;
-        this.timer = connection.loop().schedule(this::check, interval);
+        this.timer = connection.loop().schedule(this::check, step);
     }
 
     /** Records inbound data. Any data counts as a response to a ping. */
@@ -59,7 +63,7 @@ public final class Heartbeat {
         if (awaitingPong) {
             awaitingPong = false;
             timer.cancel();
-            timer = connection.loop().schedule(this::check, interval);
+            timer = connection.loop().schedule(this::check, step);
         }
     }
 
@@ -86,13 +90,14 @@ public final class Heartbeat {
             }
             return;
         }
-        awaitingPong = !alive;
+        idleChecks = alive ? 0 : idleChecks + 1;
+        awaitingPong = idleChecks >= CHECKS_PER_INTERVAL;
         if (awaitingPong) {
             pingOffset = connection.flushedBytes();
             ping.run();
         }
         dataReceived = false;
-        timer = connection.loop().schedule(this::check, awaitingPong ? timeout : interval);
+        timer = connection.loop().schedule(this::check, awaitingPong ? timeout : step);
     }
 
     /**
@@ -105,11 +110,9 @@ public final class Heartbeat {
         written = now;
         boolean delayed = progress > 0 || buffered >= BYTES_PER_TIMEOUT;
         if (!awaitingPong || progress == 0) {
-            long elapsed =
-                    awaitingPong
-                            ? 1
-                            : Math.max(1, interval.toNanos() / Math.max(1, timeout.toNanos()));
-            buffered = Math.max(0, buffered - elapsed * BYTES_PER_TIMEOUT);
+            double timeouts =
+                    awaitingPong ? 1 : (double) step.toNanos() / Math.max(1, timeout.toNanos());
+            buffered = Math.max(0, buffered - (long) (timeouts * BYTES_PER_TIMEOUT));
         }
         buffered = Math.min(buffered + progress, MAX_EXTRA_TIMEOUTS * BYTES_PER_TIMEOUT);
         return delayed;

@@ -12,6 +12,8 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -23,6 +25,8 @@ import java.util.function.UnaryOperator;
  * @param toJdkAddress converts a channel's address to the corresponding JDK type
  * @param exposeWriteProgress configures a new channel so that its writes complete at the pace of a
  *     slow reader
+ * @param detectDeadPeer configures a new channel to close once its peer is unreachable for the
+ *     timeout
  */
 record IoTransport(
         String name,
@@ -32,7 +36,8 @@ record IoTransport(
         Class<? extends ServerChannel> unixServerChannel,
         Function<Path, SocketAddress> unixAddress,
         UnaryOperator<SocketAddress> toJdkAddress,
-        Consumer<Channel> exposeWriteProgress) {
+        Consumer<Channel> exposeWriteProgress,
+        BiConsumer<Channel, Duration> detectDeadPeer) {
 
     /** Returns the JDK NIO transport, which is available on all platforms. */
     static IoTransport nio() {
@@ -44,6 +49,7 @@ record IoTransport(
                 NioServerDomainSocketChannel.class,
                 UnixDomainSocketAddress::of,
                 UnaryOperator.identity(),
-                channel -> channel.pipeline().addLast(new NioWritePoller()));
+                channel -> channel.pipeline().addLast(new NioWritePoller()),
+                TcpKeepAlive.forNio());
     }
 }

@@ -355,6 +355,7 @@ public final class SocketListener {
             NettyChannels.closeNow(channel);
             return;
         }
+        loops.detectDeadPeer(channel);
         ChannelMemoryAccount.install(channel, loops, tls != null);
         if (settings.proxyProtocol()) {
             if (!settings.proxies().contains(loops.clientAddress(channel))) {

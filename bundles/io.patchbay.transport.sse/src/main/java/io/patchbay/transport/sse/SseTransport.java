@@ -56,7 +56,7 @@ public final class SseTransport extends HttpTransport {
 
         @AttributeDefinition(
                 description = "Time allowed for reconnecting before the session is closed")
-        int reconnect_timeout_ms() default 30_000;
+        int reconnect_timeout_ms() default 20_000;
     }
 
     @Activate
