@@ -3,6 +3,10 @@ package io.patchbay.core;
 import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.core.runtime.SessionLimits;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.UriRule;
+
+import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.Map;
@@ -13,12 +17,14 @@ import java.util.Map;
  * @param shutdownGrace how long in-flight calls may take to complete during shutdown
  * @param channelLimits the limits of proxy sessions for other nodes
  * @param prefersLocalCallees whether to prefer local callees when the invocation policy allows it
+ * @param defaultRealm the realm of clients whose HELLO names none, or {@code null}
  */
 record CoreSettings(
         SessionLimits limits,
         Duration shutdownGrace,
         SessionLimits channelLimits,
-        boolean prefersLocalCallees) {
+        boolean prefersLocalCallees,
+        @Nullable Uri defaultRealm) {
     static final CoreSettings DEFAULT = of(Map.of());
 
     /**
@@ -34,7 +40,19 @@ record CoreSettings(
                 limits,
                 millis(settings, "shutdown.grace.ms", 0),
                 limits.withOutboundBytes(number(settings, "peer.outbound.limit.bytes", 4096)),
-                settings.getChoice("calls.balancing.scope", "cluster", "node").equals("node"));
+                settings.getChoice("calls.balancing.scope", "cluster", "node").equals("node"),
+                defaultRealm(settings));
+    }
+
+    private static @Nullable Uri defaultRealm(ConfigReader settings) {
+        String name = settings.getString("default.realm", "");
+        if (name.isEmpty()) {
+            return null;
+        }
+        if (!Uri.of(name).isValid(UriRule.LOOSE)) {
+            throw settings.invalid("default.realm", "a realm URI");
+        }
+        return Uri.of(name);
     }
 
     private static SessionLimits limits(ConfigReader settings) {

@@ -124,6 +124,11 @@ public final class Router {
         @AttributeDefinition(
                 description = "Request ID validation: strict (must be sequential) or loose")
         String request_ids() default "loose";
+
+        @AttributeDefinition(
+                description = "Realm of clients whose HELLO names none; empty = reject them",
+                required = false)
+        String default_realm() default "";
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(Router.class);
@@ -158,7 +163,7 @@ public final class Router {
         this.handshakeService =
                 new HandshakeService(realms, "Patchbay-" + bundle.getBundle().getVersion());
         this.connections = new ClientConnections(context, handshakeService);
-        context.setSettings(CoreSettings.of(properties));
+        applySettings(CoreSettings.of(properties));
         this.localLoopWatch = LoopWatchdog.watch(localLoop);
         this.directory = new DirectoryBinding(realms, handshakeService, context, localLoop);
     }
@@ -170,7 +175,7 @@ public final class Router {
     @Modified
     void modified(Map<String, Object> properties) {
         try {
-            context.setSettings(CoreSettings.of(properties));
+            applySettings(CoreSettings.of(properties));
             LOG.info("Applied the changed configuration of {}", PID);
         } catch (ConfigException e) {
             LOG.error("{}; keeping the previous configuration", e.getMessage());
@@ -414,5 +419,10 @@ public final class Router {
 
     MetricSource newMetrics() {
         return new RouterMetrics(context, connections, realms);
+    }
+
+    private void applySettings(CoreSettings settings) {
+        context.setSettings(settings);
+        handshakeService.setDefaultRealm(settings.defaultRealm());
     }
 }

@@ -4,6 +4,7 @@ import io.patchbay.api.auth.CredentialType;
 import io.patchbay.api.auth.Principal;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.permission.SessionPermissions;
+import io.patchbay.api.realm.Conventions;
 import io.patchbay.api.realm.DisclosurePolicy;
 import io.patchbay.api.realm.JoinDecision;
 import io.patchbay.api.realm.LoginAttempt;
@@ -73,7 +74,8 @@ public final class ScriptedRealmSecurity implements RealmSecurity, LoginAttempt 
                 DisclosurePolicy.ON_REQUEST,
                 RetentionLimits.DEFAULT,
                 List.of(),
-                RealmQuotas.NONE);
+                RealmQuotas.NONE,
+                Conventions.SPECIFICATION);
     }
 
     @Override
@@ -113,7 +115,8 @@ public final class ScriptedRealmSecurity implements RealmSecurity, LoginAttempt 
     }
 
     @Override
-    public CompletionStage<Principal> principal(String method, long session, Dict details) {
+    public CompletionStage<Principal> principal(
+            String method, long session, Dict details, boolean isRealmRequested) {
         return CompletableFuture.completedStage(principal);
     }
 

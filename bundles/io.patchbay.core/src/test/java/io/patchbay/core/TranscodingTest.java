@@ -1,6 +1,7 @@
 package io.patchbay.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.serializer.cbor.CborSerializer;
 import io.patchbay.serializer.json.JsonSerializer;
@@ -11,10 +12,14 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.codec.CodecCache;
+import io.patchbay.wamp.codec.MessageCodec;
+import io.patchbay.wamp.codec.ProtocolViolationException;
 import io.patchbay.wamp.format.Format;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
@@ -91,6 +96,54 @@ class TranscodingTest {
 
             assertThat(received.args()).hasSize(LARGE / list.length() + 1);
         }
+    }
+
+    @Test
+    void readsNonFiniteNumbersFromJsonButNeverWritesThem() {
+        Payload payload = json("[NaN, {\"a\": [-Infinity]}, \"NaN\"], {\"b\": Infinity}");
+
+        assertThat(encodeJson(new Message.Result(1, Dict.EMPTY, payload)))
+                .isEqualTo("[50,1,{},[null,{\"a\":[null]},\"NaN\"],{\"b\":null}]");
+        Payload binary = roundTrip(payload, FORMATS.get(1));
+        assertThat(binary.args())
+                .containsExactly(Double.NaN, Map.of("a", List.of(Double.NEGATIVE_INFINITY)), "NaN");
+        assertThat(binary.kwargs()).containsEntry("b", Double.POSITIVE_INFINITY);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"[NaNa]", "[-NaN]", "[Inf]", "[NaN,]", "[NaN, 01]", "[], {NaN: 1}", "NaN"})
+    void rejectsOtherInvalidJson(String payload) {
+        assertThatThrownBy(() -> json(payload)).isInstanceOf(ProtocolViolationException.class);
+    }
+
+    @Test
+    void preservesOpaquePayloadBetweenAllFormats() {
+        String wire = "[70,1,{\"enc_algo\":\"cryptobox\"},\"\\u0000AAEC\"]";
+        byte[] bytes = wire.getBytes(StandardCharsets.UTF_8);
+        Message message = codecs.of(FORMATS.getFirst()).decode(bytes, 0, bytes.length);
+
+        for (Format format : FORMATS) {
+            codecs.of(format).encode(message);
+            bytes = codecs.of(format).toBytes();
+            message = codecs.of(format).decode(bytes, 0, bytes.length);
+
+            assertThat(((Message.Yield) message).payload().args())
+                    .containsExactly(new byte[] {0, 1, 2});
+            assertThat(encodeJson(message)).isEqualTo(wire);
+        }
+    }
+
+    @Test
+    void rejectsBinaryInPlaceOfArgumentsWithoutEncryptionAlgorithm() {
+        assertThatThrownBy(() -> json("\"\\u0000AAEC\""))
+                .isInstanceOf(ProtocolViolationException.class);
+    }
+
+    private String encodeJson(Message message) {
+        MessageCodec codec = codecs.of(FORMATS.getFirst());
+        codec.encode(message);
+        return new String(codec.toBytes(), StandardCharsets.UTF_8);
     }
 
     private Payload json(String args) {

@@ -161,7 +161,8 @@ public final class SecurityComponent
         int login_throttle_entries_max() default 100_000;
 
         @AttributeDefinition(
-                description = "Maximum in-flight calls to dynamic authenticators and authorizers")
+                description =
+                        "Maximum in-flight calls to dynamic authenticators and authorizers per realm")
         int dynamic_calls_max() default 1000;
 
         @AttributeDefinition(

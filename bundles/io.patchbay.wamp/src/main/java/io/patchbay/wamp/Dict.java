@@ -79,7 +79,8 @@ public final class Dict {
 
     /**
      * Returns the attributes that the router forwards unchanged: custom attributes, which start
-     * with {@code _} or {@code x_}, and payload passthru attributes, which start with {@code ppt_}.
+     * with {@code _} or {@code x_}, payload passthru attributes, which start with {@code ppt_}, and
+     * those of an {@link OpaquePayload}.
      */
     public Dict custom() {
         if (entries.isEmpty()) {
@@ -88,7 +89,11 @@ public final class Dict {
         var custom = new LinkedHashMap<String, Object>();
         entries.forEach(
                 (key, value) -> {
-                    if (key.startsWith("_") || key.startsWith("x_") || key.startsWith("ppt_")) {
+                    if (key.startsWith("_")
+                            || key.startsWith("x_")
+                            || key.startsWith("ppt_")
+                            || (OpaquePayload.isAttribute(key)
+                                    && OpaquePayload.isAnnounced(this))) {
                         custom.put(key, value);
                     }
                 });

@@ -78,6 +78,11 @@ public sealed interface Message {
     int YIELD = 70;
 
     record Hello(Uri realm, Dict details) implements ToRouter {
+        /** Returns {@code false} if the client leaves the choice of realm to the router. */
+        public boolean hasRealm() {
+            return !realm.toString().isEmpty();
+        }
+
         @Override
         public int type() {
             return HELLO;

@@ -37,11 +37,6 @@ public final class WampError {
     /** A call was ended by CANCEL. */
     public static final Uri CANCELED = Uri.of("wamp.error.canceled");
 
-    /**
-     * A call was ended because its callee left. The specification uses this spelling for that case.
-     */
-    public static final Uri CANCELLED = Uri.of("wamp.error.cancelled");
-
     public static final Uri SYSTEM_SHUTDOWN = Uri.of("wamp.close.system_shutdown");
     public static final Uri CLOSE_REALM = Uri.of("wamp.close.close_realm");
     public static final Uri GOODBYE_AND_OUT = Uri.of("wamp.close.goodbye_and_out");

@@ -5,6 +5,7 @@ import io.patchbay.wamp.Uri;
 
 import org.osgi.annotation.versioning.ConsumerType;
 
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -26,6 +27,15 @@ public interface AuthMethod {
     /** Returns the credentials that a user must have to authenticate with this method. */
     default Set<CredentialType> requiredCredentials() {
         return Set.of();
+    }
+
+    /**
+     * Returns the name of the method that this one is a dialect of, or empty if it is none. Realm
+     * settings and session details use that name; only HELLO, CHALLENGE and WELCOME use {@link
+     * #NAME}.
+     */
+    default Optional<String> dialectOf() {
+        return Optional.empty();
     }
 
     /** Returns whether this method can be used for the given realm and connection. */

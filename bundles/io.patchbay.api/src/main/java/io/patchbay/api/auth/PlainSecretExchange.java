@@ -19,10 +19,11 @@ public record PlainSecretExchange(Function<String, CompletionStage<AuthOutcome>>
     /**
      * Returns an exchange that expects a token issued by the realm.
      *
-     * @throws InvalidOptionException if HELLO has no {@code authid}
+     * @throws InvalidOptionException if HELLO has no {@code authid} and no dynamic authenticator
+     *     supplies one
      */
     public static PlainSecretExchange forToken(AuthRequest request, TokenKind kind, String method) {
-        if (!request.details().has("authid")) {
+        if (!request.details().has("authid") && !request.principal().isDynamic()) {
             throw new InvalidOptionException("authid", null, "a username");
         }
         Principal principal = request.principal();

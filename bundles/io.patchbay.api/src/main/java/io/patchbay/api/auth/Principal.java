@@ -32,8 +32,32 @@ public interface Principal {
     /** Returns the user's WAMP-CRA key, or a dummy if there is none. */
     CraKey cra();
 
+    /**
+     * Returns the HMAC keys that are valid for {@link #cra}. There are two if a dynamic
+     * authenticator returned a secret that may be either the password or the derived key.
+     */
+    default List<byte[]> craSecrets() {
+        return List.of(cra().secret());
+    }
+
     /** Returns the user's WAMP-SCRAM keys, or dummies if there are none. */
     ScramKey scram();
+
+    /**
+     * Returns the keys for AutobahnPython's SCRAM dialect, which derives them from the Base64 text
+     * of the Argon2 hash. They have the salt and parameters of {@link #scram}.
+     */
+    default ScramKey autobahnScram() {
+        return scram();
+    }
+
+    /**
+     * Returns whether a dynamic authenticator decides on this client. For {@code anonymous} and
+     * {@code tls}, it has already accepted the client as {@link #identity}.
+     */
+    default boolean isDynamic() {
+        return false;
+    }
 
     /** Returns the user's Ed25519 public keys, 32 bytes each. */
     List<byte[]> authorizedKeys();

@@ -6,6 +6,7 @@ import io.patchbay.wamp.Uri;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -17,8 +18,16 @@ public interface SessionPermissions {
     /** The result of {@link #trustLevel} if the realm assigns no trust level. */
     int NO_TRUST_LEVEL = -1;
 
-    /** Returns whether the action is allowed on every URI that the given URI or pattern matches. */
+    /**
+     * Returns whether the action is allowed on every URI that the given URI or pattern matches.
+     * Returns {@code false} if that depends on a dynamic authorizer; see {@link #askAuthorizer}.
+     */
     boolean isAllowed(Action action, Uri uri, MatchPolicy match);
+
+    /** Like {@link #isAllowed}, but considers only the grants and ignores dynamic authorizers. */
+    default boolean isGranted(Action action, Uri uri, MatchPolicy match) {
+        return isAllowed(action, uri, match);
+    }
 
     /**
      * Returns the trust level of the session's calls or publications to a URI, where 0 is the
@@ -38,15 +47,23 @@ public interface SessionPermissions {
     }
 
     /**
-     * Fetches the decision that {@link #isAllowed} needs. Once the stage completes, normally or
-     * exceptionally, the decision is available for a limited time. Called before each call,
-     * publication, subscription and registration, but only if {@link #requiresAsyncCheck} is {@code
-     * true}.
+     * Asks the dynamic authorizers. Their decision applies to this request only. The future never
+     * fails, and may complete on any thread.
      *
-     * @return the pending check, or {@code null} if none is needed
+     * @return the decision, or {@code null} if {@link #isAllowed} is conclusive
      */
-    default @Nullable CompletionStage<?> prepare(Action action, Uri uri, MatchPolicy match) {
+    default @Nullable CompletableFuture<AuthorizerDecision> askAuthorizer(
+            AuthorizationRequest request) {
         return null;
+    }
+
+    /** Checks a request against the grants and any dynamic authorizers. The stage never fails. */
+    default CompletionStage<Boolean> check(AuthorizationRequest request) {
+        CompletableFuture<AuthorizerDecision> decision = askAuthorizer(request);
+        return decision == null
+                ? CompletableFuture.completedStage(
+                        isAllowed(request.action(), request.uri(), request.match()))
+                : decision.thenApply(AuthorizerDecision::isAllowed);
     }
 
     /**

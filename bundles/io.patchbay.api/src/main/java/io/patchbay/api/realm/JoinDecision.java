@@ -17,6 +17,13 @@ public sealed interface JoinDecision {
     record Admitted(Identity identity) implements JoinDecision {}
 
     /**
+     * A dynamic authenticator assigned the client to another realm, which has yet to admit it.
+     *
+     * @param login the attempt whose {@link LoginAttempt#authorizeJoin} decides for that realm
+     */
+    record Redirected(RealmSecurity realm, LoginAttempt login) implements JoinDecision {}
+
+    /**
      * The client is rejected with ABORT.
      *
      * @param reason the reason URI

@@ -29,15 +29,29 @@ public interface LoginAttempt {
     /** Returns whether the claimed user has the credentials that a method requires. */
     boolean hasCredentials(String method, Set<CredentialType> required);
 
+    /** Returns whether the method can identify a client whose HELLO has no {@code authid}. */
+    default boolean resolvesAuthid(String method) {
+        return false;
+    }
+
     /**
      * Resolves the claimed user, or a dummy principal if there is no such user. If a dynamic
-     * authenticator is called, the stage may complete on any thread.
+     * authenticator is called, the stage may complete on any thread, and may fail with {@link
+     * LoginRejectedException}.
      *
      * @param method the authentication method
      * @param session the session ID that the client will have
      * @param details {@code HELLO.Details}
+     * @param isRealmRequested whether HELLO named the realm, rather than leaving the choice to the
+     *     router
      */
-    CompletionStage<Principal> principal(String method, long session, Dict details);
+    CompletionStage<Principal> principal(
+            String method, long session, Dict details, boolean isRealmRequested);
+
+    /** Resolves the claimed user of a client whose HELLO named the realm. */
+    default CompletionStage<Principal> principal(String method, long session, Dict details) {
+        return principal(method, session, details, true);
+    }
 
     /**
      * Decides whether an authenticated client may join.

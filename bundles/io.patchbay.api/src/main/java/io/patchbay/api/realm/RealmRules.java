@@ -15,6 +15,7 @@ import java.util.Set;
  * @param retention the limits on retained events
  * @param history the event history rules; the first rule that matches a topic applies
  * @param quotas the quotas
+ * @param conventions the behavior where Crossbar contradicts the specification
  */
 public record RealmRules(
         UriRule uriRule,
@@ -23,7 +24,8 @@ public record RealmRules(
         DisclosurePolicy publisherDisclosure,
         RetentionLimits retention,
         List<HistoryRule> history,
-        RealmQuotas quotas) {
+        RealmQuotas quotas,
+        Conventions conventions) {
 
     public RealmRules {
         disabledFeatures = Set.copyOf(disabledFeatures);
@@ -39,6 +41,7 @@ public record RealmRules(
                 publisherDisclosure,
                 retention,
                 history,
-                newQuotas);
+                newQuotas,
+                conventions);
     }
 }

@@ -20,6 +20,8 @@ import java.util.Set;
  * @param channelBindingData the TLS channel binding data by binding type (RFC 5929, 9266)
  * @param cookies the cookies of the opening HTTP request whose names start with {@link
  *     #COOKIE_PREFIX}, by name; must be kept secret
+ * @param headers the headers of the opening HTTP request, for dynamic authenticators and
+ *     authorizers
  */
 public record ConnectionInfo(
         String transport,
@@ -28,12 +30,33 @@ public record ConnectionInfo(
         boolean secure,
         List<X509Certificate> peerCertificates,
         Map<String, byte[]> channelBindingData,
-        Map<String, String> cookies) {
+        Map<String, String> cookies,
+        RequestHeaders headers) {
     /** The name prefix of cookies intended for the router. */
     public static final String COOKIE_PREFIX = "bondy_";
 
     /** The transport type of in-process sessions. */
     public static final String LOCAL = "local";
+
+    /** Creates the metadata of a connection without request headers. */
+    public ConnectionInfo(
+            String transport,
+            String listener,
+            SocketAddress remote,
+            boolean secure,
+            List<X509Certificate> peerCertificates,
+            Map<String, byte[]> channelBindingData,
+            Map<String, String> cookies) {
+        this(
+                transport,
+                listener,
+                remote,
+                secure,
+                peerCertificates,
+                channelBindingData,
+                cookies,
+                RequestHeaders.NONE);
+    }
 
     /** Creates the metadata of a connection without cookies. */
     public ConnectionInfo(

@@ -4,6 +4,7 @@ import io.patchbay.api.auth.AuthExchange;
 import io.patchbay.api.auth.AuthMethod;
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.AuthRequest;
+import io.patchbay.api.auth.Principal;
 import io.patchbay.api.auth.WampAuthMethod;
 import io.patchbay.api.session.Identity;
 import io.patchbay.wamp.Dict;
@@ -14,14 +15,17 @@ import java.util.UUID;
 
 /**
  * The {@code anonymous} authentication method. Accepts every client and assigns it a random authid
- * and the role {@code anonymous}. The realm's sources restrict the client addresses.
+ * and the role {@code anonymous}, unless a dynamic authenticator decides. The realm's sources
+ * restrict the client addresses.
  */
 @Component(immediate = true)
 @WampAuthMethod(method = "anonymous")
 public final class AnonymousAuth implements AuthMethod {
     @Override
     public AuthExchange begin(AuthRequest request) {
-        return AuthExchange.completed(new AuthOutcome.Accepted(anonymous()));
+        Principal principal = request.principal();
+        Identity identity = principal.isDynamic() ? principal.identity("anonymous") : anonymous();
+        return AuthExchange.completed(new AuthOutcome.Accepted(identity));
     }
 
     private static Identity anonymous() {

@@ -7,7 +7,6 @@ import io.patchbay.api.auth.ChannelBinding;
 import io.patchbay.api.auth.CredentialType;
 import io.patchbay.api.auth.WampAuthMethod;
 import io.patchbay.support.crypto.Ed25519;
-import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.InvalidOptionException;
 
 import org.osgi.service.component.annotations.Component;
@@ -31,15 +30,20 @@ public final class CryptosignAuth implements AuthMethod {
 
     @Override
     public AuthExchange begin(AuthRequest request) {
-        byte[] publicKey = publicKey(request.details().dict("authextra"));
+        byte[] publicKey = publicKey(request);
         var binding =
                 ChannelBinding.fromRequest(
                         request, id -> id.length == CryptosignExchange.CHALLENGE_BYTES);
         return new CryptosignExchange(request.principal(), publicKey, binding);
     }
 
-    private static byte[] publicKey(Dict extra) {
-        Object value = extra.get("pubkey");
+    private static byte[] publicKey(AuthRequest request) {
+        Object value = request.details().dict("authextra").get("pubkey");
+        if (value == null && request.principal().isDynamic()) {
+            return request.principal().authorizedKeys().stream()
+                    .findFirst()
+                    .orElse(new byte[Ed25519.KEY_BYTES]);
+        }
         if (value instanceof String text && text.length() == 2 * Ed25519.KEY_BYTES) {
             try {
                 return HexFormat.of().parseHex(text);

@@ -40,7 +40,7 @@ public final class ScramAuth implements AuthMethod {
         return new ScramExchange(request, nonce, ChannelBinding.fromRequest(request, id -> true));
     }
 
-    private static String clientNonce(Dict extra) {
+    static String clientNonce(Dict extra) {
         Object nonce = extra.get("nonce");
         if (nonce instanceof String text && NONCE.matcher(text).matches()) {
             return text;
@@ -49,7 +49,7 @@ public final class ScramAuth implements AuthMethod {
                 "authextra.nonce", nonce, "random bytes in Base64, up to 256 characters");
     }
 
-    private static String serverNonce() {
+    static String serverNonce() {
         return Base64.getEncoder().encodeToString(RandomSecrets.bytes(NONCE_BYTES));
     }
 }

@@ -57,8 +57,8 @@ record ScramExchange(AuthRequest request, String nonce, ChannelBinding binding)
 
     private Identity identity(byte[] signature) {
         String verifier = "v=" + Base64.getEncoder().encodeToString(signature);
-        return Identity.ofUser(request.principal().username(), ScramAuth.NAME)
-                .withExtra(Dict.of("verifier", verifier));
+        Identity identity = request.principal().identity(ScramAuth.NAME);
+        return identity.withExtra(identity.authextra().with("verifier", verifier));
     }
 
     /** Builds the "AuthMessage" defined by the specification. */
@@ -93,7 +93,7 @@ record ScramExchange(AuthRequest request, String nonce, ChannelBinding binding)
                         .isPresent();
     }
 
-    private static Optional<byte[]> decodeBase64(String base64) {
+    static Optional<byte[]> decodeBase64(String base64) {
         try {
             return Optional.of(Base64.getDecoder().decode(base64));
         } catch (IllegalArgumentException e) {

@@ -30,6 +30,9 @@ public final class TlsAuth implements AuthMethod {
         if (chain.isEmpty()) {
             return new AuthOutcome.Rejected();
         }
+        if (request.principal().isDynamic()) {
+            return new AuthOutcome.Accepted(request.principal().identity("tls"));
+        }
         return selectUsername(CertificateNames.of(chain.get(0)), request)
                 .<AuthOutcome>map(name -> new AuthOutcome.Accepted(Identity.ofUser(name, "tls")))
                 .orElseGet(AuthOutcome.Rejected::new);

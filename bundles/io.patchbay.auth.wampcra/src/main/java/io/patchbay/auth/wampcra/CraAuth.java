@@ -67,17 +67,22 @@ public final class CraAuth implements AuthMethod {
             CraKey key = request.principal().cra();
             var extra = new LinkedHashMap<String, Object>();
             extra.put("challenge", challenge);
-            extra.put("salt", key.salt());
-            extra.put("keylen", (long) key.keyLength());
-            extra.put("iterations", (long) key.iterations());
+            if (key.isSalted()) {
+                extra.put("salt", key.salt());
+                extra.put("keylen", (long) key.keyLength());
+                extra.put("iterations", (long) key.iterations());
+            }
             return CompletableFuture.completedStage(new AuthOutcome.Challenge(Dict.of(extra)));
         }
 
         @Override
         public CompletionStage<AuthOutcome> authenticate(String signature, Dict extra) {
-            byte[] expected = Hashes.hmacSha256(request.principal().cra().secret(), challenge);
             byte[] actual = signature.getBytes(StandardCharsets.UTF_8);
-            boolean valid = MessageDigest.isEqual(Base64.getEncoder().encode(expected), actual);
+            boolean valid = false;
+            for (byte[] secret : request.principal().craSecrets()) {
+                byte[] expected = Hashes.hmacSha256(secret, challenge);
+                valid |= MessageDigest.isEqual(Base64.getEncoder().encode(expected), actual);
+            }
             Principal user = request.principal();
             return CompletableFuture.completedStage(
                     AuthOutcome.of(valid, user, CredentialType.CRA, user.identity(NAME)));

@@ -125,7 +125,9 @@ public final class QueuedEventCodec {
             List<?> parts = (List<?>) Objects.requireNonNull(Json.read(values));
             return Payload.of(toList((List<?>) parts.getFirst()), toStringMap(parts.getLast()));
         }
-        Format format = formats.require(name);
+        Format strict = formats.require(name);
+        // The record does not tell whether the payload was accepted only by the lenient variant.
+        Format format = Objects.requireNonNullElse(strict.lenientVariant(), strict);
         return Payload.encoded(
                 format, buffer.array(), buffer.position(), buffer.remaining(), count);
     }

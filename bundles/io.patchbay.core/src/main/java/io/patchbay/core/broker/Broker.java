@@ -417,7 +417,9 @@ public final class Broker {
     private static Dict details(RouterSession session, Uri topic, PublishOptions options) {
         boolean isDisclosed =
                 options.disclosesMe()
-                        || session.policy().publisherDisclosure() == DisclosurePolicy.ALWAYS;
+                        || session.policy().publisherDisclosure() == DisclosurePolicy.ALWAYS
+                        || (session.isDisclosedByAuthorizer(Action.PUBLISH, topic)
+                                && session.policy().mayDisclosePublishers());
         int trust = session.trustLevel(topic, Feature.PUBLICATION_TRUSTLEVELS);
         if (!isDisclosed && trust < 0) {
             return options.custom();

@@ -7,6 +7,7 @@ import io.patchbay.api.auth.Principal;
 import io.patchbay.api.realm.JoinDecision;
 import io.patchbay.api.realm.JoinDecision.Rejected;
 import io.patchbay.api.realm.LoginAttempt;
+import io.patchbay.api.realm.LoginRejectedException;
 import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.WampException;
@@ -59,21 +60,27 @@ public final class Handshake {
     private final HandshakeService service;
     private final HandshakeClient client;
     private final Hello hello;
+    private final Uri requestedRealm;
     private final long id = Ids.random();
     private @Nullable Realm realm;
     private @Nullable RealmSecurity security;
     private @Nullable LoginAttempt login;
     private @Nullable AuthExchange exchange;
     private String method = "";
+
+    /** The client's name for the method, which differs from {@link #method} for a dialect. */
+    private String offeredName = "";
+
     private List<String> offeredMethods = List.of();
     private ClientFeatures features = ClientFeatures.NONE;
     private boolean challenged;
     private @Nullable Runnable realmsLoadedCallback;
 
-    Handshake(HandshakeService service, HandshakeClient client, Hello hello) {
+    Handshake(HandshakeService service, HandshakeClient client, Hello hello, Uri requestedRealm) {
         this.service = service;
         this.client = client;
         this.hello = hello;
+        this.requestedRealm = requestedRealm;
     }
 
     /**
@@ -93,8 +100,13 @@ public final class Handshake {
         if (Stream.of(ClientRole.values()).noneMatch(role -> roles.has(role.wireName()))) {
             throw new ProtocolViolationException("HELLO announces none of the client roles");
         }
-        if (!hello.realm().isValid(UriRule.LOOSE)) {
-            client.abort(WampError.INVALID_URI, "'" + hello.realm() + "' is not a valid realm");
+        if (requestedRealm.toString().isEmpty()) {
+            client.abort(
+                    WampError.INVALID_URI, "HELLO names no realm, and default.realm is not set");
+            return;
+        }
+        if (!requestedRealm.isValid(UriRule.LOOSE)) {
+            client.abort(WampError.INVALID_URI, "'" + requestedRealm + "' is not a valid realm");
             return;
         }
         findRealm();
@@ -107,12 +119,12 @@ public final class Handshake {
     private void findRealm() {
         realmsLoadedCallback = null;
         boolean loaded = service.realms.areLoaded();
-        Optional<Realm> found = service.realms.find(hello.realm());
+        Optional<Realm> found = service.realms.find(requestedRealm);
         if (loaded && found.isPresent()) {
             join(found.get());
         } else if (loaded) {
             runAsyncStep(
-                    () -> service.autoCreateRealm(hello, client.info()),
+                    () -> service.autoCreateRealm(requestedRealm, client.info()),
                     exists -> joinAutoCreatedRealm());
         } else {
             realmsLoadedCallback = () -> client.loop().execute(() -> runIfActive(this::findRealm));
@@ -121,9 +133,9 @@ public final class Handshake {
     }
 
     private void joinAutoCreatedRealm() {
-        String text = "there is no realm '" + hello.realm() + "'";
+        String text = "there is no realm '" + requestedRealm + "'";
         service.realms
-                .find(hello.realm())
+                .find(requestedRealm)
                 .ifPresentOrElse(this::join, () -> client.abort(WampError.NO_SUCH_REALM, text));
     }
 
@@ -172,7 +184,8 @@ public final class Handshake {
                     "realm '%s' allows none of the offered authentication methods for this connection"
                             .formatted(found.uri()));
         } else if (!chosen.get().method().requiredCredentials().isEmpty()
-                && !details.has("authid")) {
+                && !details.has("authid")
+                && !attempt.resolvesAuthid(chosen.get().canonicalName())) {
             handleFailure(new InvalidOptionException("authid", null, "a username"));
         } else {
             startAuthentication(chosen.get(), attempt);
@@ -184,18 +197,20 @@ public final class Handshake {
      * allowed method to prevent user enumeration.
      */
     private Optional<NamedMethod> selectMethod(LoginAttempt attempt) {
-        Uri uri = hello.realm();
+        Uri uri = requestedRealm;
         ConnectionInfo connection = client.info();
         List<NamedMethod> candidates =
                 offeredMethods.stream()
                         .distinct()
-                        .filter(attempt::allowsMethod)
                         .map(service::method)
                         .flatMap(Optional::stream)
+                        .filter(candidate -> attempt.allowsMethod(candidate.canonicalName()))
                         .filter(candidate -> candidate.method().supports(uri, connection))
                         .toList();
         Predicate<NamedMethod> hasCredentials =
-                named -> attempt.hasCredentials(named.name(), named.method().requiredCredentials());
+                named ->
+                        attempt.hasCredentials(
+                                named.canonicalName(), named.method().requiredCredentials());
         return candidates.stream()
                 .filter(hasCredentials)
                 .findFirst()
@@ -203,17 +218,19 @@ public final class Handshake {
     }
 
     private void startAuthentication(NamedMethod chosen, LoginAttempt attempt) {
-        method = chosen.name();
+        method = chosen.canonicalName();
+        offeredName = chosen.name();
         if (abortIfRejected()) {
             return;
         }
         runAsyncStep(
-                () -> attempt.principal(method, id, hello.details()),
+                () -> attempt.principal(method, id, hello.details(), hello.hasRealm()),
                 principal -> startAuthentication(chosen, principal));
     }
 
     private void startAuthentication(NamedMethod chosen, Principal principal) {
-        var request = new AuthRequest(hello.realm(), id, hello.details(), client.info(), principal);
+        var request =
+                new AuthRequest(requestedRealm, id, hello.details(), client.info(), principal);
         runAsyncStep(
                 () -> {
                     AuthExchange started = chosen.method().begin(request);
@@ -302,7 +319,7 @@ public final class Handshake {
             case AuthOutcome.Accepted accepted -> join(accepted.identity());
             case AuthOutcome.Challenge challenge -> {
                 challenged = true;
-                client.challenge(new Message.Challenge(method, challenge.extra()));
+                client.challenge(new Message.Challenge(offeredName, challenge.extra()));
             }
             case AuthOutcome.Rejected rejected -> {
                 Objects.requireNonNull(login).recordFailure(method);
@@ -317,8 +334,29 @@ public final class Handshake {
         }
         switch (Objects.requireNonNull(login).authorizeJoin(authenticated, hello.details())) {
             case JoinDecision.Admitted admitted -> admit(admitted.identity());
+            case JoinDecision.Redirected redirected -> redirect(redirected, authenticated);
             case Rejected rejection -> reject(rejection);
         }
+    }
+
+    /**
+     * Continues in another realm. An in-process client, such as a gateway, is bound to its realm.
+     */
+    private void redirect(JoinDecision.Redirected target, Identity authenticated) {
+        Optional<Realm> found = service.realms.find(target.realm().uri());
+        if (found.isEmpty() || client.isInProcess()) {
+            reject(JoinDecision.AUTHENTICATION_FAILED);
+            return;
+        }
+        realm = found.get();
+        security = target.realm();
+        login = target.login();
+        join(authenticated);
+    }
+
+    /** Returns the client's name for the authentication method, if it used a dialect. */
+    Optional<String> dialect() {
+        return offeredName.equals(method) ? Optional.empty() : Optional.of(offeredName);
     }
 
     private void admit(Identity identity) {
@@ -373,6 +411,10 @@ public final class Handshake {
         Throwable cause = WampException.unwrap(failure);
         if (cause instanceof WampException wampException) {
             client.abort(wampException.error(), "authentication is temporarily unavailable");
+        } else if (cause instanceof LoginRejectedException rejected) {
+            Objects.requireNonNull(login).recordFailure(method);
+            client.abortWithApplicationError(
+                    rejected.rejection().reason(), rejected.rejection().message());
         } else if (cause instanceof InvalidOptionException invalid) {
             client.abort(WampError.INVALID_ARGUMENT, String.valueOf(invalid.getMessage()));
         } else {
@@ -381,7 +423,9 @@ public final class Handshake {
                     "Authentication method "
                             + method
                             + " failed unexpectedly; rejecting the client",
-                    service.method(method).map(HandshakeService.NamedMethod::method).orElse(null),
+                    service.method(offeredName)
+                            .map(HandshakeService.NamedMethod::method)
+                            .orElse(null),
                     cause);
             reject(JoinDecision.AUTHENTICATION_FAILED);
         }

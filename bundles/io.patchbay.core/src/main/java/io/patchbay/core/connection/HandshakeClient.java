@@ -7,6 +7,7 @@ import io.patchbay.core.realm.Realm;
 import io.patchbay.core.session.ClientInfo;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
 
 /**
  * The callbacks through which a {@link Handshake} drives a joining client. Confined to the client's
@@ -40,6 +41,14 @@ public interface HandshakeClient {
 
     /** Rejects the client with ABORT. */
     void abort(Uri reason, String text);
+
+    /**
+     * Rejects the client with a dynamic authenticator's error. By default the error is withheld,
+     * because in-process clients translate only standard errors, for example into HTTP status 401.
+     */
+    default void abortWithApplicationError(Uri reason, String text) {
+        abort(WampError.AUTHENTICATION_FAILED, "authentication failed");
+    }
 
     /** Ends the handshake after an unexpected exception in the router. */
     void onInternalError(Throwable cause);

@@ -36,6 +36,7 @@ public final class HandshakeService {
             NO_AUTO_CREATE;
 
     private volatile boolean isolated;
+    private volatile @Nullable Uri defaultRealm;
 
     public HandshakeService(RealmRegistry realms, String agent) {
         this.realms = realms;
@@ -60,6 +61,11 @@ public final class HandshakeService {
         isolated = value;
     }
 
+    /** Sets the realm of clients whose HELLO names none, or {@code null} to reject them. */
+    public void setDefaultRealm(@Nullable Uri realm) {
+        defaultRealm = realm;
+    }
+
     boolean acceptsSessions(Realm realm) {
         return !isolated || realm.uri().equals(RealmDirectory.MASTER);
     }
@@ -71,8 +77,8 @@ public final class HandshakeService {
     }
 
     /** Tries to create the requested realm. The stage yields whether it now exists. */
-    CompletionStage<Boolean> autoCreateRealm(Hello hello, ConnectionInfo client) {
-        return realmCreator.apply(hello.realm(), client);
+    CompletionStage<Boolean> autoCreateRealm(Uri realm, ConnectionInfo client) {
+        return realmCreator.apply(realm, client);
     }
 
     Optional<NamedMethod> method(String name) {
@@ -80,15 +86,25 @@ public final class HandshakeService {
     }
 
     /** An authentication method with its {@code authmethod} name. */
-    record NamedMethod(String name, AuthMethod method) {}
+    record NamedMethod(String name, AuthMethod method) {
+        /** Returns the name under which realms know the method. */
+        String canonicalName() {
+            return method.dialectOf().orElse(name);
+        }
+    }
 
     /** Creates a handshake without starting it. */
     public Handshake newHandshake(HandshakeClient client, Hello hello) {
-        return new Handshake(this, client, hello);
+        Uri fallback = defaultRealm;
+        return new Handshake(
+                this,
+                client,
+                hello,
+                hello.hasRealm() || fallback == null ? hello.realm() : fallback);
     }
 
     /** Builds {@code WELCOME.Details} with the router's features and the client's identity. */
-    Dict welcomeDetails(RouterSession session) {
+    Dict welcomeDetails(RouterSession session, Handshake handshake) {
         var details = new LinkedHashMap<String, Object>();
         details.put("realm", session.realm().toString());
         details.put("agent", agent);
@@ -96,7 +112,7 @@ public final class HandshakeService {
         Identity identity = session.identity();
         details.put("authid", identity.authid());
         details.put("authrole", identity.authrole());
-        details.put("authmethod", identity.authmethod());
+        details.put("authmethod", handshake.dialect().orElse(identity.authmethod()));
         details.put("authprovider", identity.authprovider());
         if (!identity.authextra().isEmpty()) {
             details.put("authextra", identity.authextra().asMap());

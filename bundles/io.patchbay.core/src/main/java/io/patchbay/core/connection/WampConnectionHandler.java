@@ -230,7 +230,9 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
         member = new RealmSession(realm, joined);
         member.join();
         quota.throttleJoin(joined);
-        joined.memory().account().reserve(connection.overheadBytes() + cookieBytes());
+        joined.memory()
+                .account()
+                .reserve(connection.overheadBytes() + cookieBytes() + info().headers().sizeBytes());
     }
 
     private long cookieBytes() {
@@ -242,7 +244,8 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
         RouterSession joined = Objects.requireNonNull(member).session();
         connection.chargeTo(joined.realm(), joined.id());
         connection.markAuthenticated();
-        if (output.send(new Welcome(joined.id(), handshakeService.welcomeDetails(joined)))) {
+        Dict details = handshakeService.welcomeDetails(joined, Objects.requireNonNull(handshake));
+        if (output.send(new Welcome(joined.id(), details))) {
             cancelDeadline();
             handshake = null;
             state = State.ESTABLISHED;
@@ -278,12 +281,22 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
     /** Sends ABORT and closes the connection. */
     @Override
     public void abort(Uri reason, String text) {
+        abort(reason, text, reason);
+    }
+
+    /** Counts the error under a fixed label, because applications can use any number of URIs. */
+    @Override
+    public void abortWithApplicationError(Uri reason, String text) {
+        abort(reason, text, WampError.AUTHENTICATION_FAILED);
+    }
+
+    private void abort(Uri reason, String text, Uri category) {
         if (state == State.DISCONNECTED) {
             return;
         }
         String message = ErrorTextLimit.truncate(text);
-        boolean isViolation = reason.equals(WampError.PROTOCOL_VIOLATION);
-        context.counters().aborted(reason);
+        boolean isViolation = category.equals(WampError.PROTOCOL_VIOLATION);
+        context.counters().aborted(category);
         if (isViolation) {
             context.counters().protocolViolations.log(info().remote(), message, loop().nanoTime());
         }

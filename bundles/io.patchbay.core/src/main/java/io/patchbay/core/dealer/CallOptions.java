@@ -72,6 +72,12 @@ record CallOptions(
         return parsed;
     }
 
+    /** Returns a copy that discloses the caller. */
+    CallOptions withDisclosure() {
+        return new CallOptions(
+                progress, receivesProgress, true, timeout, isPartitioned, key, custom, customBytes);
+    }
+
     /** Returns the name of a required feature that the callee lacks, or {@code null}. */
     @Nullable String unsupportedFeature(RouterSession callee) {
         if (progress && !callee.supports(ClientRole.CALLEE, Feature.PROGRESSIVE_CALL_INVOCATIONS)) {

@@ -94,7 +94,7 @@ final class CalleeSide {
     /** Fails a call whose callee's session has ended. */
     static void onCalleeEnded(PendingCall call) {
         call.callee.onCallEnded();
-        fail(call, call.callee, WampError.CANCELLED, CallerSide.CALLEE_LEFT);
+        fail(call, call.callee, WampError.CANCELED, CallerSide.CALLEE_LEFT);
     }
 
     /** Forwards a final or progressive result to the caller. */

@@ -98,6 +98,10 @@ public final class Dealer {
                         Action.DISCLOSE_CALLER, procedure, caller.policy().callerDisclosure())) {
             return;
         }
+        if (caller.isDisclosedByAuthorizer(Action.CALL, procedure)
+                && caller.policy().mayDiscloseCallers()) {
+            options = options.withDisclosure();
+        }
         String unavailable = unavailableReason(state, options);
         if (unavailable != null) {
             validator.reject(WampError.UNAVAILABLE, unavailable);

@@ -35,6 +35,18 @@ record RegisterOptions(
                 concurrency(options));
     }
 
+    /** Returns a copy that does not replace a conflicting registration. */
+    RegisterOptions unforced() {
+        return new RegisterOptions(
+                match,
+                policy,
+                disclosesCaller,
+                disclosesSession,
+                forwardsTimeout,
+                false,
+                concurrency);
+    }
+
     private static int concurrency(Dict options) {
         long calls = options.integer("concurrency", 0);
         if (calls < 1 && options.has("concurrency")) {

@@ -1,5 +1,6 @@
 package io.patchbay.core.dealer;
 
+import io.patchbay.api.access.Decision;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.core.balance.InvocationPolicy;
@@ -80,13 +81,29 @@ public final class RegistrationTable {
             session.memory().release(RouteRegistry.sizeOf(procedure));
             return;
         }
-        var operation = new RegisterOperation(state, procedure, options);
+        // Without the permission, force_reregister is an error only if it would replace a callee.
+        boolean isForceDenied =
+                options.isForced()
+                        && session.authorize(Action.FORCE_REREGISTER, procedure, options.match())
+                                != Decision.ALLOW;
+        var operation =
+                new RegisterOperation(
+                        state, procedure, isForceDenied ? options.unforced() : options);
         Registration entry = registry.compute(options.match(), procedure, operation::join);
         Callee callee = operation.callee;
         if (callee == null) {
             session.quota().releaseRegistration();
             session.memory().release(RouteRegistry.sizeOf(procedure));
-            rejectConflict(validator, Objects.requireNonNull(entry), options.policy());
+            if (isForceDenied) {
+                validator.reject(
+                        WampError.OPTION_NOT_ALLOWED,
+                        Action.FORCE_REREGISTER.permission()
+                                + " on '"
+                                + procedure
+                                + "' is not granted");
+            } else {
+                rejectConflict(validator, Objects.requireNonNull(entry), options.policy());
+            }
         } else {
             state.registrations().put(callee.registration().id(), callee);
             session.send(new Registered(message.request(), callee.registration().id()));
@@ -103,8 +120,7 @@ public final class RegistrationTable {
                                 action, procedure, options.match(), WampError.OPTION_NOT_ALLOWED);
         return validator.authorizeOrReject(Action.REGISTER, procedure, options.match())
                 && (!options.disclosesCaller() || isGranted.test(Action.DISCLOSE_CALLER))
-                && (!options.disclosesSession() || isGranted.test(Action.DISCLOSE_SESSION_INFO))
-                && (!options.isForced() || isGranted.test(Action.FORCE_REREGISTER));
+                && (!options.disclosesSession() || isGranted.test(Action.DISCLOSE_SESSION_INFO));
     }
 
     /** The atomic registry update for one REGISTER request. */

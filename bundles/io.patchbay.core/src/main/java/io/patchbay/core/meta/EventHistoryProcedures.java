@@ -57,7 +57,11 @@ final class EventHistoryProcedures {
         Runnable query = () -> getEvents(call, subscription, filter);
         call.caller()
                 .whenAuthorizationReady(
-                        Action.SUBSCRIBE, subscription.uri(), subscription.match(), query);
+                        Action.SUBSCRIBE,
+                        subscription.uri(),
+                        subscription.match(),
+                        Dict.EMPTY,
+                        query);
     }
 
     /** Runs the query if the caller is authorized to subscribe to the topic. */

@@ -2,6 +2,8 @@ package io.patchbay.core.meta;
 
 import io.patchbay.wamp.Payload;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -22,7 +24,7 @@ enum MergeStrategy {
     /** Uses the first successful result, because only one node hosts the session. */
     ANY;
 
-    static final Map<String, MergeStrategy> BY_PROCEDURE =
+    private static final Map<String, MergeStrategy> BY_PROCEDURE =
             Map.ofEntries(
                     Map.entry("wamp.session.count", SUM),
                     Map.entry("wamp.session.list", UNION),
@@ -38,6 +40,18 @@ enum MergeStrategy {
                     Map.entry("wamp.subscription.count_subscribers", SUM),
                     Map.entry("wamp.subscription.remove_subscriber", ANY));
 
+    /** Returns the strategy of a procedure, or {@code null} if it has none. */
+    static @Nullable MergeStrategy of(String procedure, boolean followsCrossbar) {
+        return followsCrossbar && procedure.equals("wamp.session.kill_by_authrole")
+                ? UNION
+                : BY_PROCEDURE.get(procedure);
+    }
+
+    /** Accepts a list, because a change of the realm's conventions reaches the nodes one by one. */
+    private static long count(Object result) {
+        return result instanceof List<?> ids ? ids.size() : ((Number) result).longValue();
+    }
+
     /**
      * @param results at least one result
      * @param limit the maximum number of IDs or events
@@ -45,10 +59,11 @@ enum MergeStrategy {
     Payload merge(List<Payload> results, int limit) {
         Stream<Object> values = results.stream().map(result -> result.args().get(0));
         return switch (this) {
-            case SUM -> Payload.of(values.mapToLong(count -> ((Number) count).longValue()).sum());
+            case SUM -> Payload.of(values.mapToLong(MergeStrategy::count).sum());
             case UNION -> {
                 Stream<Long> ids =
-                        values.flatMap(list -> ((List<?>) list).stream())
+                        values.filter(List.class::isInstance)
+                                .flatMap(list -> ((List<?>) list).stream())
                                 .map(id -> ((Number) id).longValue());
                 yield Payload.of(ids.distinct().sorted().limit(limit).toList());
             }

@@ -8,6 +8,8 @@ import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.IntegerCoercion;
+import io.patchbay.wamp.InvalidOptionException;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -152,6 +154,27 @@ final class MetaCall {
         return validator.validateOrReject(uri)
                 && validator.checkUnreservedOrReject(uri)
                 && validator.authorizeOrReject(action, uri);
+    }
+
+    /**
+     * Continues the call after asking any dynamic authorizers about a further action. The task
+     * still has to authorize that action. It does not run if the caller has left.
+     */
+    void whenAuthorizationReady(Action action, Uri uri, Dict options, Runnable task) {
+        caller.whenAuthorizationReady(
+                action,
+                uri,
+                MatchPolicy.EXACT,
+                options,
+                () -> {
+                    try {
+                        if (caller.isOpen()) {
+                            task.run();
+                        }
+                    } catch (InvalidOptionException e) {
+                        reject(WampError.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
+                    }
+                });
     }
 
     void reject(Uri error, String text) {

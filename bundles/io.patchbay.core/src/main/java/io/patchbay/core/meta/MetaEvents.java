@@ -65,7 +65,11 @@ public final class MetaEvents implements RealmEventListener {
         if (!session.isTrusted()) {
             Identity identity = session.identity();
             Supplier<Payload> payload =
-                    () -> Payload.of(session.id(), identity.authid(), identity.authrole());
+                    () ->
+                            session.policy().followsCrossbar()
+                                    ? Payload.of(session.id())
+                                    : Payload.of(
+                                            session.id(), identity.authid(), identity.authrole());
             publish(session, SESSION_META_API, ON_LEAVE, payload);
         }
     }

@@ -2,6 +2,7 @@ package io.patchbay.core.meta;
 
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.runtime.SizeEstimator;
+import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
@@ -72,6 +73,15 @@ final class ReflectionProcedures {
         call.dict(1, "description").forEach((key, value) -> content.put(key.toString(), value));
         content.put(ReflectionEntry.URI, uri);
         ReflectionKind kind = ReflectionKind.of(content.get(ReflectionEntry.TYPE));
+        call.whenAuthorizationReady(
+                kind.providerAction(),
+                Uri.of(uri),
+                Dict.EMPTY,
+                () -> define(call, kind, uri, content));
+    }
+
+    private void define(
+            MetaCall call, ReflectionKind kind, String uri, Map<String, Object> content) {
         if (!call.authorizeOrReject(kind.providerAction(), Uri.of(uri))) {
             return;
         }

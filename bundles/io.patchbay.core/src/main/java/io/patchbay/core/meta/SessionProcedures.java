@@ -132,7 +132,12 @@ final class SessionProcedures {
     private void killByAuthrole(MetaCall call) {
         AuthNameList authrole = AuthNameList.of(List.of(call.string(0, "authrole")));
         Predicate<RouterSession> filter = session -> authrole.hasRole(session.identity());
-        kill(call, filter, KillReason.of(call)::kill, killed -> call.respond(killed.size()));
+        boolean returnsIds = realm.policy().followsCrossbar();
+        kill(
+                call,
+                filter,
+                KillReason.of(call)::kill,
+                killed -> call.respond(returnsIds ? killed : (Object) (long) killed.size()));
     }
 
     private void killAll(MetaCall call) {

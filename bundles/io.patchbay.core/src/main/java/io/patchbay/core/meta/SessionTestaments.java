@@ -124,6 +124,7 @@ final class SessionTestaments {
                     Action.PUBLISH,
                     message.topic(),
                     MatchPolicy.EXACT,
+                    message.options(),
                     () -> {
                         broker.publish(session, message);
                         publish(messages);

@@ -1,6 +1,7 @@
 package io.patchbay.core.meta;
 
 import io.patchbay.api.cluster.Node;
+import io.patchbay.api.permission.Action;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.EventLoopExecutor;
@@ -75,7 +76,15 @@ final class Testaments {
             call.reject(
                     WampError.FEATURE_NOT_SUPPORTED,
                     "payload passthru mode was not announced by both client and router");
-        } else if (Broker.validatePublishOrReject(call.validator(), message)) {
+        } else {
+            call.whenAuthorizationReady(
+                    Action.PUBLISH, topic, options, () -> add(call, scope, message));
+        }
+    }
+
+    private void add(MetaCall call, SessionTestaments.Scope scope, Publish message) {
+        RouterSession session = call.caller();
+        if (Broker.validatePublishOrReject(call.validator(), message)) {
             SessionTestaments testaments =
                     bySession.computeIfAbsent(session.id(), id -> open(session));
             if (testaments.add(scope, message)) {

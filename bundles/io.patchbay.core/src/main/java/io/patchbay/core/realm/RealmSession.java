@@ -1,6 +1,8 @@
 package io.patchbay.core.realm;
 
 import io.patchbay.api.permission.Action;
+import io.patchbay.api.permission.AuthorizationRequest;
+import io.patchbay.api.permission.AuthorizerDecision;
 import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.core.broker.Broker;
@@ -24,7 +26,7 @@ import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * A session's membership in a realm. Checks the client's messages for request ID order and disabled
@@ -131,12 +133,19 @@ public final class RealmSession {
             authorizationQueue.await(suspended.resumed(), sizeOf(message), () -> handle(detached));
             return;
         }
-        CompletionStage<?> decision = prepareAuthorization(message, permissions);
-        if (decision == null) {
+        AuthorizationRequest request = authorizationRequest(message);
+        CompletableFuture<AuthorizerDecision> decision =
+                request == null ? null : permissions.askAuthorizer(request);
+        if (request == null || decision == null) {
             process(message);
+        } else if (decision.isDone()) {
+            session.runAuthorized(request, decision.join(), () -> process(message));
         } else {
             Message detached = message.detach();
-            authorizationQueue.await(decision, sizeOf(message), () -> process(detached));
+            authorizationQueue.await(
+                    decision,
+                    sizeOf(message),
+                    () -> session.runAuthorized(request, decision.join(), () -> process(detached)));
         }
     }
 
@@ -207,21 +216,31 @@ public final class RealmSession {
         }
     }
 
-    /** Starts asynchronous authorization, or returns {@code null} if none is needed. */
-    private static @Nullable CompletionStage<?> prepareAuthorization(
-            Message message, SessionPermissions permissions) {
+    /**
+     * Returns the request for dynamic authorizers, or {@code null} if the message needs none. A
+     * progressive call is authorized only once.
+     */
+    private @Nullable AuthorizationRequest authorizationRequest(Message message) {
         try {
             return switch (message) {
-                case Message.Call m ->
-                        permissions.prepare(Action.CALL, m.procedure(), MatchPolicy.EXACT);
+                case Message.Call m when dealerSession.calls().get(m.request()) == null ->
+                        session.authorizationRequest(
+                                Action.CALL, m.procedure(), MatchPolicy.EXACT, m.options());
                 case Message.Publish m ->
-                        permissions.prepare(Action.PUBLISH, m.topic(), MatchPolicy.EXACT);
+                        session.authorizationRequest(
+                                Action.PUBLISH, m.topic(), MatchPolicy.EXACT, m.options());
                 case Message.Subscribe m ->
-                        permissions.prepare(
-                                Action.SUBSCRIBE, m.topic(), MatchPolicy.of(m.options()));
+                        session.authorizationRequest(
+                                Action.SUBSCRIBE,
+                                m.topic(),
+                                MatchPolicy.of(m.options()),
+                                m.options());
                 case Message.Register m ->
-                        permissions.prepare(
-                                Action.REGISTER, m.procedure(), MatchPolicy.of(m.options()));
+                        session.authorizationRequest(
+                                Action.REGISTER,
+                                m.procedure(),
+                                MatchPolicy.of(m.options()),
+                                m.options());
                 default -> null;
             };
         } catch (InvalidOptionException e) {

@@ -1,6 +1,8 @@
 package io.patchbay.core.realm;
 
 import io.patchbay.api.permission.Action;
+import io.patchbay.api.permission.AuthorizationRequest;
+import io.patchbay.api.permission.AuthorizerDecision;
 import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.realm.LoginAttempt;
 import io.patchbay.api.realm.RealmRules;
@@ -13,7 +15,6 @@ import io.patchbay.wamp.Uri;
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 
 /**
  * The placeholder policy of a realm while the security bundle is unavailable. It allows nothing
@@ -49,8 +50,9 @@ record SuspendedSecurity(Uri uri, RealmRules rules, CompletableFuture<Void> resu
         }
 
         @Override
-        public CompletionStage<?> prepare(Action action, Uri uri, MatchPolicy match) {
-            return resumed;
+        public @Nullable CompletableFuture<AuthorizerDecision> askAuthorizer(
+                AuthorizationRequest request) {
+            return isTrusted ? null : resumed.handle((done, failure) -> AuthorizerDecision.RETRY);
         }
 
         @Override

@@ -49,8 +49,9 @@ public final class ClientFeatures {
     }
 
     /**
-     * Parses {@code HELLO.Details.roles}. As the specification requires, progressive calls and
-     * results are disabled for a callee without call canceling.
+     * Parses {@code HELLO.Details.roles}. As the specification requires, progressive calls are
+     * disabled for a callee without call canceling. Progressive results are not, because AutobahnJS
+     * and wampy.js rely on them; the dealer discards those that follow a cancellation.
      */
     public static ClientFeatures of(Dict roles) {
         long[] masks = NONE.masks.clone();
@@ -59,7 +60,7 @@ public final class ClientFeatures {
         }
         int callee = ClientRole.CALLEE.ordinal();
         if ((masks[callee] & bit(CALL_CANCELING)) == 0) {
-            masks[callee] &= ~(bit(PROGRESSIVE_CALL_RESULTS) | bit(PROGRESSIVE_CALL_INVOCATIONS));
+            masks[callee] &= ~bit(PROGRESSIVE_CALL_INVOCATIONS);
         }
         return new ClientFeatures(masks);
     }

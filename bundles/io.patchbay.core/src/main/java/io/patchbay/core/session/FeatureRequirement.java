@@ -17,6 +17,7 @@ import static io.patchbay.api.realm.Feature.SUBSCRIBER_BLACKWHITE_LISTING;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
+import io.patchbay.wamp.OpaquePayload;
 
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +57,16 @@ record FeatureRequirement(Feature feature, int type, @Nullable String option, Ob
                     option(PATTERN_BASED_REGISTRATION, Message.REGISTER, "match", "exact"),
                     option(PROGRESSIVE_CALL_RESULTS, Message.CALL, "receive_progress", false),
                     option(SHARDED_REGISTRATION, Message.CALL, "runmode", false),
+                    option(
+                            Feature.PAYLOAD_PASSTHRU_MODE,
+                            Message.CALL,
+                            OpaquePayload.ALGORITHM,
+                            false),
+                    option(
+                            Feature.PAYLOAD_PASSTHRU_MODE,
+                            Message.PUBLISH,
+                            OpaquePayload.ALGORITHM,
+                            false),
                     option(SHARED_REGISTRATION, Message.REGISTER, "invoke", "single"));
 
     private static final List<String> ROLES = List.of("broker", "dealer");

@@ -1,5 +1,6 @@
 package io.patchbay.core.session;
 
+import io.patchbay.api.realm.Conventions;
 import io.patchbay.api.realm.DisclosurePolicy;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.api.realm.HistoryRule;
@@ -94,6 +95,22 @@ public final class RealmPolicy {
         return rule == DisclosurePolicy.ALWAYS && !isEnabled(feature)
                 ? DisclosurePolicy.ON_REQUEST
                 : rule;
+    }
+
+    /** Returns whether the realm ever discloses callers. */
+    public boolean mayDiscloseCallers() {
+        return callerDisclosure() != DisclosurePolicy.NEVER
+                && isEnabled(Feature.CALLER_IDENTIFICATION);
+    }
+
+    /** Returns whether the realm ever discloses publishers. */
+    public boolean mayDisclosePublishers() {
+        return publisherDisclosure() != DisclosurePolicy.NEVER
+                && isEnabled(Feature.PUBLISHER_IDENTIFICATION);
+    }
+
+    public boolean followsCrossbar() {
+        return rules.conventions() == Conventions.CROSSBAR;
     }
 
     public RetentionLimits retention() {

@@ -3,6 +3,8 @@ package io.patchbay.core.session;
 import io.patchbay.api.access.Authorizer;
 import io.patchbay.api.access.Decision;
 import io.patchbay.api.permission.Action;
+import io.patchbay.api.permission.AuthorizationRequest;
+import io.patchbay.api.permission.AuthorizerDecision;
 import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.api.session.Identity;
@@ -31,6 +33,7 @@ import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -65,6 +68,12 @@ public final class RouterSession implements Session, FlowControlled {
     private @Nullable SlowConsumerHandler slowConsumerHandler;
     private SessionQuota quota = SessionQuota.EXEMPT;
     private int pauses;
+
+    /** The request being processed and its authorizers' decision; see {@link #runAuthorized}. */
+    private @Nullable DecidedRequest decided;
+
+    private record DecidedRequest(AuthorizationRequest request, AuthorizerDecision decision) {}
+
     private List<Runnable> closeListeners = List.of();
     private volatile boolean open = true;
     private volatile boolean overloaded;
@@ -249,24 +258,61 @@ public final class RouterSession implements Session, FlowControlled {
         return output.isRemote();
     }
 
-    /**
-     * Runs a task once the authorization decision for the action is available, which may be
-     * immediately.
-     */
-    public void whenAuthorizationReady(Action action, Uri uri, MatchPolicy match, Runnable task) {
-        SessionPermissions current = permissions();
-        CompletionStage<?> decision =
-                current.requiresAsyncCheck() ? current.prepare(action, uri, match) : null;
-        if (decision == null) {
+    /** Runs a task that authorizes the action, after asking any dynamic authorizers. */
+    public void whenAuthorizationReady(
+            Action action, Uri uri, MatchPolicy match, Dict options, Runnable task) {
+        AuthorizationRequest request = authorizationRequest(action, uri, match, options);
+        CompletableFuture<AuthorizerDecision> pending = permissions().askAuthorizer(request);
+        if (pending == null) {
             task.run();
-        } else {
-            decision.whenComplete((done, failure) -> loopState.loop().execute(task));
+            return;
         }
+        pending.thenAccept(
+                decision ->
+                        loopState
+                                .loop()
+                                .execute(
+                                        () -> {
+                                            if (decision == AuthorizerDecision.RETRY) {
+                                                whenAuthorizationReady(
+                                                        action, uri, match, options, task);
+                                            } else {
+                                                runAuthorized(request, decision, task);
+                                            }
+                                        }));
+    }
+
+    /** Runs a task during which {@link #authorize} applies the decision to the request. */
+    public void runAuthorized(
+            AuthorizationRequest request, AuthorizerDecision decision, Runnable task) {
+        DecidedRequest outer = decided;
+        decided = new DecidedRequest(request, decision);
+        try {
+            task.run();
+        } finally {
+            decided = outer;
+        }
+    }
+
+    /**
+     * Returns whether an authorizer asked to disclose this session for the request being processed.
+     */
+    public boolean isDisclosedByAuthorizer(Action action, Uri uri) {
+        return decided != null
+                && decided.decision() == AuthorizerDecision.ALLOW_AND_DISCLOSE
+                && decided.request().isFor(action, uri, MatchPolicy.EXACT);
     }
 
     /** Authorizes the action for every URI that the pattern matches. */
     public Decision authorize(Action action, Uri uri, MatchPolicy match) {
-        if (!permissions().isAllowed(action, uri, match)) {
+        if (decided == null || !decided.request().isFor(action, uri, match)) {
+            if (!permissions().isAllowed(action, uri, match)) {
+                return Decision.DENY;
+            }
+        } else if (decided.decision() == AuthorizerDecision.FAILED) {
+            return Decision.FAILED;
+        } else if (!decided.decision().isAllowed()
+                || !permissions().isGranted(action, uri, match)) {
             return Decision.DENY;
         }
         for (Authorizer authorizer : context.authorizers()) {

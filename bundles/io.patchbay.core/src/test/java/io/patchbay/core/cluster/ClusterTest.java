@@ -264,7 +264,7 @@ class ClusterTest {
 
         nodes.disconnectAll();
 
-        assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.CANCELLED);
+        assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.CANCELED);
         assertThat(callee.next(Message.Interrupt.class).request()).isEqualTo(invocation);
         caller.call(PROCEDURE);
         assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.NO_SUCH_PROCEDURE);

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.auth.AuthMethod;
 import io.patchbay.api.auth.AuthOutcome;
+import io.patchbay.api.auth.CraKey;
 import io.patchbay.api.auth.CredentialType;
 import io.patchbay.api.auth.PlainSecretExchange;
 import io.patchbay.api.auth.Principal;
@@ -22,7 +23,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,6 +93,10 @@ class DynamicAuthenticationTest {
         return backend.next(Message.Invocation.class);
     }
 
+    private static void assertUnavailable(TestClient client) {
+        assertThat(client.next(Message.Abort.class).reason()).isEqualTo(WampError.UNAVAILABLE);
+    }
+
     private static void assertGenericFailure(TestClient client) {
         Message.Abort abort = client.next(Message.Abort.class);
         assertThat(abort.reason()).isEqualTo(WampError.AUTHENTICATION_FAILED);
@@ -114,9 +122,13 @@ class DynamicAuthenticationTest {
                 .containsEntry("ticket", "let me in")
                 .containsEntry("authrole", "staff")
                 .containsEntry("authextra", Map.of("device", "d1"))
-                .containsEntry(
-                        "transport", Map.of("type", "memory", "secure", false, "peer", "127.0.0.1"))
                 .containsKey("session");
+        assertThat(Dict.of(details).dict("transport").asMap())
+                .containsEntry("type", "memory")
+                .containsEntry("is_secure", false)
+                .containsEntry("address", "127.0.0.1")
+                .containsKey("http_headers_received");
+        assertThat(Dict.of(details).dict("transport").string("peer")).startsWith("tcp4:127.0.0.1:");
     }
 
     @Test
@@ -151,29 +163,43 @@ class DynamicAuthenticationTest {
 
         Message.Welcome welcome = client.next(Message.Welcome.class);
         assertThat(welcome.details().string("authid")).isEqualTo("joe");
-        assertThat(welcome.details().string("authrole")).isEqualTo("staff");
+        assertThat(welcome.details().string("authrole")).isEqualTo("Staff");
         assertThat(welcome.details().dict("authextra").asMap()).isEqualTo(Map.of("lang", "en"));
+        client.subscribe("com.staff.news");
     }
 
     @Test
-    void rejectsClientOnAuthenticatorError() {
+    void abortsWithAuthenticatorsError() {
         TestClient client = challenged("joe");
         authenticate(client, "let me in");
 
-        backend.fail(nextInvocation().request(), "com.example.no_such_user", "secret reasons");
+        backend.fail(nextInvocation().request(), "com.example.no_such_user", "who is joe?");
+
+        Message.Abort abort = client.next(Message.Abort.class);
+        assertThat(abort.reason()).isEqualTo(Uri.of("com.example.no_such_user"));
+        assertThat(abort.details().string("message")).isEqualTo("who is joe?");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"wamp.error.authentication_failed", "wamp.error.runtime_error"})
+    void withholdsTextOfGenericErrors(String error) {
+        TestClient client = challenged("joe");
+        authenticate(client, "let me in");
+
+        backend.fail(nextInvocation().request(), error, "secret reasons");
 
         assertGenericFailure(client);
     }
 
     @Test
-    void rejectsClientIfAuthenticatorIsNotRegistered() {
+    void reportsOutageIfAuthenticatorIsNotRegistered() {
         backend.disconnect();
         kit.untrack(backend);
         TestClient client = challenged("joe");
 
         authenticate(client, "let me in");
 
-        assertGenericFailure(client);
+        assertUnavailable(client);
     }
 
     @ParameterizedTest
@@ -204,6 +230,7 @@ class DynamicAuthenticationTest {
                 Map.of("role", "staff", "pubkey", "xyz"),
                 Map.of("role", "staff", "secret", 5L),
                 Map.of("role", "staff", "secret", "s", "salt", "a", "iterations", 0L),
+                Map.of("role", "Patchbay.Trusted"),
                 Map.of("role", "patchbay.trusted"));
     }
 
@@ -239,7 +266,7 @@ class DynamicAuthenticationTest {
         authenticate(client, "let me in");
         nextInvocation();
 
-        await().untilAsserted(() -> assertGenericFailure(client));
+        await().untilAsserted(() -> assertUnavailable(client));
     }
 
     @Test
@@ -299,7 +326,7 @@ class DynamicAuthenticationTest {
     @Test
     void usesDummyCredentialsForUnknownUser() {
         var pendingPrincipal = principal("wampcra");
-        backend.fail(nextInvocation().request(), "com.example.no_such_user");
+        backend.fail(nextInvocation().request(), "wamp.error.authentication_failed");
         kit.settle();
 
         Principal dummy = pendingPrincipal.join();
@@ -319,7 +346,7 @@ class DynamicAuthenticationTest {
                 kit.realm()
                         .security()
                         .login("joe", TestClient.local())
-                        .principal(method, 1, Dict.EMPTY);
+                        .principal(method, 1, Dict.of("authid", "joe"));
         kit.settle();
         return stage.toCompletableFuture();
     }
@@ -341,5 +368,142 @@ class DynamicAuthenticationTest {
 
         assertThat(client.next(Message.Welcome.class).details().string("realm"))
                 .isEqualTo("realm1");
+    }
+
+    @Test
+    void usesUnsaltedSecretForWampCra() {
+        var pendingPrincipal = principal("wampcra");
+
+        backend.yield(nextInvocation().request(), Map.of("role", "staff", "secret", "plain"));
+        kit.settle();
+
+        assertThat(pendingPrincipal.join().cra()).isEqualTo(CraKey.unsalted("plain"));
+    }
+
+    @Test
+    void assignsAuthidAndOverridesRequestedRole() {
+        TestClient client = challenged(Dict.of("authrole", "shop"));
+        authenticate(client, "let me in");
+        Message.Invocation call = nextInvocation();
+        assertThat(call.payload().args().get(1)).isNull();
+
+        backend.yield(call.request(), Map.of("authid", "kim", "role", "staff"));
+
+        assertThat(client.next(Message.Welcome.class).details().asMap())
+                .containsEntry("authid", "kim")
+                .containsEntry("authrole", "staff");
+    }
+
+    @Test
+    void rejectsClientWithoutAnyAuthid() {
+        TestClient client = challenged(Dict.EMPTY);
+        authenticate(client, "let me in");
+
+        backend.yield(nextInvocation().request(), "staff");
+
+        assertGenericFailure(client);
+    }
+
+    /** Returns realm1, with the procedure, and the realms a and b, which use it. */
+    private static String sharedBy(String sharedWith, String cidrOfB) {
+        String tenant =
+                """
+            {"uri": "%s", "authmethods": ["ticket"],
+             "dynamic_authenticators": {"ticket": {"procedure": "com.example.authenticate",
+               "realm": "realm1", "default_role": "staff"}},
+             "sources": [{"usernames": "all", "authmethod": "ticket", "cidr": "%s"}]},
+            """;
+        String host =
+                REALM.substring(1)
+                        .replace(
+                                "\"users\"",
+                                "\"shared_authenticators\": {\""
+                                        + PROCEDURE
+                                        + "\": "
+                                        + sharedWith
+                                        + "}, \"users\"");
+        return "[" + tenant.formatted("a", "127.0.0.0/8") + tenant.formatted("b", cidrOfB) + host;
+    }
+
+    private TestClient authenticatedIn(String realm) {
+        TestClient client = kit.connect();
+        Dict details =
+                TestClient.ALL_ROLES.with("authmethods", List.of("ticket")).with("authid", "joe");
+        client.send(new Message.Hello(Uri.of(realm), details));
+        client.next(Message.Challenge.class);
+        authenticate(client, "let me in");
+        return client;
+    }
+
+    @Test
+    void callsAuthenticatorInAnotherRealmOnlyIfThatRealmSharesIt() {
+        kit.realms(sharedBy("[\"a\"]", "127.0.0.0/8"));
+
+        assertUnavailable(authenticatedIn("b"));
+        assertThat(backend.received()).isEmpty();
+
+        TestClient client = authenticatedIn("a");
+        Message.Invocation call = nextInvocation();
+        assertThat(call.payload().args().getFirst()).isEqualTo("a");
+        backend.yield(call.request(), Map.of());
+        assertThat(client.next(Message.Welcome.class).details().asMap())
+                .containsEntry("realm", "a")
+                .containsEntry("authrole", "staff");
+    }
+
+    @Test
+    void letsAuthenticatorChooseRealmIfHelloNamesNone() {
+        kit.realms(sharedBy("[\"a\", \"b\"]", "127.0.0.0/8"));
+        kit.handshakeService().setDefaultRealm(Uri.of("a"));
+        TestClient client = authenticatedIn("");
+        Message.Invocation call = nextInvocation();
+        assertThat(call.payload().args().getFirst()).isNull();
+
+        backend.yield(call.request(), Map.of("realm", "b"));
+
+        assertThat(client.next(Message.Welcome.class).details().string("realm")).isEqualTo("b");
+    }
+
+    static Stream<String> realmsInWhichBRefusesRedirects() {
+        return Stream.of(
+                sharedBy("[\"a\"]", "127.0.0.0/8"),
+                sharedBy("[\"a\", \"b\"]", "10.0.0.0/8"),
+                sharedBy("[\"a\", \"b\"]", "127.0.0.0/8")
+                        .replaceFirst("(?s)(\"uri\": \"b\".*?)\"realm\": \"realm1\",", "$1"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("realmsInWhichBRefusesRedirects")
+    void refusesRedirectToRealmThatDoesNotAcceptIt(String realms) {
+        kit.realms(realms);
+        TestClient client = authenticatedIn("a");
+
+        backend.yield(nextInvocation().request(), Map.of("realm", "b"));
+
+        assertGenericFailure(client);
+    }
+
+    /** The expected key is from RFC 7914, section 11. */
+    @Test
+    void derivesWampCraKeyFromReturnedPassword() {
+        var pendingPrincipal = principal("wampcra");
+
+        backend.yield(
+                nextInvocation().request(),
+                Map.of(
+                        "role",
+                        "staff",
+                        "secret",
+                        "passwd",
+                        "salt",
+                        "salt",
+                        "iterations",
+                        1L,
+                        "keylen",
+                        8L));
+        kit.settle();
+
+        assertThat(pendingPrincipal.join().craSecrets())
+                .contains(Base64.getEncoder().encode(HexFormat.of().parseHex("55ac046e56e3089f")));
     }
 }

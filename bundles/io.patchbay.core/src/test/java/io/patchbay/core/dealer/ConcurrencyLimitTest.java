@@ -195,7 +195,7 @@ class ConcurrencyLimitTest {
         assertThat(invokedArgs(second)).containsExactly("b");
 
         first.disconnect();
-        assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.CANCELLED);
+        assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.CANCELED);
         second.yield(1);
         caller.next(Message.Result.class);
         assertThat(invokedArgs(second)).containsExactly("c");
@@ -203,7 +203,7 @@ class ConcurrencyLimitTest {
 
         assertThat(caller.received(Message.Error.class))
                 .extracting(Message.Error::error)
-                .containsExactlyInAnyOrder(WampError.NO_SUCH_PROCEDURE, WampError.CANCELLED);
+                .containsExactlyInAnyOrder(WampError.NO_SUCH_PROCEDURE, WampError.CANCELED);
     }
 
     @Test

@@ -189,7 +189,7 @@ class DealerTest {
 
         assertThat(caller.received(Message.Error.class))
                 .extracting(Message.Error::error)
-                .containsExactly(WampError.CANCELLED, WampError.CANCELLED);
+                .containsExactly(WampError.CANCELED, WampError.CANCELED);
         caller.call(PROCEDURE);
         assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.NO_SUCH_PROCEDURE);
     }

@@ -158,6 +158,16 @@ class ForcedRegistrationTest {
     }
 
     @Test
+    void needsNoPermissionIfNoCalleeIsReplaced() {
+        kit.realms(RouterKit.OPEN_REALM.replace("\"wamp.force_reregister\", ", ""));
+        TestClient callee = callee();
+
+        callee.register(PROCEDURE, FORCED);
+
+        assertReceivesCalls(callee);
+    }
+
+    @Test
     void rejectsNonBooleanOption() {
         assertThat(
                         registerExpectingError(callee(), Dict.of(Map.of("force_reregister", "yes")))

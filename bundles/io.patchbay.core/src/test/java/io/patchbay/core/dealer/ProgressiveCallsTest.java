@@ -356,7 +356,7 @@ class ProgressiveCallsTest {
         callee.disconnect();
         sendChunk(caller, call, PROGRESS);
 
-        assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.CANCELLED);
+        assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.CANCELED);
         assertThat(caller.received()).isEmpty();
     }
 

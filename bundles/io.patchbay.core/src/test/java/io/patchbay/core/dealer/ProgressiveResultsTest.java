@@ -117,7 +117,6 @@ class ProgressiveResultsTest {
     @ParameterizedTest
     @CsvSource({
         "'', progressive_call_results call_canceling",
-        "progressive_call_results, progressive_call_results",
         "progressive_call_results, call_canceling"
     })
     void omitsReceiveProgressUnlessBothSidesSupportIt(
@@ -129,6 +128,26 @@ class ProgressiveResultsTest {
         caller.call(PROCEDURE, RECEIVE, emptyPayload());
 
         assertThat(callee.next(Message.Invocation.class).details()).isEqualTo(Dict.EMPTY);
+    }
+
+    @Test
+    void forwardsProgressOfUninterruptibleCalleeUntilCallIsCanceled() {
+        TestClient callee = join(0, Set.of(), Set.of("progressive_call_results"));
+        callee.register(PROCEDURE);
+        TestClient caller = kit.join(1);
+        long call = caller.call(PROCEDURE, RECEIVE, emptyPayload());
+        Message.Invocation invocation = callee.next(Message.Invocation.class);
+        assertThat(invocation.details()).isEqualTo(RECEIVE);
+        callee.yieldProgress(invocation.request());
+        assertThat(caller.next(Message.Result.class).details().bool("progress", false)).isTrue();
+
+        caller.cancel(call, "kill");
+        caller.next(Message.Error.class);
+        callee.yieldProgress(invocation.request());
+        callee.yield(invocation.request());
+
+        assertThat(caller.received()).isEmpty();
+        assertThat(callee.received()).isEmpty();
     }
 
     @Test

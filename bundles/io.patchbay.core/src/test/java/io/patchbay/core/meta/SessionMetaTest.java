@@ -77,6 +77,22 @@ class SessionMetaTest {
     }
 
     @Test
+    void followsCrossbarsConventionsOnRequest() {
+        kit.realms(
+                RouterKit.OPEN_REALM.replaceFirst(
+                        "\"uri\"", "\"conventions\": \"crossbar\", \"uri\""));
+        TestClient observer = join("alice", "anonymous");
+        TestClient killer = join("bob", "anonymous");
+        TestClient guest = join("carol", "guest");
+        observer.subscribe("wamp.session.on_leave");
+
+        assertThat(call(killer, "wamp.session.kill_by_authrole", "guest"))
+                .containsExactly(List.of(id(guest)));
+
+        assertThat(observer.next(Message.Event.class).payload().args()).containsExactly(id(guest));
+    }
+
+    @Test
     void countAndListFilterByRole() {
         TestClient alice = join("alice", "anonymous");
         join("bob", "staff");

@@ -15,7 +15,9 @@ import io.patchbay.wamp.WampError;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.util.List;
@@ -39,6 +41,8 @@ class DynamicAuthorizationTest {
                   "permissions": ["wamp.call", "wamp.publish", "wamp.subscribe", "wamp.register",
                     "wamp.unsubscribe"]}]}]
             """;
+
+    private static final Map<String, Object> CACHED_ALLOW = Map.of("allow", true, "cache", true);
 
     private final RouterKit kit = new RouterKit();
     private final TestClient backend;
@@ -83,7 +87,9 @@ class DynamicAuthorizationTest {
         assertThat(sessionDetails)
                 .containsEntry("realm", "realm1")
                 .containsEntry("authid", "joe")
-                .containsEntry("authrole", "staff");
+                .containsEntry("authrole", "staff")
+                .containsEntry("session", client.session())
+                .containsKeys("authextra", "transport");
         backend.yield(invocation.request(), true);
         client.next(Message.Subscribed.class);
     }
@@ -130,9 +136,9 @@ class DynamicAuthorizationTest {
             publisher.publish("com.news", (long) i);
         }
         kit.settle();
-
-        backend.yield(nextInvocation().request(), true);
-
+        for (int i = 0; i < 3; i++) {
+            backend.yield(nextInvocation().request(), true);
+        }
         assertThat(client.received(Message.Event.class))
                 .extracting(event -> event.payload().args().get(0))
                 .containsExactly(0L, 1L, 2L);
@@ -140,9 +146,9 @@ class DynamicAuthorizationTest {
     }
 
     @Test
-    void cachesDecisionPerIdentityUntilExpiry() {
+    void cachesDecisionOnRequestPerIdentityUntilExpiry() {
         subscribe(client, "com.news");
-        backend.yield(nextInvocation().request(), true);
+        backend.yield(nextInvocation().request(), CACHED_ALLOW);
         client.next(Message.Subscribed.class);
 
         TestClient secondSession = kit.joinAs(0, "joe", "staff");
@@ -160,10 +166,10 @@ class DynamicAuthorizationTest {
     }
 
     @Test
-    void skipsCacheOnRequest() {
+    void doesNotCacheByDefault() {
         for (boolean allow : new boolean[] {true, false}) {
             client.call("com.nowhere");
-            backend.yield(nextInvocation().request(), Map.of("allow", allow, "cache", false));
+            backend.yield(nextInvocation().request(), Map.of("allow", allow));
             assertThat(nextError())
                     .isEqualTo(allow ? WampError.NO_SUCH_PROCEDURE : WampError.NOT_AUTHORIZED);
         }
@@ -175,8 +181,7 @@ class DynamicAuthorizationTest {
         subscribe(client, "com.news");
 
         backend.yield(nextInvocation().request(), result);
-
-        assertThat(nextError()).isEqualTo(WampError.NOT_AUTHORIZED);
+        assertThat(nextError()).isEqualTo(WampError.AUTHORIZATION_FAILED);
     }
 
     static Stream<Object> invalidResults() {
@@ -184,16 +189,11 @@ class DynamicAuthorizationTest {
     }
 
     @Test
-    void deniesAndBacksOffAfterAuthorizerError() {
+    void asksAgainAfterAuthorizerError() {
         subscribe(client, "com.news");
         backend.fail(nextInvocation().request(), "com.example.error");
-        assertThat(nextError()).isEqualTo(WampError.NOT_AUTHORIZED);
+        assertThat(nextError()).isEqualTo(WampError.AUTHORIZATION_FAILED);
 
-        subscribe(client, "com.news");
-        assertThat(nextError()).isEqualTo(WampError.NOT_AUTHORIZED);
-        assertThat(backend.received()).isEmpty();
-
-        kit.advanceAuthCacheClock(Duration.ofSeconds(2));
         subscribe(client, "com.news");
         backend.yield(nextInvocation().request(), true);
         client.next(Message.Subscribed.class);
@@ -206,8 +206,7 @@ class DynamicAuthorizationTest {
         nextInvocation();
 
         kit.advance(Duration.ofSeconds(1));
-
-        assertThat(nextError()).isEqualTo(WampError.NOT_AUTHORIZED);
+        assertThat(nextError()).isEqualTo(WampError.AUTHORIZATION_FAILED);
     }
 
     @Test
@@ -229,6 +228,7 @@ class DynamicAuthorizationTest {
         backend.yield(nextInvocation().request(), true);
 
         client.next(Message.Subscribed.class);
+        backend.yield(nextInvocation().request(), true);
         assertThat(client.next(Message.Abort.class).reason())
                 .isEqualTo(WampError.PROTOCOL_VIOLATION);
     }
@@ -284,9 +284,127 @@ class DynamicAuthorizationTest {
         assertThat(sent).isGreaterThan(100);
 
         backend.yield(invocation.request(), true);
-        backend.yield(nextInvocation().request(), true);
+        backend.yield(nextInvocation().request(), CACHED_ALLOW);
         kit.settle();
 
         assertThat(client.connection().isReading()).isTrue();
+    }
+
+    @Test
+    void passesRequestOptionsAndDisclosesPublisherOnRequest() {
+        subscribe(client, "com.news");
+        backend.yield(nextInvocation().request(), true);
+        client.next(Message.Subscribed.class);
+        TestClient kim = kit.joinAs(0, "kim", "staff");
+
+        for (boolean disclose : new boolean[] {true, false}) {
+            kim.send(
+                    new Message.Publish(
+                            kim.nextRequest(),
+                            Dict.of("retain", true),
+                            Uri.of("com.news"),
+                            Payload.EMPTY));
+            Message.Invocation check = nextInvocation();
+            assertThat(check.payload().args().get(3))
+                    .isEqualTo(Map.of("retain", true, "match", "exact"));
+            backend.yield(check.request(), Map.of("allow", true, "disclose", disclose));
+
+            assertThat(client.next(Message.Event.class).details().string("publisher_authid"))
+                    .isEqualTo(disclose ? "kim" : null);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"on_request, kim", "never,"})
+    void disclosesCallerOnRequestUnlessRealmForbidsIt(String policy, String disclosed) {
+        kit.realms(
+                REALM.replace(
+                        "\"groups\"", "\"caller_disclosure\": \"" + policy + "\", \"groups\""));
+        client.send(new Message.Register(client.nextRequest(), Dict.EMPTY, Uri.of("com.add")));
+        backend.yield(nextInvocation().request(), true);
+        client.next(Message.Registered.class);
+
+        kit.joinAs(0, "kim", "staff").call("com.add");
+        backend.yield(nextInvocation().request(), Map.of("allow", true, "disclose", true));
+
+        assertThat(client.next(Message.Invocation.class).details().string("caller_authid"))
+                .isEqualTo(disclosed);
+    }
+
+    @Test
+    void keepsConcurrentDecisionsForOneIdentityApart() {
+        TestClient secondSession = kit.joinAs(0, "joe", "staff");
+        subscribe(client, "com.news");
+        long first = nextInvocation().request();
+        subscribe(secondSession, "com.news");
+        long second = nextInvocation().request();
+
+        backend.yield(first, false);
+        backend.yield(second, true);
+
+        assertThat(nextError()).isEqualTo(WampError.NOT_AUTHORIZED);
+        secondSession.next(Message.Subscribed.class);
+    }
+
+    @Test
+    void deniesRequestWhoseGrantWasRevokedWhileWaiting() {
+        subscribe(client, "com.news");
+        long check = nextInvocation().request();
+        kit.realms(REALM.replace("\"uri\": \"com.\"", "\"uri\": \"org.\""));
+
+        backend.yield(check, true);
+
+        assertThat(nextError()).isEqualTo(WampError.NOT_AUTHORIZED);
+    }
+
+    @Test
+    void asksAuthorizerWhenTestamentIsAddedAndPublished() {
+        kit.realms(REALM.replace("\"uri\": \"com.\"", "\"uri\": \"\""));
+        subscribe(client, "com.gone");
+        backend.yield(nextInvocation().request(), true);
+        client.next(Message.Subscribed.class);
+        TestClient kim = kit.joinAs(0, "kim", "staff");
+
+        kim.call("wamp.session.add_testament", "com.gone", List.of(), Map.of());
+        backend.yield(nextInvocation().request(), true);
+        backend.yield(nextInvocation().request(), true);
+        kim.next(Message.Result.class);
+        kim.disconnect();
+        backend.yield(nextInvocation().request(), true);
+
+        client.next(Message.Event.class);
+    }
+
+    private static String withRoleAuthorizer() {
+        return REALM.replace(
+                        "\"dynamic_authorizer\": \"com.example.authorize\"",
+                        "\"role_authorizers\": {\"Staff\": \"com.example.authorize\"}")
+                .replace(
+                        "[{\"name\": \"staff\"}]",
+                        "[{\"name\": \"staff\"}, {\"name\": \"leads\", \"groups\": [\"staff\"]}]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"staff", "leads"})
+    void asksRoleAuthorizerOnlyForItsRoleAndSubgroups(String role) {
+        kit.realms(withRoleAuthorizer());
+        backend.register("com.example.unchecked");
+        TestClient member = kit.joinAs(0, "kim", role);
+
+        subscribe(member, "com.news");
+        backend.yield(nextInvocation().request(), false);
+
+        assertThat(member.next(Message.Error.class).error()).isEqualTo(WampError.NOT_AUTHORIZED);
+    }
+
+    @Test
+    void roleCannotRegisterItsOwnAuthorizer() {
+        kit.realms(withRoleAuthorizer());
+        backend.disconnect();
+        kit.untrack(backend);
+
+        client.send(new Message.Register(client.nextRequest(), Dict.EMPTY, Uri.of(PROCEDURE)));
+
+        assertThat(nextError()).isEqualTo(WampError.AUTHORIZATION_FAILED);
     }
 }

@@ -192,7 +192,7 @@ class PassthruTest {
 
         long invocation = callee.next(Message.Invocation.class).request();
         callee.send(new Message.Yield(invocation, OPAQUE, BYTES));
-        assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.CANCELLED);
+        assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.CANCELED);
         join().register(PROCEDURE);
         caller.call(PROCEDURE, OPAQUE, BYTES);
         publisher.publish(TOPIC, OPAQUE, BYTES);

@@ -152,7 +152,11 @@ final class HttpWampConnection implements Connection {
                             "the connection from " + info.remote(),
                             () -> loop.execute(this::closeNow));
             long buffered = outbox.pendingBytes() + queuedBytes;
-            reserveMemory(CONNECTION_BYTES + DecodeBudget.sizeOf(info.cookies()) + buffered);
+            reserveMemory(
+                    CONNECTION_BYTES
+                            + DecodeBudget.sizeOf(info.cookies())
+                            + info.headers().sizeBytes()
+                            + buffered);
         }
     }
 

@@ -12,6 +12,7 @@ import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.api.transport.RequestHeaders;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.net.EventLoops;
@@ -217,7 +218,7 @@ final class HttpWampEndpoint implements HttpRoute {
             Optional<Subprotocol> subprotocol =
                     Subprotocol.choose(List.of(baseName), acceptor.serializers());
             if (subprotocol.isPresent() && mode.supports(subprotocol.get())) {
-                ConnectionInfo info = connectionInfo(request.connection(), tickets.csrfVerified());
+                ConnectionInfo info = connectionInfo(request, tickets.csrfVerified());
                 return open(name, subprotocol.get(), info);
             }
         }
@@ -296,7 +297,8 @@ final class HttpWampEndpoint implements HttpRoute {
      * Builds connection info without channel bindings, because requests may use different TLS
      * connections.
      */
-    private ConnectionInfo connectionInfo(ConnectionInfo http, Map<String, String> cookies) {
+    private ConnectionInfo connectionInfo(HttpRequest request, Map<String, String> cookies) {
+        ConnectionInfo http = request.connection();
         return new ConnectionInfo(
                 deliveryMode.name(),
                 http.listener(),
@@ -304,7 +306,8 @@ final class HttpWampEndpoint implements HttpRoute {
                 http.secure(),
                 http.peerCertificates(),
                 Map.of(),
-                cookies);
+                cookies,
+                RequestHeaders.of(request.headers()));
     }
 
     private CompletionStage<HttpResponse> reject(String reason, HttpResponse response) {

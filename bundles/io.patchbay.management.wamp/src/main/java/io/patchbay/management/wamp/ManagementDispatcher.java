@@ -63,8 +63,10 @@ final class ManagementDispatcher {
             Uri realm, Dict details, Payload payload, CompletableFuture<Payload> response) {
         try {
             ManagementProcedure procedure = findProcedure(details);
-            ManagementCall call = authorizeAndParse(procedure, findCaller(realm, details), payload);
-            invoke(procedure, call)
+            Session caller = findCaller(realm, details);
+            ManagementCall call = authorizeAndParse(procedure, caller, payload);
+            authorizeAlias(procedure, caller, details)
+                    .thenCompose(allowed -> invoke(procedure, call))
                     .whenComplete(
                             (result, failure) -> complete(procedure, response, result, failure));
         } catch (WampException e) {
@@ -119,12 +121,40 @@ final class ManagementDispatcher {
 
     /** Checks the permission for the canonical URI, so that an alias cannot bypass it. */
     private static void checkGranted(Session caller, ManagementProcedure procedure) {
-        Uri uri = Uri.of(ProcedureNameResolver.PREFIX + procedure.name());
-        if (!caller.permissions().isAllowed(Action.CALL, uri, MatchPolicy.EXACT)) {
-            throw ManagementError.exception(
-                    WampError.NOT_AUTHORIZED,
-                    Action.CALL.permission() + " on '" + uri + "' is not granted");
+        Uri uri = canonicalUri(procedure);
+        if (!caller.permissions().isGranted(Action.CALL, uri, MatchPolicy.EXACT)) {
+            throw notAuthorized(uri);
         }
+    }
+
+    /** Asks dynamic authorizers about the canonical URI, unless the dealer already has. */
+    private static CompletionStage<Void> authorizeAlias(
+            ManagementProcedure procedure, Session caller, Dict details) {
+        Uri uri = canonicalUri(procedure);
+        if (!caller.permissions().requiresAsyncCheck()
+                || uri.toString().equals(details.string("procedure"))) {
+            return CompletableFuture.completedStage(null);
+        }
+        return caller.permissions()
+                .check(caller.authorizationRequest(Action.CALL, uri, MatchPolicy.EXACT, Dict.EMPTY))
+                .thenAccept(
+                        isAllowed -> {
+                            if (!isAllowed) {
+                                WampException rejection = notAuthorized(uri);
+                                AuditLog.logRejected(procedure, caller, rejection);
+                                throw rejection;
+                            }
+                        });
+    }
+
+    private static Uri canonicalUri(ManagementProcedure procedure) {
+        return Uri.of(ProcedureNameResolver.PREFIX + procedure.name());
+    }
+
+    private static WampException notAuthorized(Uri uri) {
+        return ManagementError.exception(
+                WampError.NOT_AUTHORIZED,
+                Action.CALL.permission() + " on '" + uri + "' is not granted");
     }
 
     private static Payload decode(Payload payload) {

@@ -8,68 +8,58 @@ import io.patchbay.api.auth.TokenKind;
 import io.patchbay.api.session.Identity;
 import io.patchbay.security.dynamic.DynamicAuthResult;
 
-import java.util.LinkedHashMap;
+import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
  * A principal resolved by a dynamic authenticator, with dummy values for credentials that it does
- * not return. For passwords and tickets, the authenticator is called with the client's secret. For
- * other methods it is called first, to obtain the keys for the challenge.
+ * not return.
+ *
+ * @param derivedCraSecrets the WAMP-CRA key derived from the returned secret, if any
  */
-final class DynamicPrincipal implements Principal {
-    private static final String TICKET = "ticket";
-    private static final String PASSWORD = "password";
-
-    private final AuthenticatorCall authenticator;
-    private final String method;
-    private final Map<String, Object> details;
-    private final UnknownUserPrincipal dummy;
-    private volatile Optional<DynamicAuthResult> authResult = Optional.empty();
-
-    /** A call to the method's dynamic authenticator with the client's details. */
-    @FunctionalInterface
-    interface AuthenticatorCall {
-        CompletionStage<Optional<DynamicAuthResult>> authenticate(Map<String, Object> details);
-    }
-
-    DynamicPrincipal(
-            AuthenticatorCall authenticator,
-            String method,
-            Map<String, Object> details,
-            UnknownUserPrincipal dummy) {
-        this.authenticator = authenticator;
-        this.method = method;
-        this.details = details;
-        this.dummy = dummy;
-    }
+record DynamicPrincipal(
+        DynamicLogin login, UnknownUserPrincipal dummy, List<byte[]> derivedCraSecrets)
+        implements Principal {
+    /** Bounds the work that one realm's authenticator can cause on the shared hashing threads. */
+    private static final int MAX_DERIVED_ITERATIONS = 100_000;
 
     /**
-     * Completes with this principal once the credentials needed for the challenge are available.
+     * Returns a principal that also accepts the key derived from a salted secret. Crossbar takes
+     * that secret for the derived key in versions before 2025, and for the password in later ones.
      */
-    CompletionStage<Principal> resolve() {
-        return method.equals(TICKET) || method.equals(PASSWORD)
-                ? CompletableFuture.completedStage(this)
-                : authenticate(details).thenApply(result -> this);
+    CompletionStage<Principal> withDerivedCraSecret() {
+        CraKey key = login.result().map(DynamicAuthResult::cra).orElse(null);
+        if (key == null
+                || !key.isSalted()
+                || key.iterations() > MAX_DERIVED_ITERATIONS
+                || isDerived(key)) {
+            return CompletableFuture.completedStage(this);
+        }
+        return dummy.hashExecutor()
+                .deriveCraSecret(key)
+                .thenApply(secret -> new DynamicPrincipal(login, dummy, List.of(secret)));
     }
 
-    private CompletionStage<Optional<DynamicAuthResult>> authenticate(Map<String, Object> request) {
-        return authenticator
-                .authenticate(request)
-                .thenApply(
-                        response -> {
-                            authResult = response;
-                            return response;
-                        });
+    private static boolean isDerived(CraKey key) {
+        try {
+            return Base64.getDecoder().decode(key.secret()).length == key.keyLength();
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
     }
 
-    private CompletionStage<Optional<DynamicAuthResult>> verifySecret(String secret) {
-        var request = new LinkedHashMap<>(details);
-        request.put(method, secret);
-        return authenticate(request);
+    @Override
+    public List<byte[]> craSecrets() {
+        return Stream.concat(Stream.of(cra().secret()), derivedCraSecrets.stream()).toList();
+    }
+
+    @Override
+    public boolean isDynamic() {
+        return true;
     }
 
     @Override
@@ -78,47 +68,47 @@ final class DynamicPrincipal implements Principal {
     }
 
     @Override
-    public Identity identity(String authmethod) {
-        return authResult
-                .map(result -> result.identity(authmethod))
-                .orElseGet(() -> dummy.identity(authmethod));
+    public Identity identity(String method) {
+        return login.result()
+                .map(result -> result.identity(method))
+                .orElseGet(() -> dummy.identity(method));
     }
 
     @Override
     public boolean has(CredentialType credential) {
+        Optional<DynamicAuthResult> result = login.result();
         return switch (credential) {
-            case PASSWORD -> method.equals(PASSWORD) && authResult.isPresent();
-            case CRA -> authResult.map(DynamicAuthResult::cra).isPresent();
-            case KEY -> authResult.map(DynamicAuthResult::publicKey).isPresent();
-            case SCRAM -> false;
+            case PASSWORD -> result.isPresent();
+            case CRA -> result.map(DynamicAuthResult::cra).isPresent();
+            case SCRAM -> result.map(DynamicAuthResult::scram).isPresent();
+            case KEY -> result.map(DynamicAuthResult::publicKey).isPresent();
         };
     }
 
     @Override
     public CompletionStage<Boolean> verifyPassword(String password) {
-        return verifySecret(password).thenApply(Optional::isPresent);
+        return login.verify(password).thenApply(Optional::isPresent);
     }
 
     @Override
     public CompletionStage<Optional<Identity>> verifyToken(
-            TokenKind kind, String token, String authmethod) {
-        return verifySecret(token)
-                .thenApply(response -> response.map(result -> result.identity(authmethod)));
+            TokenKind kind, String token, String method) {
+        return login.verify(token);
     }
 
     @Override
     public CraKey cra() {
-        return authResult.map(DynamicAuthResult::cra).orElseGet(dummy::cra);
+        return login.result().map(DynamicAuthResult::cra).orElseGet(dummy::cra);
     }
 
     @Override
     public ScramKey scram() {
-        return dummy.scram();
+        return login.result().map(DynamicAuthResult::scram).orElseGet(dummy::scram);
     }
 
     @Override
     public List<byte[]> authorizedKeys() {
-        return authResult
+        return login.result()
                 .map(DynamicAuthResult::publicKey)
                 .map(List::of)
                 .orElseGet(dummy::authorizedKeys);

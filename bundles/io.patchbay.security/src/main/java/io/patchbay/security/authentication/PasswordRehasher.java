@@ -26,8 +26,10 @@ public record PasswordRehasher(
     public void onPasswordVerified(Uri realm, UserRecord credentialOwner, String password) {
         RealmRecord stored = repository.realm(realm).orElse(null);
         Map<String, Object> previous = credentialOwner.passwordHash();
+        PasswordRecord current = PasswordRecord.of(previous);
         if (stored == null
-                || RealmPasswordHasher.options(stored).matches(PasswordRecord.of(previous))) {
+                || (RealmPasswordHasher.options(stored).matches(current)
+                        && !current.lacksAutobahnKeys())) {
             return;
         }
         String username = credentialOwner.username();

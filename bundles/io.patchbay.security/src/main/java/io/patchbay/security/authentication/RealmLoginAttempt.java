@@ -4,13 +4,16 @@ import io.patchbay.api.auth.CredentialType;
 import io.patchbay.api.auth.Principal;
 import io.patchbay.api.realm.JoinDecision;
 import io.patchbay.api.realm.LoginAttempt;
+import io.patchbay.api.realm.LoginRejectedException;
 import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.security.dynamic.DynamicAuthenticator;
 import io.patchbay.security.password.PasswordRecord;
 import io.patchbay.security.realm.Account;
 import io.patchbay.security.realm.EffectiveRealmPolicy;
 import io.patchbay.security.realm.StoredRealmSecurity;
+import io.patchbay.security.record.AuthenticatorConfig;
 import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
@@ -18,11 +21,12 @@ import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** One client's attempt to authenticate and join a realm. */
 final class RealmLoginAttempt implements LoginAttempt {
@@ -33,13 +37,19 @@ final class RealmLoginAttempt implements LoginAttempt {
     /** The methods that verify a signed token, which cannot be guessed. */
     private static final Set<String> TOKEN_METHODS = Set.of("ticket", "cookie", "oauth2", "jwt");
 
+    private static final String TICKET = "ticket";
+    private static final String CRYPTOSIGN = "cryptosign";
+
     private final LoginService service;
     private final StoredRealmSecurity security;
     private final EffectiveRealmPolicy policy;
     private final @Nullable String authid;
     private final ConnectionInfo connection;
-    private final Optional<Account> account;
-    private @Nullable AccountSnapshot snapshot;
+    // Set on another thread if the user is found by public key.
+    private volatile Optional<Account> account = Optional.empty();
+    private volatile @Nullable AccountSnapshot snapshot;
+    private volatile @Nullable DynamicLogin dynamicLogin;
+
     private final TokenAuthenticator tokenAuthenticator;
     private final Principal principal;
 
@@ -53,23 +63,27 @@ final class RealmLoginAttempt implements LoginAttempt {
         this.policy = security.policy();
         this.authid = authid;
         this.connection = connection;
-        this.snapshot = authid == null ? null : AccountSnapshot.of(security, authid);
-        this.account =
-                Optional.ofNullable(snapshot)
-                        .flatMap(AccountSnapshot::account)
-                        .filter(Account::isEnabled)
-                        .filter(found -> policy.allowsUser(found.username(), connection));
+        if (authid != null) {
+            loadAccount(authid);
+        }
         this.tokenAuthenticator = new TokenAuthenticator(service.tokenResolver, security.uri());
         this.principal = resolvePrincipal();
     }
 
+    private void loadAccount(String name) {
+        AccountSnapshot loaded = AccountSnapshot.of(security, name);
+        snapshot = loaded;
+        account =
+                loaded.account()
+                        .filter(Account::isEnabled)
+                        .filter(found -> policy.allowsUser(found.username(), connection));
+    }
+
     private Principal resolvePrincipal() {
-        if (authid == null) {
-            return new PrincipalWithoutAuthid(tokenAuthenticator);
+        if (account.isPresent()) {
+            return new StoredUserPrincipal(account.get(), unknownUser(), this::onPasswordVerified);
         }
-        return account.isEmpty()
-                ? unknownUser()
-                : new StoredUserPrincipal(account.get(), unknownUser(), this::onPasswordVerified);
+        return authid == null ? new PrincipalWithoutAuthid(tokenAuthenticator) : unknownUser();
     }
 
     private void onPasswordVerified(Account found, String password) {
@@ -88,15 +102,15 @@ final class RealmLoginAttempt implements LoginAttempt {
     /** Applies login throttling. Only failures from the client's own origin can delay it. */
     @Override
     public Optional<JoinDecision.Rejected> rejection(String method) {
-        if (authid == null || !isGuessable(method)) {
+        if (!isGuessable(method) || (authid == null && authenticator(method).isEmpty())) {
             return Optional.empty();
         }
         if (addressKey().filter(service.addressThrottle::isThrottled).isPresent()
-                && !service.successfulLogins.contains(authidKey(authid))) {
+                && (authid == null || !service.successfulLogins.contains(authidKey(authid)))) {
             service.counters.throttledByAddress.increment();
             return Optional.of(THROTTLED);
         }
-        if (service.authidThrottle.isThrottled(authidKey(authid))) {
+        if (authid != null && service.authidThrottle.isThrottled(authidKey(authid))) {
             service.counters.throttledByAuthid.increment();
             return Optional.of(THROTTLED);
         }
@@ -104,7 +118,9 @@ final class RealmLoginAttempt implements LoginAttempt {
     }
 
     private boolean isGuessable(String method) {
-        return !TOKEN_METHODS.contains(method) || authenticator(method).isPresent();
+        return !TOKEN_METHODS.contains(method)
+                || authenticator(method).isPresent()
+                || (method.equals(TICKET) && policy.acceptsStaticTickets());
     }
 
     /**
@@ -149,30 +165,119 @@ final class RealmLoginAttempt implements LoginAttempt {
      */
     @Override
     public boolean hasCredentials(String method, Set<CredentialType> required) {
-        return authenticator(method).isPresent() || required.stream().allMatch(principal::has);
+        return authenticator(method).isPresent()
+                || (authid == null && method.equals(CRYPTOSIGN))
+                || required.stream().allMatch(principal::has);
     }
 
-    private Optional<Uri> authenticator(String method) {
+    @Override
+    public boolean resolvesAuthid(String method) {
+        return method.equals(CRYPTOSIGN) || authenticator(method).isPresent();
+    }
+
+    private Optional<AuthenticatorConfig> authenticator(String method) {
         return Optional.ofNullable(policy.dynamicAuth().authenticators().get(method));
     }
 
     @Override
-    public CompletionStage<Principal> principal(String method, long session, Dict details) {
-        Optional<Uri> procedure = authenticator(method);
-        if (procedure.isEmpty() || authid == null) {
-            return CompletableFuture.completedStage(principal);
+    public CompletionStage<Principal> principal(
+            String method, long session, Dict details, boolean isRealmRequested) {
+        Supplier<DynamicAuthenticator.Request> request =
+                () ->
+                        DynamicLogin.request(
+                                security.uri(),
+                                method,
+                                session,
+                                details,
+                                isRealmRequested,
+                                connection);
+        if (authid == null
+                && method.equals(CRYPTOSIGN)
+                && details.dict("authextra").get("pubkey") instanceof String key) {
+            return security.keyOwner(key)
+                    .thenCompose(
+                            owner -> {
+                                owner.ifPresent(this::loadAccount);
+                                return principal(resolvePrincipal(), method, request);
+                            });
         }
-        DynamicPrincipal.AuthenticatorCall call =
-                request ->
-                        service.authenticator.authenticate(
-                                security, procedure.get(), authid, request);
-        Map<String, Object> client =
-                new DynamicAuthRequest(method, session, details, connection).toMap();
-        return new DynamicPrincipal(call, method, client, unknownUser()).resolve();
+        return principal(principal, method, request);
+    }
+
+    /** Chooses between the stored user, which may be a dummy, and the dynamic authenticator. */
+    private CompletionStage<Principal> principal(
+            Principal user, String method, Supplier<DynamicAuthenticator.Request> request) {
+        AuthenticatorConfig config = authenticator(method).orElse(null);
+        if (config == null
+                || (config.allowsStoredUsers() && hasStoredCredential(user, method))
+                || (method.equals("tls") && connection.peerCertificates().isEmpty())) {
+            boolean isStatic = method.equals(TICKET) && policy.acceptsStaticTickets();
+            return CompletableFuture.completedStage(
+                    isStatic ? TicketPrincipal.withStaticTicket(user) : user);
+        }
+
+        var login =
+                new DynamicLogin(service.authenticator, security, config, method, request.get());
+        dynamicLogin = login;
+        var dynamic = new DynamicPrincipal(login, unknownUser(), List.of());
+        return switch (method) {
+            case TICKET ->
+                    CompletableFuture.completedStage(
+                            config.allowsStoredUsers()
+                                    ? new TicketPrincipal(user, login::verify, true)
+                                    : dynamic);
+            case "password" -> CompletableFuture.completedStage(dynamic);
+            case PrincipalNames.ANONYMOUS, "tls" ->
+                    login.authenticate()
+                            .thenApply(
+                                    result ->
+                                            result.map(accepted -> dynamic)
+                                                    .orElseThrow(
+                                                            () ->
+                                                                    new LoginRejectedException(
+                                                                            JoinDecision
+                                                                                    .AUTHENTICATION_FAILED)));
+            default -> login.authenticate().thenCompose(result -> dynamic.withDerivedCraSecret());
+        };
+    }
+
+    private boolean hasStoredCredential(Principal user, String method) {
+        return account.isPresent()
+                && switch (method) {
+                    case "password", "wamp-scram" -> user.has(CredentialType.PASSWORD);
+                    case TICKET ->
+                            policy.acceptsStaticTickets() && user.has(CredentialType.PASSWORD);
+                    case "wampcra" -> user.has(CredentialType.CRA);
+                    case CRYPTOSIGN -> user.has(CredentialType.KEY);
+                    case "tls" -> true;
+                    default -> false;
+                };
+    }
+
+    /**
+     * Hands the client to the realm that its authenticator assigned, subject to that realm's
+     * sources.
+     */
+    private JoinDecision redirect(DynamicLogin login, Uri realm, Identity authenticated) {
+        StoredRealmSecurity target = login.redirectTarget(realm).orElse(null);
+        if (target != null) {
+            LoginAttempt attempt = target.login(authenticated.authid(), connection);
+            if (attempt.allowsMethod(authenticated.authmethod())) {
+                recordSuccess(authenticated);
+                return new JoinDecision.Redirected(target, attempt);
+            }
+        }
+        recordFailure(authenticated.authmethod());
+        return JoinDecision.AUTHENTICATION_FAILED;
     }
 
     @Override
     public JoinDecision authorizeJoin(Identity authenticated, Dict details) {
+        DynamicLogin login = dynamicLogin;
+        Uri otherRealm = login == null ? null : login.otherRealm().orElse(null);
+        if (login != null && otherRealm != null) {
+            return redirect(login, otherRealm, authenticated);
+        }
         boolean isAnonymous = authenticated.authrole().equals(PrincipalNames.ANONYMOUS);
         if (!isAnonymous && (snapshot == null || !snapshot.isForUser(authenticated.authid()))) {
             // The authentication method has resolved the authid.

@@ -85,6 +85,11 @@ final class StoredUserPrincipal implements Principal {
     }
 
     @Override
+    public ScramKey autobahnScram() {
+        return password.map(PasswordRecord::autobahnScram).orElseGet(dummy::scram);
+    }
+
+    @Override
     public List<byte[]> authorizedKeys() {
         return account.credentialOwner().authorizedKeys().stream()
                 .map(HexFormat.of()::parseHex)

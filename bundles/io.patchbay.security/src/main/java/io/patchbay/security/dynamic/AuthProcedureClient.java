@@ -31,6 +31,7 @@ public final class AuthProcedureClient {
             new Identity("patchbay", Identity.TRUSTED, "local", "static", Dict.EMPTY);
 
     private final Map<Uri, LocalSession> sessionsByRealm = new ConcurrentHashMap<>();
+    private final Map<Uri, Integer> inFlightByRealm = new ConcurrentHashMap<>();
     private final AtomicInteger inFlight = new AtomicInteger();
     private final LongAdder requests = new LongAdder();
     private final LongAdder overloaded = new LongAdder();
@@ -41,7 +42,7 @@ public final class AuthProcedureClient {
     /**
      * The limits for calls.
      *
-     * @param maxInFlight the maximum number of calls in flight
+     * @param maxInFlight the maximum number of calls in flight for one realm
      * @param timeoutMs the call timeout, in milliseconds
      */
     public record Limits(int maxInFlight, int timeoutMs) {
@@ -79,11 +80,16 @@ public final class AuthProcedureClient {
      * Calls a procedure. Fails with {@link WampException}, which is {@code wamp.error.unavailable}
      * if too many calls are in flight or no session can be opened, or with {@link
      * java.util.concurrent.TimeoutException}.
+     *
+     * @param clientRealm the realm whose limit applies
+     * @param realm the realm in which the procedure is registered
      */
-    CompletionStage<Payload> call(RealmSecurity realm, Uri procedure, Payload payload) {
+    CompletionStage<Payload> call(
+            Uri clientRealm, RealmSecurity realm, Uri procedure, Payload payload) {
         Limits currentLimits = limits;
-        if (inFlight.incrementAndGet() > currentLimits.maxInFlight()) {
-            inFlight.decrementAndGet();
+        inFlight.incrementAndGet();
+        if (inFlightByRealm.merge(clientRealm, 1, Integer::sum) > currentLimits.maxInFlight()) {
+            release(clientRealm);
             overloaded.increment();
             return unavailable(
                     "too many dynamic auth calls in flight (limit %d)"
@@ -95,10 +101,16 @@ public final class AuthProcedureClient {
                 session == null
                         ? unavailable("no internal session is available for dynamic auth calls")
                         : call(session, realm, procedure, payload, currentLimits.timeoutMs());
-        response.whenComplete((result, failure) -> inFlight.decrementAndGet());
+        response.whenComplete((result, failure) -> release(clientRealm));
         return response.copy()
                 .orTimeout(currentLimits.timeoutMs(), TimeUnit.MILLISECONDS)
                 .whenComplete((result, failure) -> countFailure(failure));
+    }
+
+    private void release(Uri clientRealm) {
+        inFlightByRealm.computeIfPresent(
+                clientRealm, (realm, count) -> count == 1 ? null : count - 1);
+        inFlight.decrementAndGet();
     }
 
     private void countFailure(@Nullable Throwable failure) {
@@ -122,28 +134,19 @@ public final class AuthProcedureClient {
                 realm.rules().disabledFeatures().contains(Feature.CALL_TIMEOUT)
                         ? Dict.EMPTY
                         : Dict.of("timeout", (long) timeoutMs);
-        return session.call(procedure, options, payload)
-                .whenComplete((result, failure) -> evictIfClosed(session, failure))
-                .toCompletableFuture();
-    }
-
-    /**
-     * Discards the session on {@code wamp.error.canceled}, with which calls fail after the router
-     * has closed it.
-     */
-    private void evictIfClosed(LocalSession session, @Nullable Throwable failure) {
-        if (WampException.unwrap(failure) instanceof WampException wampException
-                && wampException.error().equals(WampError.CANCELED)
-                && sessionsByRealm.remove(session.realm(), session)) {
-            session.close();
-        }
+        return session.call(procedure, options, payload).toCompletableFuture();
     }
 
     private @Nullable LocalSession session(Uri realm) {
         LocalSessions localSessions = sessions;
         LocalSession cached = sessionsByRealm.get(realm);
-        if (cached != null || localSessions == null) {
+        if (cached != null && !cached.isOpen()) {
+            sessionsByRealm.remove(realm, cached);
+        } else if (cached != null) {
             return cached;
+        }
+        if (localSessions == null) {
+            return null;
         }
         synchronized (sessionsByRealm) {
             if (!sessionsByRealm.containsKey(realm)) {

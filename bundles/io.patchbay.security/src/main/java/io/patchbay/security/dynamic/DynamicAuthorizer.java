@@ -1,10 +1,13 @@
 package io.patchbay.security.dynamic;
 
 import io.patchbay.api.permission.Action;
+import io.patchbay.api.permission.AuthorizationRequest;
+import io.patchbay.api.permission.AuthorizerDecision;
 import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.WampException;
+import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.cache.LruMap;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Dict;
@@ -19,19 +22,18 @@ import org.slf4j.LoggerFactory;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Calls a realm's dynamic authorizer and caches its decisions in an LRU cache. The procedure
- * receives the client, URI, action and options, and returns a boolean or a dictionary with {@code
- * allow} and {@code cache}. A failed call denies the action. Thread-safe and non-blocking.
+ * Calls dynamic authorizers. The procedure receives the session details, URI, action and options,
+ * and returns a boolean or a dictionary with {@code allow}, {@code disclose} and {@code cache}.
+ * Only decisions with {@code cache: true} are kept, in an LRU cache. Thread-safe and non-blocking.
  */
 public final class DynamicAuthorizer {
     private static final Logger LOG = LoggerFactory.getLogger(DynamicAuthorizer.class);
@@ -45,16 +47,13 @@ public final class DynamicAuthorizer {
     private static final int MAX_ENTRIES_IN_HEAP =
             Math.clamp(NodeMemory.SHARED.limit() / 8 / 1536, 2000, Integer.MAX_VALUE);
 
-    /** How long the denial after a failed call is cached. */
-    private static final long FAILURE_TTL_NANOS = TimeUnit.SECONDS.toNanos(1);
-
     private static final Set<Action> ACTIONS =
             EnumSet.of(Action.CALL, Action.PUBLISH, Action.REGISTER, Action.SUBSCRIBE);
 
     private final AuthProcedureClient procedureClient;
     private final LongSupplier nanoTime;
     private final RateLimitedLogger warnings = new RateLimitedLogger(LOG);
-    private final Map<CacheKey, CompletableFuture<Void>> inFlight = new ConcurrentHashMap<>();
+
     private final Map<CacheKey, CacheEntry> cache;
     private volatile CacheSettings cacheSettings;
 
@@ -93,7 +92,7 @@ public final class DynamicAuthorizer {
         }
     }
 
-    private record CacheEntry(boolean allows, long expiresAtNanos) {}
+    private record CacheEntry(AuthorizerDecision decision, long expiresAtNanos) {}
 
     public DynamicAuthorizer(
             AuthProcedureClient procedureClient,
@@ -102,7 +101,7 @@ public final class DynamicAuthorizer {
         this.procedureClient = procedureClient;
         this.cacheSettings = cacheSettings;
         this.nanoTime = nanoTime;
-        // A new decision must survive from prepare() to allows(), or the action is denied.
+
         this.cache =
                 Collections.synchronizedMap(
                         new LruMap<>(
@@ -117,102 +116,84 @@ public final class DynamicAuthorizer {
     }
 
     /** Returns whether the action is subject to dynamic authorization. */
-    private static boolean appliesTo(Action action) {
+    public static boolean appliesTo(Action action) {
         return ACTIONS.contains(action);
     }
 
-    /**
-     * Calls the authorizer unless the decision is cached. Identical concurrent requests share one
-     * call.
-     *
-     * @return a stage that completes once the decision is cached, or {@code null} if no call is
-     *     needed
-     */
-    public @Nullable CompletionStage<Void> prepare(
-            RealmSecurity realm,
-            Uri procedure,
-            Identity identity,
-            Action action,
-            Uri uri,
-            MatchPolicy match) {
-        var key = new CacheKey(realm.uri(), procedure, identity, action, uri, match);
-        if (!appliesTo(action) || uri.toString().length() > MAX_URI_LENGTH || isCached(key)) {
-            return null;
+    /** Calls the authorizer unless its decision is cached. The future never fails. */
+    public CompletableFuture<AuthorizerDecision> authorize(
+            RealmSecurity realm, Uri procedure, Identity identity, AuthorizationRequest request) {
+        if (request.uri().toString().length() > MAX_URI_LENGTH) {
+            return CompletableFuture.completedFuture(AuthorizerDecision.DENY);
         }
-        var future = new CompletableFuture<Void>();
-        CompletableFuture<Void> existing = inFlight.putIfAbsent(key, future);
-        if (existing != null) {
-            return existing;
+        var key =
+                new CacheKey(
+                        realm.uri(),
+                        procedure,
+                        identity,
+                        request.action(),
+                        request.uri(),
+                        request.match());
+        CacheEntry cached = cache.get(key);
+        if (cached != null && cached.expiresAtNanos() - nanoTime.getAsLong() > 0) {
+            return CompletableFuture.completedFuture(cached.decision());
         }
-        call(realm, key)
-                .whenComplete(
-                        (result, failure) -> {
-                            cacheDecision(key, result, failure);
-                            inFlight.remove(key);
-                            future.complete(null);
-                        });
-        return future;
+        return procedureClient
+                .call(realm.uri(), realm, procedure, payload(realm.uri(), identity, request))
+                .thenApply(result -> parseAndCache(key, result))
+                .exceptionally(failure -> handleFailure(key, failure))
+                .toCompletableFuture();
     }
 
-    private CompletionStage<Payload> call(RealmSecurity realm, CacheKey key) {
-        Identity identity = key.identity();
-        var client = new LinkedHashMap<String, Object>();
-        client.put("realm", key.realm().toString());
-        client.put("authid", identity.authid());
-        client.put("authrole", identity.authrole());
-        client.put("authmethod", identity.authmethod());
-        client.put("authprovider", identity.authprovider());
-        client.put("x_authroles", identity.roles());
-        Payload payload =
-                Payload.of(
-                        client,
-                        key.uri().toString(),
-                        key.action().name().toLowerCase(Locale.ROOT),
-                        Map.of("match", key.match().wireName()));
-        return procedureClient.call(realm, key.procedure(), payload);
+    private static Payload payload(Uri realm, Identity identity, AuthorizationRequest request) {
+        ConnectionInfo connection = request.connection();
+        var session = new LinkedHashMap<String, @Nullable Object>();
+        session.put("realm", realm.toString());
+        session.put("session", request.session() == 0 ? null : (Long) request.session());
+        session.put("authid", identity.authid());
+        session.put("authrole", identity.authrole());
+        session.put("authmethod", identity.authmethod());
+        session.put("authprovider", identity.authprovider());
+        session.put("authextra", identity.authextra().asMap());
+        session.put("x_authroles", identity.roles());
+        session.put("transport", connection == null ? null : TransportDetails.of(connection));
+        return Payload.of(
+                session,
+                request.uri().toString(),
+                request.action().name().toLowerCase(Locale.ROOT),
+                request.options().with("match", request.match().wireName()).asMap());
     }
 
-    private void cacheDecision(
-            CacheKey key, @Nullable Payload result, @Nullable Throwable failure) {
-        Object value = result == null || result.args().isEmpty() ? null : result.args().get(0);
-        Map<?, ?> fields =
-                value instanceof Map<?, ?> map ? map : Collections.singletonMap("allow", value);
-        long now = nanoTime.getAsLong();
-        if (fields.get("allow") instanceof Boolean allows) {
-            int ttlS = Boolean.FALSE.equals(fields.get("cache")) ? 0 : cacheSettings.ttlS();
-            cache.put(key, new CacheEntry(allows, now + TimeUnit.SECONDS.toNanos(ttlS)));
-        } else {
-            Object cause =
-                    failure == null
-                            ? "the result is not a boolean or a dictionary with 'allow'"
-                            : WampException.unwrap(failure);
-            warnings.warn(key.realm(), key.procedure(), "denying authorization: " + cause);
-            cache.put(key, new CacheEntry(false, now + FAILURE_TTL_NANOS));
+    private AuthorizerDecision parseAndCache(CacheKey key, Payload result) {
+        List<Object> args = result.args();
+        Dict fields =
+                switch (args.isEmpty() ? null : args.getFirst()) {
+                    case Boolean allow -> Dict.of("allow", allow);
+                    case Map<?, ?> map -> Dict.copyOf(map);
+                    case null, default -> Dict.EMPTY;
+                };
+        if (!fields.has("allow")) {
+            throw new IllegalArgumentException(
+                    "the result is not a boolean or a dictionary with 'allow'");
         }
-    }
-
-    private boolean isCached(CacheKey key) {
-
-        CacheEntry entry = cache.get(key);
-        return entry != null && entry.expiresAtNanos() - nanoTime.getAsLong() > 0;
-    }
-
-    /**
-     * Returns the most recent decision, even if it has expired, or {@code false} if none is cached.
-     */
-    public boolean allows(
-            RealmSecurity realm,
-            Uri procedure,
-            Identity identity,
-            Action action,
-            Uri uri,
-            MatchPolicy match) {
-        if (!appliesTo(action)) {
-            return true;
+        AuthorizerDecision allowed =
+                fields.bool("disclose", false)
+                        ? AuthorizerDecision.ALLOW_AND_DISCLOSE
+                        : AuthorizerDecision.ALLOW;
+        AuthorizerDecision decision =
+                fields.bool("allow", false) ? allowed : AuthorizerDecision.DENY;
+        if (fields.bool("cache", false)) {
+            long ttlNanos = TimeUnit.SECONDS.toNanos(cacheSettings.ttlS());
+            cache.put(key, new CacheEntry(decision, nanoTime.getAsLong() + ttlNanos));
         }
-        var key = new CacheKey(realm.uri(), procedure, identity, action, uri, match);
+        return decision;
+    }
 
-        CacheEntry entry = cache.get(key);
-        return entry != null && entry.allows();
+    private AuthorizerDecision handleFailure(CacheKey key, Throwable failure) {
+        warnings.warn(
+                key.realm(),
+                key.procedure(),
+                "denying authorization: " + WampException.unwrap(failure));
+        return AuthorizerDecision.FAILED;
     }
 }

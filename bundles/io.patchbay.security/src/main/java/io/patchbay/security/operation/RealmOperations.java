@@ -201,7 +201,8 @@ public record RealmOperations(OperationExecutor executor, AsyncPasswordHasher ha
         }
         for (RealmRecord other : loadAll(records)) {
             if (Objects.equals(uri, other.prototypeUri())
-                    || Objects.equals(uri, other.inheritable().ssoRealmUri())) {
+                    || Objects.equals(uri, other.inheritable().ssoRealmUri())
+                    || (other.dynamicAuth().dependsOn(uri) && !other.uri().equals(uri))) {
                 throw new OperationRejectedException(
                         INCONSISTENT,
                         "realm '%s' depends on realm '%s'".formatted(other.uri(), uri));

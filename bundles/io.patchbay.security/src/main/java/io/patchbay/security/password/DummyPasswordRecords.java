@@ -4,6 +4,7 @@ import io.patchbay.api.auth.CraKey;
 import io.patchbay.api.auth.ScramKey;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
 /**
@@ -32,13 +33,21 @@ public final class DummyPasswordRecords {
                         nextKey(salts),
                         nextKey(salts));
         int iterations =
-                options.craIterations() == 0
+                options.craIterations() <= 0
                         ? PasswordOptions.DEFAULT_CRA_ITERATIONS
                         : options.craIterations();
         Base64.Encoder base64 = Base64.getEncoder();
         String salt = base64.encodeToString(salts.next());
-        var cra = new CraKey(salt, iterations, Kdf.KEY_BYTES, base64.encode(nextKey(salts)));
-        return new PasswordRecord(scram, cra);
+        String secret = base64.encodeToString(nextKey(salts));
+        CraKey cra =
+                options.craIterations() == PasswordOptions.CRA_VERBATIM
+                        ? CraKey.unsalted(secret)
+                        : new CraKey(
+                                salt,
+                                iterations,
+                                Kdf.KEY_BYTES,
+                                secret.getBytes(StandardCharsets.US_ASCII));
+        return new PasswordRecord(scram, scram, cra);
     }
 
     private static byte[] nextKey(SaltGenerator salts) {

@@ -58,7 +58,11 @@ public enum Kdf {
     }
 
     static byte[] pbkdf2(String password, byte[] salt, int iterations) {
-        var spec = new PBEKeySpec(password.toCharArray(), salt, iterations, KEY_BYTES * 8);
+        return pbkdf2(password, salt, iterations, KEY_BYTES);
+    }
+
+    static byte[] pbkdf2(String password, byte[] salt, int iterations, int keyBytes) {
+        var spec = new PBEKeySpec(password.toCharArray(), salt, iterations, keyBytes * 8);
         try {
             return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
                     .generateSecret(spec)

@@ -1,5 +1,6 @@
 package io.patchbay.security.password;
 
+import io.patchbay.api.auth.CraKey;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.session.WampException;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
@@ -7,6 +8,7 @@ import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.WampError;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -154,5 +156,20 @@ public final class PasswordHashExecutor implements AutoCloseable {
     @Override
     public void close() {
         workers.shutdown();
+    }
+
+    /** Derives the WAMP-CRA HMAC key, treating the secret of a salted key as the password. */
+    public CompletionStage<byte[]> deriveCraSecret(CraKey key) {
+        String password = new String(key.secret(), StandardCharsets.UTF_8);
+        byte[] salt = key.salt().getBytes(StandardCharsets.UTF_8);
+        return submit(
+                () ->
+                        Base64.getEncoder()
+                                .encode(
+                                        Kdf.pbkdf2(
+                                                password,
+                                                salt,
+                                                key.iterations(),
+                                                key.keyLength())));
     }
 }

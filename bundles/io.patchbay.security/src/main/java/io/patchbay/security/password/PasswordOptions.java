@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param iterations its iteration count
  * @param memoryKib its memory cost, in KiB
  * @param craIterations the PBKDF2 iteration count for WAMP-CRA keys; 0 if the realm does not allow
- *     WAMP-CRA
+ *     WAMP-CRA, or {@link #CRA_VERBATIM}
  */
 public record PasswordOptions(Kdf kdf, int iterations, int memoryKib, int craIterations) {
     /** Argon2id with 19 MiB and two iterations, which takes about 50 ms on a current CPU. */
@@ -22,6 +22,9 @@ public record PasswordOptions(Kdf kdf, int iterations, int memoryKib, int craIte
                     Kdf.ARGON2ID.iterations().defaultValue(),
                     Kdf.ARGON2ID.memoryKib().defaultValue(),
                     0);
+
+    /** The value of {@code craIterations} with which the password itself is the WAMP-CRA key. */
+    public static final int CRA_VERBATIM = -1;
 
     /** The count that Bondy clients expect. Clients derive the key at every login. */
     public static final int DEFAULT_CRA_ITERATIONS = 10_000;
@@ -44,6 +47,9 @@ public record PasswordOptions(Kdf kdf, int iterations, int memoryKib, int craIte
     }
 
     private boolean matches(@Nullable CraKey cra) {
-        return cra == null ? craIterations == 0 : cra.iterations() == craIterations;
+        if (cra == null) {
+            return craIterations == 0;
+        }
+        return craIterations == (cra.isSalted() ? cra.iterations() : CRA_VERBATIM);
     }
 }

@@ -13,15 +13,24 @@ import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The stored form of a password: the WAMP-SCRAM keys, which also verify clear-text passwords, and
  * optionally the WAMP-CRA key. Immutable.
  *
+ * @param autobahnScram the keys of AutobahnPython's dialect; the same as {@code scram} for PBKDF2,
+ *     and in records that predate the dialect
  * @param cra the WAMP-CRA key, or {@code null} if the realm does not allow WAMP-CRA
  */
-public record PasswordRecord(ScramKey scram, @Nullable CraKey cra) {
+public record PasswordRecord(ScramKey scram, ScramKey autobahnScram, @Nullable CraKey cra) {
     private static final Base64.Encoder BASE64 = Base64.getEncoder();
+
+    /** A WAMP-CRA key that was derived elsewhere, with its iteration count and salt. */
+    private static final Pattern DERIVED_KEY =
+            Pattern.compile(
+                    "pbkdf2_sha256\\$([1-9]\\d{0,6})\\$(.+)\\$((?:[A-Za-z0-9+/]{4})+(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?)");
 
     /** Hashes a password. Blocks for the duration of the key derivation. */
     static PasswordRecord of(String password, PasswordOptions options, SaltGenerator salts) {
@@ -37,7 +46,23 @@ public record PasswordRecord(ScramKey scram, @Nullable CraKey cra) {
                         options.memoryKib(),
                         storedKey(saltedPassword),
                         Hashes.hmacSha256(saltedPassword, "Server Key"));
-        return new PasswordRecord(scram, cra(password, options, salts));
+        byte[] encoded = BASE64.withoutPadding().encode(saltedPassword);
+        ScramKey autobahn =
+                kdf == Kdf.ARGON2ID
+                        ? withKeys(
+                                scram, storedKey(encoded), Hashes.hmacSha256(encoded, "Server Key"))
+                        : scram;
+        return new PasswordRecord(scram, autobahn, cra(password, options, salts));
+    }
+
+    private static ScramKey withKeys(ScramKey key, byte[] storedKey, byte[] serverKey) {
+        return new ScramKey(
+                key.kdf(), key.salt(), key.iterations(), key.memory(), storedKey, serverKey);
+    }
+
+    /** Returns whether the password must be hashed again to support AutobahnPython's dialect. */
+    public boolean lacksAutobahnKeys() {
+        return scram.kdf().equals(Kdf.ARGON2ID.wireName()) && autobahnScram.equals(scram);
     }
 
     /** Derives the key defined in "Data Stored on the Server" of WAMP-SCRAM. */
@@ -50,11 +75,27 @@ public record PasswordRecord(ScramKey scram, @Nullable CraKey cra) {
         if (options.craIterations() == 0) {
             return null;
         }
+        if (options.craIterations() == PasswordOptions.CRA_VERBATIM) {
+            return verbatimCra(password);
+        }
         String salt = BASE64.encodeToString(salts.next());
         byte[] key =
                 Kdf.pbkdf2(
                         password, salt.getBytes(StandardCharsets.UTF_8), options.craIterations());
         return new CraKey(salt, options.craIterations(), Kdf.KEY_BYTES, BASE64.encode(key));
+    }
+
+    private static CraKey verbatimCra(String password) {
+        Matcher derived = DERIVED_KEY.matcher(password);
+        if (!derived.matches()) {
+            return CraKey.unsalted(password);
+        }
+        byte[] key = derived.group(3).getBytes(StandardCharsets.US_ASCII);
+        return new CraKey(
+                derived.group(2),
+                Integer.parseInt(derived.group(1)),
+                Base64.getDecoder().decode(key).length,
+                key);
     }
 
     /** Verifies a password. Runs the full key derivation whether or not it is correct. */
@@ -86,12 +127,16 @@ public record PasswordRecord(ScramKey scram, @Nullable CraKey cra) {
         map.put("memory", (long) scram.memory());
         map.put("stored_key", BASE64.encodeToString(scram.storedKey()));
         map.put("server_key", BASE64.encodeToString(scram.serverKey()));
+        if (!autobahnScram.equals(scram)) {
+            map.put("autobahn_stored_key", BASE64.encodeToString(autobahnScram.storedKey()));
+            map.put("autobahn_server_key", BASE64.encodeToString(autobahnScram.serverKey()));
+        }
         if (cra != null) {
             var key = new LinkedHashMap<String, Object>();
             key.put("salt", cra.salt());
             key.put("iterations", (long) cra.iterations());
             key.put("keylen", (long) cra.keyLength());
-            key.put("key", new String(cra.secret(), StandardCharsets.US_ASCII));
+            key.put("key", new String(cra.secret(), StandardCharsets.UTF_8));
             map.put("cra", key);
         }
         return map;
@@ -115,7 +160,15 @@ public record PasswordRecord(ScramKey scram, @Nullable CraKey cra) {
         if (Kdf.of(scram.kdf()).isEmpty()) {
             throw new IllegalArgumentException("kdf in the password record is not supported");
         }
-        return new PasswordRecord(scram, map.get("cra") instanceof Map<?, ?> cra ? cra(cra) : null);
+        ScramKey autobahn =
+                map.containsKey("autobahn_stored_key")
+                        ? withKeys(
+                                scram,
+                                getBytes(map, "autobahn_stored_key"),
+                                getBytes(map, "autobahn_server_key"))
+                        : scram;
+        return new PasswordRecord(
+                scram, autobahn, map.get("cra") instanceof Map<?, ?> cra ? cra(cra) : null);
     }
 
     private static CraKey cra(Map<?, ?> map) {
@@ -123,7 +176,7 @@ public record PasswordRecord(ScramKey scram, @Nullable CraKey cra) {
                 getString(map, "salt"),
                 getInt(map, "iterations"),
                 getInt(map, "keylen"),
-                getString(map, "key").getBytes(StandardCharsets.US_ASCII));
+                getString(map, "key").getBytes(StandardCharsets.UTF_8));
     }
 
     private static String getString(Map<?, ?> map, String key) {

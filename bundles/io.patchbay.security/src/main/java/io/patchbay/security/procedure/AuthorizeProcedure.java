@@ -5,7 +5,7 @@ import static io.patchbay.security.procedure.SourceAndGrantProcedures.invalid;
 
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.permission.Action;
-import io.patchbay.api.permission.SessionPermissions;
+import io.patchbay.api.permission.AuthorizationRequest;
 import io.patchbay.api.realm.JoinDecision;
 import io.patchbay.api.session.Identity;
 import io.patchbay.security.realm.Account;
@@ -70,13 +70,8 @@ record AuthorizeProcedure(StoredRealmSecurity security, ManagementCall call) {
     /** Authorizes an action as for a WAMP message, including any dynamic authorizer. */
     private CompletionStage<Boolean> authorize(
             Identity identity, Action action, Uri resource, MatchPolicy match) {
-        SessionPermissions permissions = security.permissions(identity);
-        CompletionStage<?> prepared =
-                permissions.requiresAsyncCheck()
-                        ? permissions.prepare(action, resource, match)
-                        : null;
-        return (prepared == null ? CompletableFuture.completedStage(null) : prepared)
-                .thenApply(ready -> permissions.isAllowed(action, resource, match));
+        return security.permissions(identity)
+                .check(new AuthorizationRequest(action, resource, match, Dict.EMPTY, 0, null));
     }
 
     private Dict context() {
@@ -111,6 +106,7 @@ record AuthorizeProcedure(StoredRealmSecurity security, ManagementCall call) {
         Account account = security.account(authid).orElseThrow(() -> notFound("user", authid));
         return switch (authorizeJoin(account, context)) {
             case JoinDecision.Admitted admitted -> Optional.of(admitted.identity());
+            case JoinDecision.Redirected redirected -> Optional.empty();
             case JoinDecision.Rejected rejected
                     when rejected.equals(JoinDecision.AUTHENTICATION_FAILED) ->
                     Optional.empty();

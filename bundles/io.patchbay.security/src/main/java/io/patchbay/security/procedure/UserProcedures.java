@@ -3,12 +3,12 @@ package io.patchbay.security.procedure;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.permission.Action;
-import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Session;
 import io.patchbay.security.operation.GrantOperations;
 import io.patchbay.security.operation.UserOperations;
 import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.RoleNameFormat;
+import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -89,22 +89,19 @@ record UserProcedures(UserOperations users, GrantOperations grants) {
 
     /** Checks that the caller could also set the password through {@code bondy.user.update}. */
     private static CompletionStage<?> requireUpdatePermission(Session caller) {
-        SessionPermissions permissions = caller.permissions();
-        CompletionStage<?> pending =
-                permissions.requiresAsyncCheck()
-                        ? permissions.prepare(Action.CALL, UPDATE, MatchPolicy.EXACT)
-                        : null;
-        CompletionStage<?> decided =
-                pending == null ? CompletableFuture.completedStage(true) : pending;
-        return decided.thenRun(
-                () -> {
-                    if (!permissions.isAllowed(Action.CALL, UPDATE, MatchPolicy.EXACT)) {
-                        throw ManagementError.exception(
-                                WampError.NOT_AUTHORIZED,
-                                "without wamp.call on '%s', a caller can change only its own password and must give the old one"
-                                        .formatted(UPDATE));
-                    }
-                });
+        var request =
+                caller.authorizationRequest(Action.CALL, UPDATE, MatchPolicy.EXACT, Dict.EMPTY);
+        return caller.permissions()
+                .check(request)
+                .thenAccept(
+                        isAllowed -> {
+                            if (!isAllowed) {
+                                throw ManagementError.exception(
+                                        WampError.NOT_AUTHORIZED,
+                                        "without wamp.call on '%s', a caller can change only its own password and must give the old one"
+                                                .formatted(UPDATE));
+                            }
+                        });
     }
 
     private CompletionStage<?> addGroups(ManagementCall call) {

@@ -1,6 +1,8 @@
 package io.patchbay.security.realm;
 
 import io.patchbay.api.permission.Action;
+import io.patchbay.api.permission.AuthorizationRequest;
+import io.patchbay.api.permission.AuthorizerDecision;
 import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.api.session.Identity;
@@ -10,29 +12,52 @@ import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.concurrent.CompletionStage;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
-/** Session permissions that require both a grant and the approval of the dynamic authorizer. */
+/**
+ * Session permissions that require both a grant and the approval of every applicable authorizer.
+ *
+ * @param realmAuthorizer the authorizer of all sessions, or {@code null}
+ * @param roleAuthorizers the authorizers of the session's roles
+ */
 record DynamicPermissions(
         SessionPermissions granted,
         DynamicAuthorizer authorizer,
-        Uri procedure,
+        @Nullable Uri realmAuthorizer,
+        List<Uri> roleAuthorizers,
         RealmSecurity realm,
         Identity identity)
         implements SessionPermissions {
+
     @Override
     public boolean isAllowed(Action action, Uri uri, MatchPolicy match) {
-        return granted.isAllowed(action, uri, match)
-                && (isAuthorizerRegistration(action, uri, match)
-                        || authorizer.allows(realm, procedure, identity, action, uri, match));
+        return isGranted(action, uri, match) && procedures(action, uri, match).isEmpty();
+    }
+
+    @Override
+    public boolean isGranted(Action action, Uri uri, MatchPolicy match) {
+        return granted.isAllowed(action, uri, match);
     }
 
     /**
-     * Detects registration of the authorizer itself, which is exempt because it cannot be called
-     * yet.
+     * Returns the authorizers to ask. The realm's authorizer is not asked about its own
+     * registration. Role authorizers have no such exemption, because their roles typically have
+     * unrestricted grants.
      */
-    private boolean isAuthorizerRegistration(Action action, Uri uri, MatchPolicy match) {
-        return action == Action.REGISTER && match == MatchPolicy.EXACT && uri.equals(procedure);
+    private List<Uri> procedures(Action action, Uri uri, MatchPolicy match) {
+        if (!DynamicAuthorizer.appliesTo(action)) {
+            return List.of();
+        }
+        if (realmAuthorizer == null
+                || roleAuthorizers.contains(realmAuthorizer)
+                || (action == Action.REGISTER
+                        && match == MatchPolicy.EXACT
+                        && uri.equals(realmAuthorizer))) {
+            return roleAuthorizers;
+        }
+        return Stream.concat(Stream.of(realmAuthorizer), roleAuthorizers.stream()).toList();
     }
 
     @Override
@@ -40,13 +65,28 @@ record DynamicPermissions(
         return true;
     }
 
-    /** Calls the authorizer only if the grants allow the action. */
+    /** Asks the authorizers in turn, and only while the grants and all previous ones allow it. */
     @Override
-    public @Nullable CompletionStage<?> prepare(Action action, Uri uri, MatchPolicy match) {
-        return granted.isAllowed(action, uri, match)
-                        && !isAuthorizerRegistration(action, uri, match)
-                ? authorizer.prepare(realm, procedure, identity, action, uri, match)
-                : null;
+    public @Nullable CompletableFuture<AuthorizerDecision> askAuthorizer(
+            AuthorizationRequest request) {
+        List<Uri> procedures = procedures(request.action(), request.uri(), request.match());
+        if (procedures.isEmpty() || !isGranted(request.action(), request.uri(), request.match())) {
+            return null;
+        }
+        var decision = CompletableFuture.completedFuture(AuthorizerDecision.ALLOW);
+        for (Uri procedure : procedures) {
+            decision = decision.thenCompose(previous -> ask(procedure, request, previous));
+        }
+        return decision;
+    }
+
+    private CompletableFuture<AuthorizerDecision> ask(
+            Uri procedure, AuthorizationRequest request, AuthorizerDecision previous) {
+        return previous.isAllowed()
+                ? authorizer
+                        .authorize(realm, procedure, identity, request)
+                        .thenApply(next -> next == AuthorizerDecision.ALLOW ? previous : next)
+                : CompletableFuture.completedFuture(previous);
     }
 
     @Override

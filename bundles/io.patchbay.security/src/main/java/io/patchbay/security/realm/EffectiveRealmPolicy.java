@@ -21,12 +21,14 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -42,6 +44,7 @@ public final class EffectiveRealmPolicy {
     private final GroupMembershipGraph groups;
     private final Map<String, List<CompiledGrant>> grants = new HashMap<>();
     private final List<SourceRecord> sources = new ArrayList<>();
+    private final Map<String, Uri> roleAuthorizers = new TreeMap<>();
     private final Map<RoleSet, CompiledPermissions> permissionsCache = new ConcurrentHashMap<>();
     private volatile @Nullable KeyRing keys;
     private volatile boolean current = true;
@@ -67,12 +70,15 @@ public final class EffectiveRealmPolicy {
             inherit(prototype, allGroups);
         }
         allGroups.putAll(state.groups());
+        roleAuthorizers.putAll(state.realm().dynamicAuth().roleAuthorizers());
         this.groups = new GroupMembershipGraph(allGroups);
         state.grants().forEach(this::addGrant);
     }
 
     private void inherit(RealmSnapshot prototype, Map<String, GroupRecord> allGroups) {
         allGroups.putAll(prototype.groups());
+        // Inherited grants must stay subject to the authorizers that restrict them.
+        roleAuthorizers.putAll(prototype.realm().dynamicAuth().roleAuthorizers());
         prototype.sources().stream()
                 .filter(source -> source.username().equals(PrincipalNames.ALL))
                 .forEach(sources::add);
@@ -151,6 +157,25 @@ public final class EffectiveRealmPolicy {
         return state.realm().dynamicAuth();
     }
 
+    /** Returns the authorizers of the given roles and of their parent groups. */
+    List<Uri> roleAuthorizers(Supplier<List<String>> activeRoles) {
+        if (roleAuthorizers.isEmpty()) {
+            return List.of();
+        }
+        var roles = new HashSet<>(activeRoles.get());
+        roles.addAll(groups.expand(roles));
+        return roleAuthorizers.entrySet().stream()
+                .filter(entry -> roles.contains(entry.getKey()))
+                .map(Map.Entry::getValue)
+                .distinct()
+                .toList();
+    }
+
+    /** Returns whether a user's password is accepted as a ticket. */
+    public boolean acceptsStaticTickets() {
+        return Boolean.TRUE.equals(settings.staticTickets());
+    }
+
     /** Returns the realm's password hashing parameters. */
     public PasswordOptions passwordOptions() {
         return state.realm().passwordOptions(authmethods());
@@ -165,8 +190,7 @@ public final class EffectiveRealmPolicy {
         return !state.realm().isPrototype()
                 && !Boolean.FALSE.equals(settings.allowConnections())
                 && authmethods().contains(method)
-                && !(isMaster() && method.equals(PrincipalNames.ANONYMOUS))
-                && (isSecured() || method.equals(PrincipalNames.ANONYMOUS));
+                && !(isMaster() && method.equals(PrincipalNames.ANONYMOUS));
     }
 
     /**

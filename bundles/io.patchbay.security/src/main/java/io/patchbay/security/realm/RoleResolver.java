@@ -3,6 +3,7 @@ package io.patchbay.security.realm;
 import io.patchbay.api.realm.JoinDecision;
 import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
+import io.patchbay.security.dynamic.DynamicAuthResult;
 import io.patchbay.security.record.GroupRecord;
 import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.wamp.Dict;
@@ -14,6 +15,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -54,11 +56,16 @@ record RoleResolver(EffectiveRealmPolicy policy, Identity authenticated, Dict de
      */
     JoinDecision resolveExternal(Uri realm) {
         List<String> roles = authenticated.activeRoles();
-        List<String> requested = requestedRoles();
-        for (String role : requested) {
-            if (!roles.contains(role)) {
+        var requested = new ArrayList<String>();
+        for (String role : requestedRoles()) {
+            Optional<String> assigned =
+                    roles.stream()
+                            .filter(name -> PrincipalNames.normalize(name).equals(role))
+                            .findFirst();
+            if (assigned.isEmpty() && !mayOverrideAuthrole()) {
                 return noSuchRole(role);
             }
+            assigned.ifPresent(requested::add);
         }
         Authentication claimed = authenticated.authentication();
         var verified =
@@ -79,6 +86,12 @@ record RoleResolver(EffectiveRealmPolicy policy, Identity authenticated, Dict de
                         authenticated.authextra(),
                         requested,
                         verified));
+    }
+
+    /** A dynamic authenticator sees the requested {@code authrole} and may assign another. */
+    private boolean mayOverrideAuthrole() {
+        return authenticated.authprovider().equals(DynamicAuthResult.PROVIDER)
+                && details.strings("x_authroles").isEmpty();
     }
 
     private static JoinDecision noSuchRole(String role) {

@@ -201,7 +201,8 @@ public final class StoredRealmDirectory implements RealmDirectory, AutoCloseable
                             repository,
                             repository::isRevoked,
                             loginFactory,
-                            authorizer);
+                            authorizer,
+                            this::find);
             realms.put(created.uri(), created);
             listeners.forEach(listener -> listener.changed(created));
         } else {

@@ -12,6 +12,7 @@ import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
 import io.patchbay.security.key.KeyRing;
+import io.patchbay.security.record.AuthenticatorConfig;
 import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.UserLookup;
 import io.patchbay.security.record.UserRecord;
@@ -25,6 +26,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** The authentication and authorization of a realm, based on its stored records. Thread-safe. */
@@ -34,6 +37,8 @@ public final class StoredRealmSecurity implements RealmSecurity {
     private final Predicate<TokenRecord> isRevoked;
     private final LoginAttemptFactory loginFactory;
     private final DynamicAuthorizer authorizer;
+    private final Function<Uri, Optional<StoredRealmSecurity>> realms;
+    private final AuthorizedKeyIndex keyIndex;
     private final UserChangeCounters epochs = new UserChangeCounters();
     private final UserChangeCounters revocationEpochs = new UserChangeCounters();
     private final TokenSessionTracker tokenSessions = new TokenSessionTracker();
@@ -45,12 +50,15 @@ public final class StoredRealmSecurity implements RealmSecurity {
             UserLookup users,
             Predicate<TokenRecord> isRevoked,
             LoginAttemptFactory loginFactory,
-            DynamicAuthorizer authorizer) {
+            DynamicAuthorizer authorizer,
+            Function<Uri, Optional<StoredRealmSecurity>> realms) {
         this.uri = state.realm().uri();
         this.users = users;
         this.isRevoked = isRevoked;
         this.loginFactory = loginFactory;
         this.authorizer = authorizer;
+        this.realms = realms;
+        this.keyIndex = new AuthorizedKeyIndex(() -> users.usernames(uri), this::authorizedKeys);
         this.currentPolicy = new EffectiveRealmPolicy(state, prototype);
     }
 
@@ -76,6 +84,53 @@ public final class StoredRealmSecurity implements RealmSecurity {
     /** Invalidates the permissions of a user that changed in this realm or its SSO realm. */
     void userChanged(String username) {
         epochs.advance(username);
+        keyIndex.userChanged(username);
+    }
+
+    private List<String> authorizedKeys(String username) {
+        return exactAccount(username)
+                .filter(Account::isEnabled)
+                .map(account -> account.credentialOwner().authorizedKeys())
+                .orElse(List.of());
+    }
+
+    /** Returns the name of the only enabled user with the hex-encoded public key. */
+    public CompletionStage<Optional<String>> keyOwner(String key) {
+        return keyIndex.owner(PrincipalNames.normalize(key));
+    }
+
+    /**
+     * Returns the realm of an authenticator's procedure; empty if it does not share the procedure.
+     */
+    public Optional<StoredRealmSecurity> authenticatorHost(AuthenticatorConfig config) {
+        Uri host = config.hostRealm(uri);
+        return host.equals(uri)
+                ? Optional.of(this)
+                : realms.apply(host)
+                        .filter(
+                                other ->
+                                        other.policy()
+                                                .dynamicAuth()
+                                                .shares(config.procedure(), uri));
+    }
+
+    /**
+     * Returns the realm to which an authenticator of this realm assigned a client. Empty unless
+     * that realm relies on the same procedure in the same realm for the method, so that an
+     * authenticator never grants roles in a realm that does not trust it.
+     */
+    public Optional<StoredRealmSecurity> redirectTarget(
+            Uri target, String method, AuthenticatorConfig config) {
+        return realms.apply(target)
+                .filter(
+                        other -> {
+                            AuthenticatorConfig theirs =
+                                    other.policy().dynamicAuth().authenticators().get(method);
+                            return theirs != null
+                                    && theirs.procedure().equals(config.procedure())
+                                    && theirs.hostRealm(target).equals(config.hostRealm(uri))
+                                    && other.authenticatorHost(theirs).isPresent();
+                        });
     }
 
     /** Records that the user's current sessions are about to be killed. */
@@ -265,10 +320,25 @@ public final class StoredRealmSecurity implements RealmSecurity {
                 identity.authprovider().equals(Identity.REALM_USER)
                         ? userSessionPermissions(policy, identity)
                         : externalSessionPermissions(policy, identity);
-        Uri authorizerUri = policy.dynamicAuth().authorizer();
-        return authorizerUri == null
+        Uri realmAuthorizer = policy.dynamicAuth().authorizer();
+        List<Uri> roleAuthorizers = policy.roleAuthorizers(() -> activeRoles(policy, identity));
+        return realmAuthorizer == null && roleAuthorizers.isEmpty()
                 ? granted
-                : new DynamicPermissions(granted, authorizer, authorizerUri, this, identity);
+                : new DynamicPermissions(
+                        granted, authorizer, realmAuthorizer, roleAuthorizers, this, identity);
+    }
+
+    private List<String> activeRoles(EffectiveRealmPolicy policy, Identity identity) {
+        return identity.authprovider().equals(Identity.REALM_USER)
+                ? account(identity)
+                        .map(account -> currentRoles(policy, identity, account))
+                        .orElse(List.of())
+                : externalRoles(identity);
+    }
+
+    private static List<String> externalRoles(Identity identity) {
+        return PrincipalNames.normalize(
+                identity.roles().isEmpty() ? List.of(identity.authrole()) : identity.roles());
     }
 
     private SessionPermissions externalSessionPermissions(
@@ -290,10 +360,10 @@ public final class StoredRealmSecurity implements RealmSecurity {
         if (identity.authrole().equals(PrincipalNames.ANONYMOUS)) {
             return policy.permissions(RoleSet.ANONYMOUS);
         }
-        List<String> roles =
-                identity.roles().isEmpty() ? List.of(identity.authrole()) : identity.roles();
+        List<String> roles = externalRoles(identity);
+        List<String> limit = roleLimit(identity);
         return policy.permissions(
-                "", roles, Objects.requireNonNullElse(roleLimit(identity), roles));
+                "", roles, limit == null ? roles : PrincipalNames.normalize(limit));
     }
 
     /**

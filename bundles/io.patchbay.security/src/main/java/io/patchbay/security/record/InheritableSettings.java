@@ -16,13 +16,15 @@ import java.util.Map;
  * @param securityEnabled whether grants are enforced
  * @param ssoRealmUri the realm that stores the credentials of SSO users
  * @param closeOnTokenExpiry whether a session ends when its ticket or token expires
+ * @param staticTickets whether a user's password is accepted as a ticket
  */
 public record InheritableSettings(
         @Nullable List<String> authmethods,
         @Nullable Boolean allowConnections,
         @Nullable Boolean securityEnabled,
         @Nullable Uri ssoRealmUri,
-        @Nullable Boolean closeOnTokenExpiry) {
+        @Nullable Boolean closeOnTokenExpiry,
+        @Nullable Boolean staticTickets) {
     /** The default authentication methods of the master realm. */
     public static final List<String> MASTER_AUTHMETHODS =
             List.of("password", "wampcra", "wamp-scram", "cryptosign", "ticket");
@@ -31,10 +33,10 @@ public record InheritableSettings(
             List.of("anonymous", "password", "oauth2", "wampcra", "ticket");
 
     private static final InheritableSettings DEFAULTS =
-            new InheritableSettings(DEFAULT_AUTHMETHODS, true, true, null, true);
+            new InheritableSettings(DEFAULT_AUTHMETHODS, true, true, null, true, false);
 
     private static final InheritableSettings MASTER_DEFAULTS =
-            new InheritableSettings(MASTER_AUTHMETHODS, true, true, null, true);
+            new InheritableSettings(MASTER_AUTHMETHODS, true, true, null, true, false);
 
     /** Returns the default settings for a realm. */
     public static InheritableSettings defaults(Uri realm) {
@@ -48,7 +50,8 @@ public record InheritableSettings(
                 optionalBoolean(realm.get("allow_connections")),
                 optionalBoolean(realm.get("security_enabled")),
                 RealmRecord.readOptionalUri(realm.get("sso_realm_uri")),
-                optionalBoolean(realm.get("close_on_token_expiry")));
+                optionalBoolean(realm.get("close_on_token_expiry")),
+                optionalBoolean(realm.get("static_tickets")));
     }
 
     private static @Nullable Boolean optionalBoolean(ConfigReader reader) {
@@ -61,6 +64,7 @@ public record InheritableSettings(
         putIfSet(json, "security_enabled", securityEnabled);
         putIfSet(json, "sso_realm_uri", ssoRealmUri == null ? null : ssoRealmUri.toString());
         putIfSet(json, "close_on_token_expiry", closeOnTokenExpiry);
+        putIfSet(json, "static_tickets", staticTickets);
     }
 
     private static void putIfSet(Map<String, Object> json, String key, @Nullable Object value) {
@@ -76,6 +80,7 @@ public record InheritableSettings(
                 allowConnections == null ? prototype.allowConnections : allowConnections,
                 securityEnabled == null ? prototype.securityEnabled : securityEnabled,
                 ssoRealmUri == null ? prototype.ssoRealmUri : ssoRealmUri,
-                closeOnTokenExpiry == null ? prototype.closeOnTokenExpiry : closeOnTokenExpiry);
+                closeOnTokenExpiry == null ? prototype.closeOnTokenExpiry : closeOnTokenExpiry,
+                staticTickets == null ? prototype.staticTickets : staticTickets);
     }
 }

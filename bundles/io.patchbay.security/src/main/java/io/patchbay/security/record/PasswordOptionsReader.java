@@ -27,8 +27,11 @@ final class PasswordOptionsReader {
     }
 
     private static PasswordOptions cra(ConfigReader params, PasswordOptions defaults) {
+        if (params.get("kdf").asString("").equals("none")) {
+            return defaults.withCra(PasswordOptions.CRA_VERBATIM);
+        }
         if (kdf(params.get("kdf"), Kdf.PBKDF2) != Kdf.PBKDF2) {
-            throw params.get("kdf").invalid("\"pbkdf2\" where the protocol is \"cra\"");
+            throw params.get("kdf").invalid("\"pbkdf2\" or \"none\" where the protocol is \"cra\"");
         }
         return defaults.withCra(
                 intInRange(params.get("iterations"), PasswordOptions.CRA_ITERATIONS));

@@ -26,6 +26,10 @@ public final class PrincipalNames {
         return name.toLowerCase(Locale.ROOT);
     }
 
+    public static List<String> normalize(List<String> names) {
+        return names.stream().map(PrincipalNames::normalize).toList();
+    }
+
     /** Parses a username or alias. */
     public static String readUsername(ConfigReader reader) {
         return readName(reader, MIN_USERNAME_BYTES, "a username");

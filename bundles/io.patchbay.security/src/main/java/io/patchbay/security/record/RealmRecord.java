@@ -64,7 +64,11 @@ public record RealmRecord(
                     "encryption_keys",
                     "info",
                     "dynamic_authenticators",
+                    "shared_authenticators",
                     "dynamic_authorizer",
+                    "role_authorizers",
+                    "static_tickets",
+                    "conventions",
                     "uri_rule",
                     "disabled_features",
                     "caller_disclosure",
@@ -174,7 +178,7 @@ public record RealmRecord(
 
     /** Returns a copy that accepts no connections. */
     public RealmRecord closed() {
-        return with(null, new InheritableSettings(List.of(), false, true, null, true), keys);
+        return with(null, new InheritableSettings(List.of(), false, true, null, true, false), keys);
     }
 
     public RealmRecord withKeys(Keys newKeys) {

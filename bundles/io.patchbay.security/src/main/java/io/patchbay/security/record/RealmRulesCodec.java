@@ -1,6 +1,7 @@
 package io.patchbay.security.record;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.realm.Conventions;
 import io.patchbay.api.realm.DisclosurePolicy;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.api.realm.HistoryRule;
@@ -38,7 +39,8 @@ final class RealmRulesCodec {
                 realm.get("history").optionalItems("an array of rules").stream()
                         .map(RealmRulesCodec::historyRule)
                         .toList(),
-                RealmQuotasCodec.read(realm));
+                RealmQuotasCodec.read(realm),
+                EnumNames.read(realm.get("conventions"), Conventions.SPECIFICATION));
     }
 
     private static Set<Feature> features(ConfigReader list) {
@@ -94,6 +96,9 @@ final class RealmRulesCodec {
                         "event_bytes_max", retention.eventBytes()));
         json.put("history", rules.history().stream().map(RealmRulesCodec::toJson).toList());
         RealmQuotasCodec.write(rules.quotas(), json);
+        if (rules.conventions() != Conventions.SPECIFICATION) {
+            json.put("conventions", EnumNames.of(rules.conventions()));
+        }
     }
 
     private static Map<String, Object> toJson(HistoryRule rule) {

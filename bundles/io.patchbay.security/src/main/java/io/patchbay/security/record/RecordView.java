@@ -120,6 +120,11 @@ public interface RecordView extends UserLookup {
         return find(RecordId.user(realm, username), UserRecord::readStored);
     }
 
+    @Override
+    default List<String> usernames(Uri realm) {
+        return ids(RecordId.USERS, RecordId.prefix(realm)).stream().map(RecordId::name).toList();
+    }
+
     default boolean hasUser(Uri realm, String username) {
         return contains(RecordId.user(realm, username));
     }

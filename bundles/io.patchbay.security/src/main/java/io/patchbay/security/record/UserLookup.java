@@ -2,6 +2,7 @@ package io.patchbay.security.record;
 
 import io.patchbay.wamp.Uri;
 
+import java.util.List;
 import java.util.Optional;
 
 /** A lookup of the current users of all realms. Thread-safe and non-blocking. */
@@ -11,6 +12,9 @@ public interface UserLookup {
 
     /** Resolves an alias to a username. */
     Optional<String> alias(Uri realm, String alias);
+
+    /** Returns the usernames of a realm. Slow for large realms; must not run on an event loop. */
+    List<String> usernames(Uri realm);
 
     /** Looks up a user by its normalized username or alias. */
     default Optional<UserRecord> findUserOrAlias(Uri realm, String name) {

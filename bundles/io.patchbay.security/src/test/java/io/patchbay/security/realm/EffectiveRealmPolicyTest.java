@@ -85,9 +85,9 @@ class EffectiveRealmPolicyTest {
     }
 
     @Test
-    void unsecuredRealmAcceptsOnlyAnonymousClients() {
+    void unsecuredRealmStillAuthenticatesUsers() {
         assertThat(accepts("com.open", "anonymous")).isTrue();
-        assertThat(accepts("com.open", "ticket")).isFalse();
+        assertThat(accepts("com.open", "ticket")).isTrue();
     }
 
     private boolean accepts(String realm, String method) {

@@ -267,7 +267,8 @@ class SessionPermissionsTest {
                 new DynamicAuthorizer(
                         new AuthProcedureClient(AuthProcedureClient.Limits.DEFAULT),
                         DynamicAuthorizer.CacheSettings.DEFAULT,
-                        System::nanoTime));
+                        System::nanoTime),
+                realm -> Optional.empty());
     }
 
     private static RealmSnapshot state(
@@ -283,12 +284,12 @@ class SessionPermissionsTest {
                         false,
                         prototypeUri,
                         false,
-                        new InheritableSettings(null, null, isSecured, SSO, null),
+                        new InheritableSettings(null, null, isSecured, SSO, null, null),
                         rules(),
                         List.of(),
                         Map.of(),
                         Map.of(),
-                        new DynamicAuthConfig(Map.of(), null),
+                        DynamicAuthConfig.NONE,
                         new RealmRecord.Keys(List.of(), List.of()));
         return RealmSnapshot.of(realm, groups, List.of(), GrantRecord.mergeByKey(grants));
     }
@@ -325,6 +326,11 @@ class SessionPermissionsTest {
             usersByRealm.put(SSO, joe(client.ssoEnabled, List.of(), null));
         }
         return new UserLookup() {
+            @Override
+            public List<String> usernames(Uri realm) {
+                return List.of("joe");
+            }
+
             @Override
             public Optional<UserRecord> findUser(Uri realm, String username) {
                 return username.equals("joe")

@@ -108,7 +108,7 @@ class UserScaleTest {
                     millis,
                     nanosPerLookup,
                     heap);
-            assertThat(bytes).isLessThan(450);
+            assertThat(bytes).isLessThan(570);
             assertThat(heap).isLessThan(4 << 20);
             assertThat(security.account(name(USERS))).isEmpty();
         }

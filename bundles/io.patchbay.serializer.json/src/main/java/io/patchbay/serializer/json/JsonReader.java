@@ -9,6 +9,7 @@ import io.patchbay.wamp.format.ValueWriter;
 
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /**
  * Reads JSON in place. Numbers with a fraction or an exponent are read as decimals regardless of
@@ -23,6 +24,10 @@ final class JsonReader implements ValueReader {
 
     /** Any number with this many digits fits in an unsigned 64-bit integer. */
     private static final int LONG_DIGITS = 19;
+
+    private static final List<String> NON_FINITE = List.of("NaN", "Infinity", "-Infinity");
+
+    private final boolean acceptsNonFinite;
 
     private byte[] data = EMPTY;
 
@@ -54,6 +59,17 @@ final class JsonReader implements ValueReader {
     private int textStart;
 
     private int textEnd;
+
+    JsonReader() {
+        this(false);
+    }
+
+    /**
+     * @param acceptsNonFinite whether to read the literals of {@link LenientJson} as decimals
+     */
+    JsonReader(boolean acceptsNonFinite) {
+        this.acceptsNonFinite = acceptsNonFinite;
+    }
 
     @Override
     public void reset(byte[] bytes, int offset, int length) {
@@ -99,8 +115,39 @@ final class JsonReader implements ValueReader {
             case 't', 'f' -> ValueKind.BOOLEAN;
             case 'n' -> ValueKind.NULL;
             case '-', '0', '1', '2', '3', '4', '5', '6', '7', '8', '9' -> peekNumber();
-            default -> throw expected("a value");
+            default -> peekNonFinite();
         };
+    }
+
+    private ValueKind peekNonFinite() {
+        if (!tryParseNonFinite()) {
+            throw expected("a value");
+        }
+        return numberKind;
+    }
+
+    private boolean tryParseNonFinite() {
+        if (!acceptsNonFinite) {
+            return false;
+        }
+        for (String literal : NON_FINITE) {
+            if (startsWith(literal)) {
+                numberKind = ValueKind.DECIMAL;
+                numberStart = pos;
+                numberEnd = pos + literal.length();
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean startsWith(String literal) {
+        for (int i = 0; i < literal.length(); i++) {
+            if (pos + i == end || data[pos + i] != literal.charAt(i)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /**
@@ -151,6 +198,9 @@ final class JsonReader implements ValueReader {
     }
 
     private void parseNumberSlow(long value, int first, int digitsEnd) {
+        if (tryParseNonFinite()) {
+            return;
+        }
         numberEnd = JsonValidator.number(data, pos, end);
         int digits = digitsEnd - first;
         if (numberEnd > digitsEnd || digits > MAX_INTEGER_DIGITS) {
@@ -328,7 +378,31 @@ final class JsonReader implements ValueReader {
 
     @Override
     public void skip() {
-        pos = JsonValidator.value(data, pos, end, depth);
+        if (acceptsNonFinite) {
+            skipLeniently();
+        } else {
+            pos = JsonValidator.value(data, pos, end, depth);
+        }
+    }
+
+    private void skipLeniently() {
+        switch (peek()) {
+            case LIST -> {
+                beginList();
+                while (hasNext()) {
+                    skipLeniently();
+                }
+            }
+            case MAP -> {
+                beginMap();
+                while (hasNext()) {
+                    loadText();
+                    skipLeniently();
+                }
+            }
+            case DECIMAL -> pos = numberEnd;
+            default -> pos = JsonValidator.value(data, pos, end, depth);
+        }
     }
 
     @Override
@@ -336,7 +410,7 @@ final class JsonReader implements ValueReader {
         if (JsonValidator.byteAt(data, pos, end) != '{') {
             throw expected("a map");
         }
-        pos = JsonValidator.map(data, pos, end, depth);
+        skip();
     }
 
     private MalformedDocumentException expected(String description) {

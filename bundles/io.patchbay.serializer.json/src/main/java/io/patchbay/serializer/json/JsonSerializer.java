@@ -1,6 +1,7 @@
 package io.patchbay.serializer.json;
 
 import io.patchbay.api.serializer.Serializer;
+import io.patchbay.wamp.format.Format;
 import io.patchbay.wamp.format.ValueReader;
 import io.patchbay.wamp.format.ValueWriter;
 
@@ -37,5 +38,10 @@ public final class JsonSerializer implements Serializer {
     @Override
     public ValueWriter newWriter() {
         return new JsonWriter();
+    }
+
+    @Override
+    public Format lenientVariant() {
+        return LenientJson.INSTANCE;
     }
 }

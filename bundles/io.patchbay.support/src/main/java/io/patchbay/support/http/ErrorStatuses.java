@@ -15,7 +15,7 @@ public final class ErrorStatuses {
                     Map.entry("bondy.error.timeout", 504),
                     Map.entry("bondy.error.too_many_requests", 429),
                     Map.entry("wamp.error.authorization_failed", 500),
-                    Map.entry("wamp.error.canceled", 400),
+                    Map.entry("wamp.error.canceled", 502),
                     Map.entry("wamp.error.cancelled", 502),
                     Map.entry("wamp.error.close_realm", 500),
                     Map.entry("wamp.error.disclose_me_not_allowed", 400),

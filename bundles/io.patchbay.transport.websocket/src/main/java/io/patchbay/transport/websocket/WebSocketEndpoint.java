@@ -7,6 +7,7 @@ import io.patchbay.api.serializer.Subprotocol;
 import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.api.transport.RequestHeaders;
 import io.patchbay.http.spi.HttpUpgrade;
 import io.patchbay.http.spi.RouterCookies;
 import io.patchbay.net.ChannelTracker;
@@ -104,6 +105,7 @@ final class WebSocketEndpoint implements HttpUpgrade, AutoCloseable {
         boolean hasContext = compression != null && compression.contextTakeover();
         connection.reserveMemory(
                 DecodeBudget.sizeOf(info.cookies())
+                        + info.headers().sizeBytes()
                         + (hasContext ? PerMessageDeflate.CONTEXT_BYTES : 0));
         Optional<ConnectionHandler> handler = acceptor.open(connection, subprotocol.serializer());
         if (handler.isPresent()) {
@@ -124,6 +126,7 @@ final class WebSocketEndpoint implements HttpUpgrade, AutoCloseable {
                 http.secure(),
                 http.peerCertificates(),
                 http.channelBindingData(),
-                RouterCookies.of(request));
+                RouterCookies.of(request),
+                RequestHeaders.of(request.headers()));
     }
 }

@@ -54,6 +54,7 @@ public final class CodecCache {
 
     /** Removes the codec of a format that is being unregistered. */
     public void evict(Format format) {
-        codecs.removeIf(codec -> codec.format() == format);
+        codecs.removeIf(
+                codec -> codec.format() == format || codec.format() == format.lenientVariant());
     }
 }

@@ -4,6 +4,7 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.WithPayload;
+import io.patchbay.wamp.OpaquePayload;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.Format;
@@ -46,6 +47,11 @@ final class ListCodec implements MessageCodec {
     private int maxDictBytes = MAX_DICT_BYTES;
     private Payload tail = Payload.EMPTY;
 
+    /** The options or details of the message being decoded. */
+    private Dict attributes = Dict.EMPTY;
+
+    private @Nullable ListCodec lenientCodec;
+
     /**
      * @param payloadReaders supplies this thread's reader for payloads in another format
      */
@@ -73,11 +79,26 @@ final class ListCodec implements MessageCodec {
             reader.beginList();
             return message(integer("the message type"));
         } catch (MalformedDocumentException e) {
-            throw new ProtocolViolationException(
-                    "malformed " + format.name() + ": " + e.getMessage());
+            return decodeLeniently(bytes, offset, length, e);
         } finally {
             data = EMPTY;
+            attributes = Dict.EMPTY;
         }
+    }
+
+    /** Decodes a malformed message with the format's {@linkplain Format#lenientVariant variant}. */
+    private Message decodeLeniently(
+            byte[] bytes, int offset, int length, MalformedDocumentException failure) {
+        Format variant = format.lenientVariant();
+        if (variant == null) {
+            throw new ProtocolViolationException(
+                    "malformed " + format.name() + ": " + failure.getMessage());
+        }
+        if (lenientCodec == null) {
+            lenientCodec = new ListCodec(variant, payloadReaders);
+        }
+        lenientCodec.maxDictBytes = maxDictBytes;
+        return lenientCodec.decode(bytes, offset, length);
     }
 
     @Override
@@ -92,12 +113,12 @@ final class ListCodec implements MessageCodec {
 
     private Message message(long type) {
         return switch ((int) Math.min(type, Integer.MAX_VALUE)) {
-            case Message.CALL -> new Message.Call(id(), dict(), uri(), payload());
-            case Message.YIELD -> new Message.Yield(id(), dict(), payload());
-            case Message.PUBLISH -> new Message.Publish(id(), dict(), uri(), payload());
-            case Message.HELLO -> expectEnd(new Message.Hello(uri(), dict()));
+            case Message.CALL -> new Message.Call(id(), attributes(), uri(), payload());
+            case Message.YIELD -> new Message.Yield(id(), attributes(), payload());
+            case Message.PUBLISH -> new Message.Publish(id(), attributes(), uri(), payload());
+            case Message.HELLO -> expectEnd(new Message.Hello(realm(), dict()));
             case Message.WELCOME -> expectEnd(new Message.Welcome(id(), dict()));
-            case Message.ABORT -> new Message.Abort(dict(), uri(), payload());
+            case Message.ABORT -> new Message.Abort(attributes(), uri(), payload());
             case Message.CHALLENGE -> expectEnd(new Message.Challenge(string(), dict()));
             case Message.AUTHENTICATE -> expectEnd(new Message.Authenticate(string(), dict()));
             case Message.GOODBYE -> expectEnd(new Message.Goodbye(dict(), uri()));
@@ -108,17 +129,17 @@ final class ListCodec implements MessageCodec {
             case Message.UNSUBSCRIBE -> expectEnd(new Message.Unsubscribe(id(), id()));
             case Message.UNSUBSCRIBED ->
                     new Message.Unsubscribed(idOrZero(), optionalTrailingDict());
-            case Message.EVENT -> new Message.Event(id(), id(), dict(), payload());
+            case Message.EVENT -> new Message.Event(id(), id(), attributes(), payload());
             case Message.EVENT_RECEIVED, Message.EVENT_RECEIVED_DRAFT ->
                     expectEnd(new Message.EventReceived(id()));
             case Message.CANCEL -> expectEnd(new Message.Cancel(id(), dict()));
-            case Message.RESULT -> new Message.Result(id(), dict(), payload());
+            case Message.RESULT -> new Message.Result(id(), attributes(), payload());
             case Message.REGISTER -> expectEnd(new Message.Register(id(), dict(), uri()));
             case Message.REGISTERED -> expectEnd(new Message.Registered(id(), id()));
             case Message.UNREGISTER -> expectEnd(new Message.Unregister(id(), id()));
             case Message.UNREGISTERED ->
                     new Message.Unregistered(idOrZero(), optionalTrailingDict());
-            case Message.INVOCATION -> new Message.Invocation(id(), id(), dict(), payload());
+            case Message.INVOCATION -> new Message.Invocation(id(), id(), attributes(), payload());
             case Message.INTERRUPT -> expectEnd(new Message.Interrupt(id(), dict()));
             default -> throw new ProtocolViolationException("unknown message type " + type);
         };
@@ -130,7 +151,7 @@ final class ListCodec implements MessageCodec {
             throw new ProtocolViolationException(
                     "invalid request type " + requestType + " in ERROR");
         }
-        return new Message.Error((int) requestType, id(), dict(), uri(), payload());
+        return new Message.Error((int) requestType, id(), attributes(), uri(), payload());
     }
 
     private <M extends Message> M expectEnd(M message) {
@@ -202,6 +223,12 @@ final class ListCodec implements MessageCodec {
         return reader.readString(uris);
     }
 
+    /** Reads the realm of HELLO. Crossbar's clients send null to let the router choose. */
+    private Uri realm() {
+        expectNext("a URI");
+        return skipNull(ValueKind.STRING, "a URI") ? Uri.of("") : reader.readString(uris);
+    }
+
     private String string() {
         expectNext("a string");
         expect(ValueKind.STRING, "a string");
@@ -211,6 +238,15 @@ final class ListCodec implements MessageCodec {
     private Dict dict() {
         expectNext("a dictionary");
         return dictValue();
+    }
+
+    /** Reads the options or details of a message that can have a payload. */
+    private Dict attributes() {
+        Dict dict = dict();
+        if (!dict.isEmpty()) {
+            attributes = dict;
+        }
+        return dict;
     }
 
     /** Reads an optional dictionary that must be the last element of the message. */
@@ -286,6 +322,9 @@ final class ListCodec implements MessageCodec {
             return Payload.EMPTY;
         }
         int start = reader.position();
+        if (OpaquePayload.isAnnounced(attributes) && reader.peek() == ValueKind.BINARY) {
+            return opaquePayload(start);
+        }
         boolean hasNullArgs = skipNull(ValueKind.LIST, "Arguments");
         if (!hasNullArgs) {
             reader.skip();
@@ -310,6 +349,21 @@ final class ListCodec implements MessageCodec {
             payload = replace(payload, kwargsStart - start, kwargsEnd - start, emptyMap);
         }
         return hasNullArgs ? replace(payload, 0, argsEnd - start, emptyList) : payload;
+    }
+
+    /** Reads the binary value that replaces the arguments, and wraps it in a list. */
+    private Payload opaquePayload(int start) {
+        byte[] content = reader.readBinary();
+        int length = reader.position() - start;
+        if (reader.hasNext()) {
+            throw new ProtocolViolationException(
+                    "the message has unexpected elements after its binary payload");
+        }
+        return replace(
+                endPayload(start, 1),
+                0,
+                length,
+                encodeElement(format.newWriter(), List.of(content)));
     }
 
     private Payload endPayload(int start, int count) {
@@ -361,7 +415,15 @@ final class ListCodec implements MessageCodec {
         writer.beginList(headSize(message) + payload.count());
         writer.writeLong(message.type());
         writeHead(message);
-        if (payload.format() == format || payload.count() == 0) {
+        byte[] opaque =
+                payload.count() == 1 && OpaquePayload.isAnnounced(attributesOf(message))
+                        ? OpaquePayload.content(payload)
+                        : null;
+        if (opaque != null) {
+            writer.writeBinary(opaque);
+            writer.endList();
+            tail = Payload.EMPTY;
+        } else if (payload.format() == format || payload.count() == 0) {
             writer.endWithTail(payload.count());
             tail = payload;
         } else {
@@ -369,6 +431,19 @@ final class ListCodec implements MessageCodec {
             writer.endList();
             tail = Payload.EMPTY;
         }
+    }
+
+    private static Dict attributesOf(Message message) {
+        return switch (message) {
+            case Message.Result m -> m.details();
+            case Message.Invocation m -> m.details();
+            case Message.Event m -> m.details();
+            case Message.Error m -> m.details();
+            case Message.Call m -> m.options();
+            case Message.Publish m -> m.options();
+            case Message.Yield m -> m.options();
+            default -> Dict.EMPTY;
+        };
     }
 
     private @Nullable ValueReader payloadReader(Payload payload) {
