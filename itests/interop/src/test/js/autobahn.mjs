@@ -44,7 +44,7 @@ function credentials({ login }) {
         password: () => secret,
         ticket: () => secret,
         wampcra: ({ challenge, salt, iterations, keylen }) =>
-            autobahn.auth_cra.sign(autobahn.auth_cra.derive_key(secret, salt, iterations, keylen), challenge),
+            autobahn.auth_cra.sign(salt ? autobahn.auth_cra.derive_key(secret, salt, iterations, keylen) : secret, challenge),
         cryptosign: (extra) => autobahn.auth_cryptosign.sign_challenge(keys, extra),
     };
     return {
@@ -127,6 +127,18 @@ class Session {
         return { args: result === null ? [] : [result], kwargs: {} };
     }
 
+    async publish_unserializable({ topic }) {
+        await this.session.publish(topic, [1n], {}, { acknowledge: true });
+    }
+
+    /** Does what an application does in its onopen handler after a reconnection. */
+    resume(session) {
+        this.session = session;
+        for (const { topic, options } of this.subscriptions.values()) {
+            this.subscribe({ topic, options });
+        }
+    }
+
     async cancel({ call, mode }) {
         this.calls.get(call).cancel({ mode });
     }
@@ -144,15 +156,22 @@ serve(
                 realm: request.realm,
                 ...credentials(request),
                 transports: [transport(request)],
+                initial_retry_delay: 0.05,
                 on_user_error: () => {},
                 on_internal_error: (e) => console.error('autobahn:', e),
             });
             let opened;
             connection.onopen = (session, details) => {
+                if (opened) {
+                    return opened.resume(session);
+                }
                 opened = new Session(request.session, connection, session, details);
                 resolve(opened);
             };
             connection.onclose = (reason, details) => {
+                if (request.reconnect && reason === 'lost') {
+                    return false;
+                }
                 if (opened) {
                     notify(request.session, 'left', { reason: details.reason });
                     opened.close();

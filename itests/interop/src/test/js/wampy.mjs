@@ -129,6 +129,10 @@ class Session {
             fail: ({ argsList, argsDict }) => {
                 throw { error: REFUSED, argsList, argsDict };
             },
+            progress: ({ argsList, result_handler }) => {
+                argsList.forEach((part) => result_handler({ ...payload([part]), options: { progress: true } }));
+                return payload(['the end']);
+            },
             details: ({ details }) => payload([], details),
             session: () => payload([this.wampy.getSessionId()]),
             hang: () => {
@@ -163,14 +167,15 @@ class Session {
     }
 }
 
-serve(async ({ session, url, serializer, realm, login }) => {
+serve(async ({ session, url, serializer, realm, login, reconnect }) => {
     let welcomed = false;
     const secret = new EncryptingSerializer(serializer !== 'json');
     const wampy = new Wampy(url, {
         realm,
         ...credentials(login),
         ws: WebSocket,
-        autoReconnect: false,
+        autoReconnect: Boolean(reconnect),
+        reconnectInterval: 50,
         uriValidation: 'loose',
         serializer: new SERIALIZERS[serializer](),
         payloadSerializers: { cbor: secret },

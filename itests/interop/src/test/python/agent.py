@@ -49,6 +49,8 @@ def to_test(value):
         return {"$bytes": base64.b64encode(value).decode()}
     if isinstance(value, CBORTag) and value.tag == TYPED_ARRAY_OF_BYTES:
         return to_test(value.value)
+    if isinstance(value, float) and value != value:
+        return "NaN"
     if isinstance(value, Decimal):
         return float(value)
     if isinstance(value, dict):
@@ -80,7 +82,7 @@ def normalize_details(details):
 
 def authenticator(method, authid, secret):
     """Returns the challenge handler, or None if the secret itself is the response."""
-    members = {"wampcra": "secret", "cryptosign": "privkey"}
+    members = {"wampcra": "secret", "cryptosign": "privkey", "scram": "password"}
     if method not in members:
         return None
     return auth.create_authenticator(method, authid=authid, **{members[method]: secret})
@@ -104,7 +106,7 @@ class Session(ApplicationSession):
     def onConnect(self):
         if not self.login:
             return super().onConnect()
-        method, authid = self.login["method"], self.login["authid"]
+        method, authid = self.login["method"], self.login["authid"] or None
         extra = self.authenticator.authextra if self.authenticator else None
         self.join(self.config.realm, [method], authid, authextra=extra)
 
@@ -112,6 +114,10 @@ class Session(ApplicationSession):
         if self.authenticator:
             return self.authenticator.on_challenge(self, challenge)
         return self.login["secret"]
+
+    def onWelcome(self, welcome):
+        if self.authenticator:
+            return self.authenticator.on_welcome(self, welcome.authextra)
 
     def onJoin(self, details):
         self.joined.callback(
@@ -203,6 +209,17 @@ class Session(ApplicationSession):
         if isinstance(result, CallResult):
             return {"args": result.results, "kwargs": result.kwresults}
         return {"args": [] if result is None else [result], "kwargs": {}}
+
+    async def do_publish_unserializable(self, topic, **_):
+        await self.publish(topic, object(), options=PublishOptions(acknowledge=True))
+
+    async def do_publish_nan(self, topic, **_):
+        await self.publish(topic, float("nan"), 1, options=PublishOptions(acknowledge=True))
+
+    async def do_encrypt(self, key, **_):
+        from autobahn.wamp.cryptobox import KeyRing
+
+        self.set_payload_codec(KeyRing(key))
 
     async def do_cancel(self, call, **_):
         self.calls[call].cancel()

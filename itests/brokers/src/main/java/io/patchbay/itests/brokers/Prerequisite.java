@@ -11,7 +11,7 @@ public enum Prerequisite {
     NODE("JavaScript client and OpenID Connect tests", "apt-get install nodejs npm"),
     AUTOBAHN_PYTHON(
             "AutobahnPython tests",
-            "apt-get install python3-autobahn python3-msgpack python3-cbor2"),
+            "apt-get install python3-autobahn python3-msgpack python3-cbor2 python3-argon2 python3-passlib"),
     CHROMIUM("Browser tests", "apt-get install chromium"),
     MOSQUITTO("Mosquitto tests", "apt-get install mosquitto mosquitto-clients"),
     NETWORK_NAMESPACES(

@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** An autobahn-java session with one method per operation of the agent protocol. */
 final class ClientSession {
@@ -108,6 +109,11 @@ final class ClientSession {
             case "subscribe" -> subscribe((String) request.get("topic"), options);
             case "unsubscribe" -> unsubscribe(request.get("topic"));
             case "publish" -> publish((String) request.get("topic"), args, kwargs, options);
+            case "publish_concurrently" ->
+                    publishConcurrently(
+                            (String) request.get("topic"),
+                            (int) request.get("threads"),
+                            (int) request.get("events"));
             case "register" ->
                     register(
                             (String) request.get("procedure"),
@@ -168,6 +174,20 @@ final class ClientSession {
         return acknowledge
                 ? published.thenApply(publication -> publication.publication)
                 : CompletableFuture.completedFuture(null);
+    }
+
+    /** Publishes from several threads without synchronization, which reorders the request IDs. */
+    private CompletableFuture<?> publishConcurrently(String topic, int threads, int events) {
+        Runnable task =
+                () -> {
+                    for (int i = 0; i < events; i++) {
+                        publish(topic, List.of(i), Map.of(), Map.of());
+                    }
+                };
+        return CompletableFuture.allOf(
+                Stream.generate(() -> CompletableFuture.runAsync(task, Thread.ofPlatform()::start))
+                        .limit(threads)
+                        .toArray(CompletableFuture[]::new));
     }
 
     private CompletableFuture<?> register(

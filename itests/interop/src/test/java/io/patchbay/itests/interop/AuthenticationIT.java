@@ -3,10 +3,12 @@ package io.patchbay.itests.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -18,6 +20,9 @@ class AuthenticationIT {
     /** A private key: the bytes from 0 to 31. */
     private static final String KEY =
             "000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f";
+
+    private static final ClientVariant PYTHON =
+            new ClientVariant(Library.AUTOBAHN_PYTHON, Transport.WEBSOCKET, "json");
 
     private final InteropFixture fixture;
 
@@ -104,6 +109,32 @@ class AuthenticationIT {
         // Earlier failures must not delay a login with valid credentials.
         authenticate(variant, "wampcra", "alice", "correct horse");
         authenticate(variant, "cryptosign", "dev1", KEY);
+    }
+
+    @Test
+    void authenticatesWithCryptosignWithoutAuthid() {
+        assertThat(authenticate(PYTHON, "cryptosign", "", KEY)).containsEntry("authid", "dev1");
+    }
+
+    @Test
+    void authenticatesWithAutobahnsScram() {
+        assertThat(authenticate(PYTHON, "scram", "alice", "correct horse"))
+                .containsEntry("authid", "alice")
+                .containsEntry("authmethod", "scram");
+        assertRejected(PYTHON, login("scram", "alice", "incorrect"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("variants")
+    void authenticatesWithStaticTicketAndUnsaltedWampCra(ClientVariant variant) {
+        for (String method : List.of("ticket", "wampcra")) {
+            try (Client client =
+                    fixture.join(variant, "com.acme.static", login(method, "joe", "secret2"))) {
+                assertThat(client.welcome())
+                        .containsEntry("authid", "joe")
+                        .containsEntry("authmethod", method);
+            }
+        }
     }
 
     private void assertRejected(ClientVariant variant, Map<String, String> login) {

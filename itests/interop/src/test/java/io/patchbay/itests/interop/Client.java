@@ -59,16 +59,27 @@ final class Client implements AutoCloseable {
             RunningRouter router,
             String realm,
             Map<String, String> login) {
-        var client = new Client(agent, variant);
-        agent.addListener(client.session, client::onNotification);
         var request = new HashMap<String, Object>();
         request.put("url", router.url(variant.transport()));
-        request.put("serializer", variant.serializer());
         request.put("realm", realm);
         request.put("ca", router.certificate().toString());
         if (!login.isEmpty()) {
             request.put("login", login);
         }
+        return connect(agent, variant, request);
+    }
+
+    /** Joins {@code realm1} through a proxy, with the library's automatic reconnection enabled. */
+    static Client joinReconnecting(Agent agent, ClientVariant variant, TcpProxy proxy) {
+        String url = "ws://127.0.0.1:" + proxy.port() + "/ws";
+        return connect(agent, variant, Map.of("url", url, "realm", "realm1", "reconnect", true));
+    }
+
+    private static Client connect(Agent agent, ClientVariant variant, Map<String, Object> fields) {
+        var client = new Client(agent, variant);
+        agent.addListener(client.session, client::onNotification);
+        var request = new HashMap<>(fields);
+        request.put("serializer", variant.serializer());
         client.welcome = asMap(await(agent.request("connect", client.session, request)));
         return client;
     }
@@ -141,6 +152,30 @@ final class Client implements AutoCloseable {
         request.put("topic", topic);
         request.put("options", allOptions);
         return execute("publish", request);
+    }
+
+    /**
+     * Tries to publish a value that the library fails to serialize after allocating a request ID.
+     */
+    void publishUnserializable(String topic) {
+        execute("publish_unserializable", Map.of("topic", topic));
+    }
+
+    /** Publishes the arguments NaN and 1. */
+    void publishNaN(String topic) {
+        execute("publish_nan", Map.of("topic", topic));
+    }
+
+    /** Publishes the given number of events from each of several threads. */
+    void publishConcurrently(String topic, int threads, int events) {
+        execute(
+                "publish_concurrently",
+                Map.of("topic", topic, "threads", threads, "events", events));
+    }
+
+    /** Encrypts all further payloads in Autobahn's format, with a Base64-encoded private key. */
+    void encrypt(String key) {
+        execute("encrypt", Map.of("key", key));
     }
 
     /** Waits for the next event of any subscription. */

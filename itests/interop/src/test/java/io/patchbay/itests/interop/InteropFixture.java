@@ -114,6 +114,10 @@ final class InteropFixture implements AutoCloseable {
         return Client.join(agent(variant.library()), variant, router, realm, login);
     }
 
+    Client joinReconnecting(ClientVariant variant, TcpProxy proxy) {
+        return Client.joinReconnecting(agent(variant.library()), variant, proxy);
+    }
+
     /**
      * Returns the library's agent, starting it if necessary.
      *

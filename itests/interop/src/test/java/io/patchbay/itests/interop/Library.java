@@ -18,6 +18,15 @@ enum Library {
             return node("wampy.mjs");
         }
     },
+    /**
+     * Supports too few operations for {@link ClientVariant#all}; see {@link ApplicationPatternsIT}.
+     */
+    THRUWAY("thruway.js") {
+        @Override
+        List<String> command() {
+            return node("thruway.mjs");
+        }
+    },
     AUTOBAHN_PYTHON("AutobahnPython") {
         @Override
         List<String> command() {
@@ -103,13 +112,9 @@ enum Library {
         return this != AUTOBAHN_JAVA;
     }
 
-    /**
-     * Returns whether a callee can send progressive results. AutobahnJS implements them but does
-     * not announce {@code call_canceling}, in which case the specification requires the router to
-     * ignore the feature.
-     */
+    /** Returns whether a callee can send progressive results. */
     boolean sendsProgress() {
-        return this == AUTOBAHN_PYTHON;
+        return this != AUTOBAHN_JAVA;
     }
 
     @Override

@@ -59,7 +59,7 @@ final class Runtimes {
      * on the PATH.
      */
     static String python() {
-        String imports = "import autobahn, msgpack, cbor2";
+        String imports = "import autobahn, msgpack, cbor2, argon2, passlib";
         for (String candidate : List.of("/usr/bin/python3", "python3")) {
             if (succeeds(60, candidate, "-c", imports)) {
                 return candidate;

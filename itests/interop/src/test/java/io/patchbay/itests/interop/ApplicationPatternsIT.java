@@ -1,0 +1,143 @@
+package io.patchbay.itests.interop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import java.io.IOException;
+import java.util.Base64;
+import java.util.List;
+
+/** Tests what applications do with their libraries beyond single requests. */
+@ExtendWith(InteropFixture.Extension.class)
+class ApplicationPatternsIT {
+    private static final Payload HELLO = Payload.of("hello");
+
+    private final InteropFixture fixture;
+    private final String uri = "com.example.pattern" + Agent.nextId();
+
+    ApplicationPatternsIT(InteropFixture fixture) {
+        this.fixture = fixture;
+    }
+
+    private static ClientVariant variant(Library library, String serializer) {
+        return new ClientVariant(library, Transport.WEBSOCKET, serializer);
+    }
+
+    private Client join(Library library) {
+        return fixture.join(variant(library, "json"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"AUTOBAHN_JS", "WAMPY", "THRUWAY"})
+    void receivesEventsAfterReconnecting(Library library) throws IOException {
+        try (var proxy = new TcpProxy(fixture.router().port("http-public"));
+                Client client = fixture.joinReconnecting(variant(library, "json"), proxy);
+                Client peer = join(Library.AUTOBAHN_JS)) {
+            client.subscribe(uri);
+            Payload subscription = peer.call("wamp.subscription.lookup", Payload.of(uri));
+            peer.subscribe(uri);
+            peer.subscribe("wamp.subscription.on_subscribe");
+
+            proxy.dropConnections();
+
+            awaitSubscriber(peer, subscription.args().getFirst());
+            client.call("wamp.session.count", Payload.EMPTY);
+            peer.publish(uri, HELLO);
+            assertThat(client.event().payload()).isEqualTo(HELLO);
+        }
+    }
+
+    private static void awaitSubscriber(Client observer, Object subscription) {
+        List<Object> args;
+        do {
+            args = observer.event().payload().args();
+        } while (!args.get(1).equals(subscription));
+    }
+
+    @Test
+    void sharesSessionBetweenThreads() {
+        int threads = 4;
+        int events = 200;
+        try (Client publisher = join(Library.AUTOBAHN_JAVA);
+                Client subscriber = join(Library.AUTOBAHN_JS)) {
+            subscriber.subscribe(uri);
+
+            publisher.publishConcurrently(uri, threads, events);
+            publisher.publish(uri, HELLO);
+
+            for (int i = 0; i < threads * events; i++) {
+                assertThat(subscriber.event().payload()).isNotEqualTo(HELLO);
+            }
+            assertThat(subscriber.event().payload()).isEqualTo(HELLO);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"AUTOBAHN_JS", "AUTOBAHN_PYTHON"})
+    void continuesAfterLocalSerializationError(Library library) {
+        try (Client client = join(library)) {
+            client.registerEcho(uri);
+
+            assertThatThrownBy(() -> client.publishUnserializable(uri))
+                    .isInstanceOfSatisfying(
+                            ClientException.class, local -> assertThat(local.uri()).isEmpty());
+
+            assertThat(client.call(uri, HELLO)).isEqualTo(HELLO);
+        }
+    }
+
+    @Test
+    void thruwayCallsRegistersPublishesAndSubscribes() {
+        try (Client first = join(Library.THRUWAY);
+                Client second = join(Library.THRUWAY)) {
+            first.registerEcho(uri);
+            first.subscribe(uri);
+
+            assertThat(second.call(uri, HELLO)).isEqualTo(HELLO);
+            second.publishUnacknowledged(uri, HELLO);
+            assertThat(first.event().payload()).isEqualTo(HELLO);
+            assertThatThrownBy(() -> second.call(uri + ".missing", HELLO))
+                    .isInstanceOfSatisfying(
+                            ClientException.class,
+                            error ->
+                                    assertThat(error.uri())
+                                            .isEqualTo("wamp.error.no_such_procedure"));
+        }
+    }
+
+    @Test
+    void deliversNaNFromPythonAsValidJson() {
+        try (Client publisher = join(Library.AUTOBAHN_PYTHON);
+                Client json = join(Library.AUTOBAHN_JS);
+                Client msgpack = fixture.join(variant(Library.AUTOBAHN_PYTHON, "msgpack"))) {
+            json.subscribe(uri);
+            msgpack.subscribe(uri);
+
+            publisher.publishNaN(uri);
+
+            assertThat(json.event().payload()).isEqualTo(Payload.of(null, 1));
+            assertThat(msgpack.event().payload()).isEqualTo(Payload.of("NaN", 1));
+        }
+    }
+
+    @Test
+    void forwardsPayloadsEncryptedByAutobahn() {
+        String key = Base64.getEncoder().encodeToString(new byte[32]);
+        try (Client json = join(Library.AUTOBAHN_PYTHON);
+                Client cbor = fixture.join(variant(Library.AUTOBAHN_PYTHON, "cbor"))) {
+            json.registerEcho(uri);
+            json.subscribe(uri);
+            json.encrypt(key);
+            cbor.encrypt(key);
+
+            assertThat(cbor.call(uri, HELLO)).isEqualTo(HELLO);
+            cbor.publish(uri, HELLO);
+            assertThat(json.event().payload()).isEqualTo(HELLO);
+        }
+    }
+}
