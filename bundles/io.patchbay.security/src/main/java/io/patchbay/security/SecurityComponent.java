@@ -12,6 +12,7 @@ import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.realm.LoginAttempt;
 import io.patchbay.api.realm.RealmDirectory;
 import io.patchbay.api.store.Change;
+import io.patchbay.api.store.MergeRule;
 import io.patchbay.api.store.Store;
 import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.api.transport.ConnectionInfo;
@@ -40,6 +41,7 @@ import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.realm.StoredRealmSecurity;
 import io.patchbay.security.realm.TokenSessionCloser;
 import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.SecurityMergeRule;
 import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.security.ticket.TicketIssuer;
 import io.patchbay.support.crypto.RandomSecrets;
@@ -81,6 +83,13 @@ import java.util.concurrent.TimeUnit;
 @Component(
         name = SecurityComponent.PID,
         immediate = true,
+        // Without the rule, conflicts are resolved by timestamp, and a write would make that
+        // permanent.
+        reference =
+                @Reference(
+                        name = "mergeRule",
+                        service = MergeRule.class,
+                        target = "(component.name=" + SecurityMergeRule.NAME + ")"),
         service = {
             RealmDirectory.class,
             ManagementProcedures.class,
@@ -94,6 +103,7 @@ public final class SecurityComponent
     private static final Logger LOG = LoggerFactory.getLogger(SecurityComponent.class);
     static final String PID = "io.patchbay.security";
     private static final int POLL_INTERVAL_S = 1;
+    private static final int CLEANUP_INTERVAL_S = 10;
 
     /**
      * Delays key generation until after startup, as most realms never use a key. Keys needed
@@ -283,11 +293,16 @@ public final class SecurityComponent
                         baseDir.resolve("data/admin-password"),
                         System::getenv);
         tokenSweeper.scheduleWithFixedDelay(
-                tokenSessionCloser::sweep,
+                this::closeRevokedSessions,
                 0,
                 TokenSessionCloser.INTERVAL.toMillis(),
                 TimeUnit.MILLISECONDS);
         worker.scheduleWithFixedDelay(this::poll, 0, POLL_INTERVAL_S, TimeUnit.SECONDS);
+        worker.scheduleWithFixedDelay(
+                repository::removeOrphans,
+                CLEANUP_INTERVAL_S,
+                CLEANUP_INTERVAL_S,
+                TimeUnit.SECONDS);
         worker.scheduleWithFixedDelay(
                 signingKeys::generateMissing,
                 KEY_GENERATION_INTERVAL_S,
@@ -330,6 +345,11 @@ public final class SecurityComponent
             next.setCredentialsListener(sessionCloser::credentialsChanged);
             watcher = next;
         }
+    }
+
+    private void closeRevokedSessions() {
+        tokenSessionCloser.sweep();
+        sessionCloser.sweep();
     }
 
     private void onCommit(List<Change> changes) {

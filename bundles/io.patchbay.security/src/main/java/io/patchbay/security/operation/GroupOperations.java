@@ -9,7 +9,6 @@ import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
-import io.patchbay.security.record.RoleNameFormat;
 import io.patchbay.wamp.Uri;
 
 import java.util.ArrayList;
@@ -41,22 +40,32 @@ public record GroupOperations(OperationExecutor executor) {
     /** Updates the given fields and leaves the others unchanged. */
     public CompletionStage<Map<String, Object>> update(
             Uri realm, String name, Map<String, Object> data) {
-        return update(realm, name, current -> data);
+        return update(realm, name, current -> data, List.of());
     }
 
     public CompletionStage<Map<String, Object>> addGroups(
             Uri realm, String name, Collection<String> groups) {
-        return update(realm, name, current -> Map.of("groups", union(current.groups(), groups)));
+        return update(
+                realm,
+                name,
+                current -> Map.of("groups", union(current.groups(), groups)),
+                List.of());
     }
 
     public CompletionStage<Map<String, Object>> removeGroups(
             Uri realm, String name, Collection<String> groups) {
         return update(
-                realm, name, current -> Map.of("groups", difference(current.groups(), groups)));
+                realm,
+                name,
+                current -> Map.of("groups", difference(current.groups(), groups)),
+                groups);
     }
 
     private CompletionStage<Map<String, Object>> update(
-            Uri realm, String name, Function<GroupRecord, Map<String, Object>> changes) {
+            Uri realm,
+            String name,
+            Function<GroupRecord, Map<String, Object>> changes,
+            Collection<String> removedGroups) {
         return executor.submit(
                 (transaction, events) -> {
                     GroupRecord current = find(transaction, realm, name);
@@ -65,6 +74,8 @@ public record GroupOperations(OperationExecutor executor) {
                                     current.toJson(), changes.apply(current), IMMUTABLE_FIELDS);
                     GroupRecord group = read(transaction, realm, merged);
                     put(transaction, realm, group);
+                    transaction.reassert(
+                            RecordId.group(realm, group.name()), "groups", removedGroups);
                     events.add(event(realm, "updated", group.name()));
                     return group.toJson();
                 });
@@ -82,24 +93,12 @@ public record GroupOperations(OperationExecutor executor) {
         return remaining;
     }
 
-    /** Deletes a group, its grants, and the memberships of other groups in it. */
+    /** Deletes a group, its grants, and the memberships of users and other groups in it. */
     public CompletionStage<Void> remove(Uri realm, String name) {
         return executor.execute(
                 (transaction, events) -> {
                     GroupRecord group = find(transaction, realm, name);
                     transaction.remove(RecordId.group(realm, group.name()));
-                    for (GroupRecord other : transaction.groups(realm).values()) {
-                        var parents = new ArrayList<>(other.groups());
-                        if (parents.remove(group.name())) {
-                            put(
-                                    transaction,
-                                    realm,
-                                    new GroupRecord(other.name(), parents, other.meta()));
-                        }
-                    }
-                    String role = RoleNameFormat.group(group.name());
-                    transaction.removeIf(
-                            transaction.grants(realm), grant -> grant.role().equals(role));
                     events.add(event(realm, "deleted", group.name()));
                 });
     }

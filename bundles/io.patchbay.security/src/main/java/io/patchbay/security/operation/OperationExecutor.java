@@ -53,7 +53,8 @@ public final class OperationExecutor implements AutoCloseable {
     @FunctionalInterface
     public interface Operation<T> {
         /**
-         * Writes the changes to the transaction and appends the resulting events to the list.
+         * Writes the changes to the transaction and appends the resulting events to the list. Runs
+         * again if another writer changes the records that it has read.
          *
          * @throws OperationRejectedException if the operation is rejected
          */
@@ -68,11 +69,9 @@ public final class OperationExecutor implements AutoCloseable {
          * commit.
          */
         Runnable execute(RecordTransaction batch, List<SecurityEvent> events) {
-            var transaction = new RecordTransaction(batch);
             var taskEvents = new ArrayList<SecurityEvent>();
             try {
-                T result = operation.run(transaction, taskEvents);
-                transaction.changes().forEach(batch::apply);
+                T result = batch.runNested(transaction -> operation.run(transaction, taskEvents));
                 events.addAll(taskEvents);
                 return () -> future.complete(result);
             } catch (ConfigException e) {
@@ -170,16 +169,28 @@ public final class OperationExecutor implements AutoCloseable {
     }
 
     private void execute(List<Task<?>> tasks) {
-        var transaction = new RecordTransaction(records);
+        for (int attempt = 0; attempt < SecurityRepository.MAX_ATTEMPTS; attempt++) {
+            if (tryExecute(tasks)) {
+                return;
+            }
+        }
+        StoreException failure = SecurityRepository.contentionException();
+        LOG.warn("Failed to commit security changes: {}; failing the batch", failure.getMessage());
+        tasks.forEach(task -> task.future.completeExceptionally(failure));
+    }
+
+    /**
+     * Completes the tasks, or returns {@code false} if they read records that have changed since.
+     */
+    private boolean tryExecute(List<Task<?>> tasks) {
+        RecordTransaction transaction = records.begin(tasks.getFirst().origin);
         var events = new ArrayList<SecurityEvent>();
         var completions = new ArrayList<Runnable>();
         tasks.forEach(task -> completions.add(task.execute(transaction, events)));
         listeners.forEach(listener -> listener.onPendingEvents(events));
         try {
-            if (!transaction.changes().isEmpty()) {
-                records.commit(transaction.changes(), tasks.getFirst().origin)
-                        .toCompletableFuture()
-                        .join();
+            if (!records.tryCommit(transaction).toCompletableFuture().join()) {
+                return false;
             }
         } catch (RuntimeException e) {
             if (e.getCause() instanceof StoreException failure) {
@@ -190,12 +201,13 @@ public final class OperationExecutor implements AutoCloseable {
                 LOG.error("Failed to commit security changes; failing the batch", e);
             }
             tasks.forEach(task -> task.future.completeExceptionally(e));
-            return;
+            return true;
         } finally {
             listeners.forEach(listener -> listener.onPendingEvents(List.of()));
         }
         events.forEach(this::notifyListeners);
         completions.forEach(Runnable::run);
+        return true;
     }
 
     private void notifyListeners(SecurityEvent event) {

@@ -18,6 +18,8 @@ import io.patchbay.security.record.UserDefinition;
 import io.patchbay.security.record.UserRecordBuilder;
 import io.patchbay.wamp.Uri;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,6 +33,8 @@ import java.util.concurrent.CompletionStage;
 public record RealmOperations(OperationExecutor executor, AsyncPasswordHasher hasher) {
     private static final Set<String> IMMUTABLE_FIELDS = Set.of("uri");
     private static final Set<String> DERIVED_FIELDS = Set.of("public_keys", "security_status");
+    private static final List<String> ACCESS_FIELDS =
+            List.of("allow_connections", "security_enabled", "authmethods");
     private static final Set<String> SECRET_FIELDS = Set.of("client_secret", "password", "secret");
 
     /** Creates a realm with its users, groups, sources and grants. */
@@ -85,7 +89,6 @@ public record RealmOperations(OperationExecutor executor, AsyncPasswordHasher ha
         RealmRecord realm = SigningKeyProvider.ensureKey(definition.realm());
         Uri uri = realm.uri();
         transaction.put(RecordId.realm(uri), realm.toJson());
-        definition.policyRecords().forEach(transaction::put);
         for (UserDefinition user : definition.users()) {
             UserOperations.checkNewSsoLink(transaction, uri, user);
             Uri sso = user.user().ssoRealmUri();
@@ -96,7 +99,7 @@ public record RealmOperations(OperationExecutor executor, AsyncPasswordHasher ha
                     .build(realm, user, ssoRealm)
                     .forEach(transaction::put);
         }
-
+        definition.policyRecords().forEach(transaction::put);
         return realm;
     }
 
@@ -113,9 +116,19 @@ public record RealmOperations(OperationExecutor executor, AsyncPasswordHasher ha
                     RealmRecord realm = SigningKeyProvider.ensureKey(parsed);
                     rejectContentFields(merged);
                     transaction.put(RecordId.realm(uri), realm.toJson());
+                    for (String field : ACCESS_FIELDS) {
+                        if (isRestriction(field, data.get(field))) {
+                            transaction.reassert(RecordId.realm(uri), field);
+                        }
+                    }
                     events.add(event("updated", uri));
                     return RequestData.checkDerived(data, DERIVED_FIELDS, view(transaction, realm));
                 });
+    }
+
+    private static boolean isRestriction(String field, @Nullable Object value) {
+        return value instanceof List<?>
+                || Boolean.valueOf(field.equals("security_enabled")).equals(value);
     }
 
     /**
@@ -186,9 +199,7 @@ public record RealmOperations(OperationExecutor executor, AsyncPasswordHasher ha
                         throw new OperationRejectedException(
                                 ACTIVE_USERS, "the realm '" + uri + "' has users");
                     }
-                    for (String map : RecordId.REALM_CONTENT_MAPS) {
-                        transaction.ids(map, RecordId.prefix(uri)).forEach(transaction::remove);
-                    }
+
                     transaction.remove(RecordId.realm(uri));
                     events.add(event("deleted", uri));
                 });

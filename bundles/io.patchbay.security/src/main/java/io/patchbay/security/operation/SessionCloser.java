@@ -14,9 +14,13 @@ import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -27,6 +31,7 @@ import java.util.function.Predicate;
  * The session that requested the change is exempt.
  */
 public final class SessionCloser implements SecurityEvent.Listener {
+    private static final Logger LOG = LoggerFactory.getLogger(SessionCloser.class);
     private static final String CREDENTIALS_CHANGED = "bondy.user.credentials_changed";
     private static final Set<String> USER_CHANGE_TOPICS =
             Set.of("bondy.user.updated", "bondy.user.deleted", CREDENTIALS_CHANGED);
@@ -34,6 +39,10 @@ public final class SessionCloser implements SecurityEvent.Listener {
     private final StoredRealmDirectory directory;
     private final RecordView records;
     private volatile @Nullable SessionTerminator terminator;
+
+    /** The users that changed since the last {@link #sweep}, by realm. Guarded by this. */
+    private Map<Uri, Set<String>> changedUsers = new HashMap<>();
+
     private volatile List<SecurityEvent> pendingEvents = List.of();
 
     public SessionCloser(StoredRealmDirectory directory, RecordView records) {
@@ -64,6 +73,60 @@ public final class SessionCloser implements SecurityEvent.Listener {
         }
     }
 
+    /**
+     * Kills the sessions of changed users that did not authenticate with the current account and
+     * credentials. A merge can replace either without any node having requested it. Must be called
+     * periodically, and not on an event loop. Never throws.
+     */
+    public void sweep() {
+        SessionTerminator current = terminator;
+        Map<Uri, Set<String>> changed = takeChangedUsers();
+        if (current == null) {
+            return; // closeStaleSessions runs when the terminator is back
+        }
+        try {
+            changed.forEach(
+                    (realm, usernames) ->
+                            directory
+                                    .find(realm)
+                                    .ifPresent(
+                                            security ->
+                                                    current.terminate(
+                                                            realm,
+                                                            session ->
+                                                                    usernames.contains(
+                                                                                    session.identity()
+                                                                                            .authid())
+                                                                            && isSuperseded(
+                                                                                    security,
+                                                                                    session),
+                                                            WampError.KILLED,
+                                                            "the user account has changed")));
+        } catch (RuntimeException e) {
+            LOG.error(
+                    "Failed to close the sessions of changed users; they keep their current permissions",
+                    e);
+        }
+    }
+
+    private synchronized Map<Uri, Set<String>> takeChangedUsers() {
+        Map<Uri, Set<String>> taken = changedUsers;
+        changedUsers = new HashMap<>();
+        return taken;
+    }
+
+    private synchronized void addChangedUser(Uri realm, String username) {
+        changedUsers.computeIfAbsent(realm, uri -> new HashSet<>()).add(username);
+    }
+
+    /** Disabled and deleted users are handled immediately, with an exemption for the caller. */
+    private static boolean isSuperseded(StoredRealmSecurity security, Session session) {
+        Identity identity = session.identity();
+        return identity.authprovider().equals(Identity.REALM_USER)
+                && security.exactAccount(identity.authid()).filter(Account::isEnabled).isPresent()
+                && isStale(security, session);
+    }
+
     private static boolean isStale(StoredRealmSecurity security, Session session) {
         Identity identity = session.identity();
         if (!identity.authprovider().equals(Identity.REALM_USER)) {
@@ -90,6 +153,7 @@ public final class SessionCloser implements SecurityEvent.Listener {
      * backup.
      */
     private void onUserStored(StoredRealmSecurity security, Uri realm, String username) {
+        addChangedUser(security.uri(), username);
         boolean hasPendingEvent =
                 pendingEvents.stream().anyMatch(event -> affectsUser(event, realm, username));
         boolean isRealmUser =

@@ -16,7 +16,6 @@ import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
-import io.patchbay.security.record.RoleNameFormat;
 import io.patchbay.security.record.UserDefinition;
 import io.patchbay.security.record.UserRecord;
 import io.patchbay.security.record.UserRecordBuilder;
@@ -135,8 +134,11 @@ public record UserOperations(
             Uri realm, String username, Map<String, Object> data, Map<String, Object> hash) {
         Map<String, Object> fields = RequestData.withoutFields(data, DERIVED_FIELDS);
         return (transaction, events) -> {
-            applyUpdate(transaction, realm, username, fields, hash);
             String name = find(transaction, realm, username).username();
+            applyUpdate(transaction, realm, name, fields, hash);
+            if (Boolean.FALSE.equals(data.get("enabled"))) {
+                transaction.reassert(RecordId.user(realm, name), "enabled");
+            }
             events.add(event(realm, "updated", name));
             if (changesCredentials(data)) {
                 executor.markCredentialsChanged(transaction, realm, name);
@@ -219,6 +221,7 @@ public record UserOperations(
                                     credentialOwner(transaction, realm, username)
                                             .credentialsDigest();
                             requireOldPassword(current.equals(verified.credentialsDigest()));
+                            transaction.markSelfService();
                             updateOperation(realm, username, data, hash).run(transaction, events);
                         };
         return hasher.verify(verified.passwordHash(), oldPassword)
@@ -265,6 +268,10 @@ public record UserOperations(
                                     ? GroupOperations.union(list, names)
                                     : GroupOperations.difference(list, names);
                     applyUpdate(transaction, realm, username, Map.of(field, changed), Map.of());
+                    if (!adds) {
+                        transaction.reassert(
+                                RecordId.user(realm, previous.username()), field, names);
+                    }
                     events.add(event(realm, "updated", previous.username()));
                     return view(transaction, realm, previous.username());
                 });
@@ -286,20 +293,12 @@ public record UserOperations(
                 WriteOrigin.GENERATED);
     }
 
-    /** Deletes a user with its aliases and its own sources and grants. */
+    /** Deletes a user with its aliases, sources, grants, tickets and tokens. */
     public CompletionStage<Void> remove(Uri realm, String username) {
         return executor.execute(
                 (transaction, events) -> {
-                    UserRecord user = find(transaction, realm, username);
-                    String name = user.username();
-                    String role = RoleNameFormat.user(name);
+                    String name = find(transaction, realm, username).username();
                     transaction.remove(RecordId.user(realm, name));
-                    user.aliases()
-                            .forEach(alias -> transaction.remove(RecordId.alias(realm, alias)));
-                    transaction.removeIf(
-                            transaction.grants(realm), grant -> grant.role().equals(role));
-                    transaction.removeIf(
-                            transaction.sources(realm), source -> source.username().equals(name));
                     events.add(event(realm, "deleted", name));
                 });
     }
@@ -409,7 +408,11 @@ public record UserOperations(
         Uri sso = user.user().ssoRealmUri();
         String name = user.username();
         RealmRecord userRealm = requireRealm(transaction, realm);
-        RealmRecord ssoRealm = sso == null ? null : requireRealm(transaction, sso);
+        // A user whose SSO realm is missing can still be updated, except for its credentials.
+        RealmRecord ssoRealm =
+                sso == null || (!setsCredentials && transaction.realm(sso).isEmpty())
+                        ? null
+                        : requireRealm(transaction, sso);
         BlockingPasswordHasher precomputed = (username, password, target, previous) -> passwordHash;
         String newId = UUID.randomUUID().toString();
         Map<RecordId, byte[]> records =

@@ -42,6 +42,10 @@ public final class EffectiveRealmPolicy {
     private final InheritableSettings settings;
     private final RealmRules rules;
     private final GroupMembershipGraph groups;
+
+    /** Includes the memberships in cycles, which pass on denials but no permissions. */
+    private final GroupMembershipGraph groupsForDenials;
+
     private final Map<String, List<CompiledGrant>> grants = new HashMap<>();
     private final List<SourceRecord> sources = new ArrayList<>();
     private final Map<String, Uri> roleAuthorizers = new TreeMap<>();
@@ -71,6 +75,11 @@ public final class EffectiveRealmPolicy {
         }
         allGroups.putAll(state.groups());
         roleAuthorizers.putAll(state.realm().dynamicAuth().roleAuthorizers());
+        this.groupsForDenials = new GroupMembershipGraph(Map.copyOf(allGroups));
+        if (prototype != null) {
+            allGroups.putAll(GroupMembershipGraph.withoutCycles(prototype.groups()));
+        }
+        allGroups.putAll(GroupMembershipGraph.withoutCycles(state.groups()));
         this.groups = new GroupMembershipGraph(allGroups);
         state.grants().forEach(this::addGrant);
     }
@@ -280,7 +289,8 @@ public final class EffectiveRealmPolicy {
         Set<String> activeGroups = groups.expand(roles.activeGroups());
         activeGroups.forEach(name -> collect(RoleNameFormat.group(name), applicable));
         var memberGrants = new ArrayList<CompiledGrant>();
-        groups.expand(roles.memberGroups())
+        groupsForDenials
+                .expand(roles.memberGroups())
                 .forEach(name -> collect(RoleNameFormat.group(name), memberGrants));
         memberGrants.stream().filter(CompiledGrant::denies).forEach(applicable::add);
         return new CompiledPermissions(

@@ -144,6 +144,12 @@ public final class RealmReader {
     }
 
     private void checkReferences(ConfigReader item, RealmRecord realm) {
+        // References that became invalid in a merge must not prevent other updates of the realm.
+        if (lookup.realm(realm.uri())
+                .filter(stored -> references(stored).equals(references(realm)))
+                .isPresent()) {
+            return;
+        }
         checkPrototype(item.get("prototype_uri"), realm);
         Uri sso = realm.inheritable().ssoRealmUri();
         if (sso != null && !realm(sso).map(RealmRecord::isSso).orElse(false)) {
@@ -151,6 +157,14 @@ public final class RealmReader {
         }
         lookup.realm(realm.uri())
                 .ifPresent(previous -> checkImmutableFields(item, previous, realm));
+    }
+
+    private static List<Object> references(RealmRecord realm) {
+        return List.of(
+                realm.isPrototype(),
+                realm.isSso(),
+                Optional.ofNullable(realm.prototypeUri()),
+                Optional.ofNullable(realm.inheritable().ssoRealmUri()));
     }
 
     private void checkPrototype(ConfigReader reader, RealmRecord realm) {
@@ -207,10 +221,13 @@ public final class RealmReader {
         return allGroups;
     }
 
-    private static void checkParents(ConfigReader item, Map<String, GroupRecord> allGroups) {
+    /** Checks the new parents only, because a merge can leave a group in a cycle. */
+    private void checkParents(Uri realm, ConfigReader item, Map<String, GroupRecord> allGroups) {
         checkGroups(item.get("groups"), allGroups);
         String name = PrincipalNames.readGroup(item.get("name"));
-        List<String> parents = Objects.requireNonNull(allGroups.get(name)).groups();
+        var parents = new ArrayList<>(Objects.requireNonNull(allGroups.get(name)).groups());
+        lookup.find(RecordId.group(realm, name), GroupRecord::read)
+                .ifPresent(stored -> parents.removeAll(stored.groups()));
         if (new GroupMembershipGraph(allGroups).expand(parents).contains(name)) {
             throw item.invalid("groups", "groups that do not form a cycle with \"" + name + "\"");
         }
@@ -223,7 +240,7 @@ public final class RealmReader {
 
         realms.put(realm.uri(), realm);
         groups.put(realm.uri(), Map.of(group.name(), group));
-        checkParents(item, allGroups(realm.uri()));
+        checkParents(realm.uri(), item, allGroups(realm.uri()));
         return group;
     }
 
@@ -273,7 +290,11 @@ public final class RealmReader {
             if (byName.putIfAbsent(name, user) != null) {
                 throw item.invalid("username", "a unique username");
             }
-            checkSso(item.get("sso_realm_uri"), user.user().ssoRealmUri());
+            // An existing link stays valid if the realm's SSO realm changes.
+            Uri link = lookup.findUser(realm, name).map(UserRecord::ssoRealmUri).orElse(null);
+            if (!Objects.equals(link, user.user().ssoRealmUri())) {
+                checkSso(item.get("sso_realm_uri"), user.user().ssoRealmUri());
+            }
             return user;
         }
 
@@ -334,7 +355,7 @@ public final class RealmReader {
     private RealmDefinition readDefinition(Uri uri, ConfigReader realm) {
         Map<String, GroupRecord> allGroups = allGroups(uri);
         for (ConfigReader item : realm.get("groups").optionalItems("an array of groups")) {
-            checkParents(item, allGroups);
+            checkParents(uri, item, allGroups);
         }
 
         var parsedUsers = new UserList(uri);

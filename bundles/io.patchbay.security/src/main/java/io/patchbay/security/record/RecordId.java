@@ -4,7 +4,9 @@ import io.patchbay.api.session.Authentication.TokenRecord;
 import io.patchbay.api.store.Change;
 import io.patchbay.wamp.Uri;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The map name and key of a record in the store. A key consists of the realm URI and the components
@@ -142,7 +144,52 @@ public record RecordId(String map, String key) {
     /** Returns whether this grant ID has the effect {@code deny}. */
     boolean isDenyGrant() {
         String[] names = key.split(String.valueOf(SEPARATOR), 4);
-        return names.length == 4 && names[2].equals(DENY);
+        return map.equals(GRANTS) && names.length == 4 && names[2].equals(DENY);
+    }
+
+    /** Returns whether this identifies a realm or one of its records. */
+    boolean isRealmScoped() {
+        return map.equals(REALMS) || REALM_CONTENT_MAPS.contains(map);
+    }
+
+    /** Returns whether the record is valid without its owner, like a federated user's ticket. */
+    boolean hasOptionalOwner() {
+        return map.equals(TICKETS) || map.equals(TOKENS) || map.equals(CREDENTIAL_CHANGES);
+    }
+
+    /** Returns the user or group to which the record with this ID and value belongs, if any. */
+    Optional<RecordId> owner(byte[] value) {
+        if (map.equals(ALIASES)) {
+            return Optional.of(user(realm(), new String(value, StandardCharsets.UTF_8)));
+        }
+        String name = tokenHolder();
+        if (map.equals(GRANTS) && RoleNameFormat.isQualified(name)) {
+            String ownerMap = name.startsWith(RoleNameFormat.USER_PREFIX) ? USERS : GROUPS;
+            return Optional.of(inRealm(ownerMap, realm(), name.substring(name.indexOf('/') + 1)));
+        }
+        boolean isBuiltIn =
+                name.equals(PrincipalNames.ALL) || name.equals(PrincipalNames.ANONYMOUS);
+        return hasOptionalOwner() || (map.equals(SOURCES) && !isBuiltIn)
+                ? Optional.of(user(realm(), name))
+                : Optional.empty();
+    }
+
+    /** Returns the maps and key prefixes of this record's children, except a user's aliases. */
+    List<RecordId> childPrefixes() {
+        return switch (map) {
+            case REALMS ->
+                    REALM_CONTENT_MAPS.stream()
+                            .map(each -> new RecordId(each, prefix(realm())))
+                            .toList();
+            case GROUPS -> List.of(inRealm(GRANTS, realm(), RoleNameFormat.group(name()), ""));
+            case USERS ->
+                    List.of(
+                            inRealm(GRANTS, realm(), RoleNameFormat.user(name()), ""),
+                            inRealm(SOURCES, realm(), name(), ""),
+                            inRealm(TICKETS, realm(), name(), ""),
+                            inRealm(TOKENS, realm(), name(), ""));
+            default -> List.of();
+        };
     }
 
     /** Returns a readable form for log messages. */

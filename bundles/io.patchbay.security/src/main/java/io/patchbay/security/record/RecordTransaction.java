@@ -1,77 +1,228 @@
 package io.patchbay.security.record;
 
 import io.patchbay.api.store.Change;
+import io.patchbay.api.store.WriteOrigin;
 
+import org.jspecify.annotations.Nullable;
+
+import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
-/** A view of the records with uncommitted changes overlaid. Not thread-safe. */
+/**
+ * A view of the records with uncommitted changes overlaid. It remembers the stored values that it
+ * has read, so that its commit fails if another writer has changed them. Not thread-safe.
+ */
 public final class RecordTransaction implements RecordView {
-    private final RecordView base;
-    private final Map<RecordId, Optional<byte[]>> overlay = new HashMap<>();
-    private final List<Change> changes = new ArrayList<>();
 
-    public RecordTransaction(RecordView base) {
-        this.base = base;
+    private final Overlay stored;
+    private final RecordWriter writer;
+    private final List<RecordId> orphans = new ArrayList<>();
+    private boolean isSelfService;
+
+    RecordTransaction(
+            StoredRecords base, WriteOrigin origin, InstantSource clock, RandomGenerator random) {
+        this.stored = new Overlay(base);
+        this.writer = new RecordWriter(stored, origin, clock, random);
     }
 
+    /** Runs an operation whose changes are discarded if it throws an exception. */
+    public <T> T runNested(Function<RecordTransaction, T> operation) {
+        var nested =
+                new RecordTransaction(stored, writer.origin(), writer.clock(), writer.random());
+        T result = operation.apply(nested);
+        stored.writes.putAll(nested.stored.writes);
+        orphans.addAll(nested.orphans);
+        return result;
+    }
+
+    /** Makes a password change in this transaction lose to a concurrent reset on another node. */
+    public void markSelfService() {
+        isSelfService = true;
+    }
+
+    /** Writes a record. The users that own records must be written before those records. */
     public void put(RecordId id, byte[] value) {
-        apply(id.put(value));
+        // Writing an unchanged alias would compete with its concurrent transfer to another user.
+        if (!id.map().equals(RecordId.ALIASES) || !hasValue(id, value)) {
+            stored.write(id, writer.put(id, value, Set.of(), isSelfService));
+        }
     }
 
     public void put(RecordId id, Map<String, Object> json) {
         put(id, RecordJsonCodec.write(json));
     }
 
-    public void remove(RecordId id) {
-        apply(id.remove());
+    /**
+     * Records a field of a realm or user as changed even if it already had its value. A repeated
+     * revocation then wins over a concurrent change on another node.
+     */
+    public void reassert(RecordId id, String field) {
+        reassertFacts(id, Set.of(field));
     }
 
-    /** Removes those of the given records that satisfy the condition. */
-    public <R> void removeIf(Map<RecordId, R> records, Predicate<R> condition) {
-        for (var entry : records.entrySet()) {
-            if (condition.test(entry.getValue())) {
-                remove(entry.getKey());
-            }
+    /** Like {@link #reassert(RecordId, String)}, for the presence or absence of list elements. */
+    public void reassert(RecordId id, String field, Collection<String> names) {
+        reassertFacts(
+                id,
+                names.stream()
+                        .map(name -> Fact.name(field, PrincipalNames.normalize(name)))
+                        .collect(Collectors.toSet()));
+    }
+
+    private void reassertFacts(RecordId id, Set<String> facts) {
+        bytes(id).ifPresent(value -> stored.write(id, writer.put(id, value, facts, false)));
+    }
+
+    /** Removes a record. Removing a realm, user or group also removes its children. */
+    public void remove(RecordId id) {
+        if (RecordFacts.appliesTo(id.map())) {
+            writer.deletionMarker(id).ifPresent(marker -> removeParent(id, marker));
+        } else if (isOrphan(id)) {
+            orphans.add(id);
+        } else {
+            stored.write(id, null);
         }
     }
 
-    public void apply(Change change) {
-        overlay.put(RecordId.of(change), Optional.ofNullable(change.value()));
-        changes.add(change);
+    private void removeParent(RecordId id, byte[] marker) {
+        if (id.map().equals(RecordId.USERS)) {
+            find(id, UserRecord::readStored).stream()
+                    .flatMap(user -> user.aliases().stream())
+                    .forEach(alias -> orphans.add(RecordId.alias(id.realm(), alias)));
+            orphans.add(RecordId.credentialChange(id.realm(), id.name()));
+            RecordId shadowedAlias = RecordId.alias(id.realm(), id.name());
+            stored.read(shadowedAlias).ifPresent(value -> stored.write(shadowedAlias, null));
+        }
+        stored.write(id, marker);
+        orphans.addAll(RecordWriter.children(stored, id));
+        for (RecordId prefix : id.childPrefixes()) {
+            stored.corruptIds(prefix.map()).stream()
+                    .filter(child -> child.key().startsWith(prefix.key()))
+                    .forEach(child -> stored.write(child, null));
+        }
     }
 
-    /** Returns the changes in the order in which they were made. */
-    public List<Change> changes() {
+    void apply(Change change) {
+        byte[] value = change.value();
+        if (value == null) {
+            remove(RecordId.of(change));
+        } else {
+            put(RecordId.of(change), value);
+        }
+    }
+
+    private boolean isOrphan(RecordId id) {
+        return stored.read(id)
+                .filter(value -> new CurrentRecords(stored).isOrphan(id, value))
+                .isPresent();
+    }
+
+    /** Removes a stored value if it satisfies the condition, without leaving a deletion marker. */
+    void purgeIf(RecordId id, BiPredicate<CurrentRecords, byte[]> condition) {
+        if (stored.read(id)
+                .filter(value -> condition.test(new CurrentRecords(stored), value))
+                .isPresent()) {
+            stored.write(id, null);
+        }
+    }
+
+    WriteOrigin origin() {
+        return writer.origin();
+    }
+
+    /** Returns the changes to the store. */
+    List<Change> writes() {
+        return toChanges(stored.writes);
+    }
+
+    /** Returns the stored values on which the changes depend. */
+    List<Change> reads() {
+        return toChanges(stored.reads);
+    }
+
+    /** Returns the records that have probably become orphans. */
+    List<RecordId> orphans() {
+        return orphans;
+    }
+
+    private static List<Change> toChanges(Map<RecordId, Optional<byte[]>> values) {
+        var changes = new ArrayList<Change>();
+        values.forEach((id, value) -> changes.add(value.map(id::put).orElseGet(id::remove)));
         return changes;
     }
 
     @Override
     public Optional<byte[]> bytes(RecordId id) {
-        Optional<byte[]> value = overlay.get(id);
-        return value == null ? base.bytes(id) : value;
+        return new CurrentRecords(stored).bytes(id);
     }
 
     @Override
     public void forEach(String map, String prefix, BiConsumer<RecordId, byte[]> visitor) {
-        base.forEach(
-                map,
-                prefix,
-                (id, value) -> {
-                    if (!overlay.containsKey(id)) {
-                        visitor.accept(id, value);
-                    }
-                });
-        overlay.forEach(
-                (id, value) -> {
-                    if (id.map().equals(map) && id.key().startsWith(prefix)) {
-                        value.ifPresent(bytes -> visitor.accept(id, bytes));
-                    }
-                });
+        new CurrentRecords(stored).forEach(map, prefix, visitor);
+    }
+
+    /** Uncommitted stored values over repeatable reads. */
+    private static final class Overlay implements StoredRecords {
+        private final StoredRecords base;
+        private final Map<RecordId, Optional<byte[]>> writes = new LinkedHashMap<>();
+        private final Map<RecordId, Optional<byte[]>> reads = new HashMap<>();
+
+        Overlay(StoredRecords base) {
+            this.base = base;
+        }
+
+        void write(RecordId id, byte @Nullable [] value) {
+            reads.computeIfAbsent(id, base::read);
+            writes.put(id, Optional.ofNullable(value));
+        }
+
+        @Override
+        public Optional<byte[]> read(RecordId id) {
+            Optional<byte[]> written = writes.get(id);
+            return written == null ? reads.computeIfAbsent(id, base::read) : written;
+        }
+
+        @Override
+        public void scan(String map, String prefix, BiConsumer<RecordId, byte[]> visitor) {
+            base.scan(
+                    map,
+                    prefix,
+                    (id, value) -> {
+                        if (!writes.containsKey(id)) {
+                            // Operations rewrite the groups and grants that they list, but not the
+                            // users,
+                            // of which there may be millions.
+                            if (map.equals(RecordId.GROUPS) || map.equals(RecordId.GRANTS)) {
+                                reads.putIfAbsent(id, Optional.of(value));
+                            }
+                            visitor.accept(id, value);
+                        }
+                    });
+            writes.forEach(
+                    (id, value) -> {
+                        if (id.map().equals(map) && id.key().startsWith(prefix)) {
+                            value.ifPresent(bytes -> visitor.accept(id, bytes));
+                        }
+                    });
+        }
+
+        @Override
+        public Set<RecordId> corruptIds(String map) {
+            return base.corruptIds(map).stream()
+                    .filter(id -> !writes.containsKey(id))
+                    .collect(Collectors.toSet());
+        }
     }
 }

@@ -1,47 +1,132 @@
 package io.patchbay.security.record;
 
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.store.MergeRule;
+import io.patchbay.security.record.RecordEnvelope.Lineage;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
- * Resolves concurrent changes to a security record on partitioned nodes in favor of the more
- * restrictive version. For users, deletion has the highest priority, followed by disabling.
+ * Resolves concurrent changes to a security record in favor of revocation. Only the newest
+ * incarnation of a record takes part. See {@code docs/replication.md} for the rules.
  */
-@Component(immediate = true)
+@Component(name = SecurityMergeRule.NAME, immediate = true)
 public final class SecurityMergeRule implements MergeRule {
-    private static final Set<String> MAPS =
-            Set.of(
-                    RecordId.REALMS,
-                    RecordId.GROUPS,
-                    RecordId.USERS,
-                    RecordId.SOURCES,
-                    RecordId.GRANTS,
-                    RecordId.TICKETS,
-                    RecordId.TOKENS);
-    private static final int DELETION_PRIORITY = 10_000;
+
+    /** The component name. */
+    public static final String NAME = "io.patchbay.security.record.SecurityMergeRule";
+
+    private static final Logger LOG = LoggerFactory.getLogger(SecurityMergeRule.class);
 
     @Override
     public Set<String> maps() {
-        return MAPS;
+        var maps = new HashSet<>(RecordId.REALM_CONTENT_MAPS);
+        maps.add(RecordId.REALMS);
+        return maps;
     }
 
     @Override
-    public int priority(String map, String key, byte @Nullable [] value) {
+    public byte @Nullable [] merge(String map, String key, List<byte @Nullable []> values) {
         var id = new RecordId(map, key);
-        return switch (map) {
-            case RecordId.USERS -> value == null ? DELETION_PRIORITY : isEnabled(id, value) ? 0 : 1;
-            case RecordId.GRANTS -> value != null ? 0 : id.isDenyGrant() ? -1 : DELETION_PRIORITY;
-            default -> value == null ? DELETION_PRIORITY : 0;
+        var versions = new ArrayList<RecordEnvelope>();
+        for (byte[] value : values) {
+            if (value != null) {
+                versions.add(RecordEnvelope.decode(value));
+            }
+        }
+        boolean isRemoved = versions.size() < values.size() && !id.isDenyGrant();
+        if (isRemoved || versions.isEmpty()) {
+            return null;
+        }
+        Lineage newest =
+                versions.stream().map(RecordEnvelope::lineage).max(Lineage.ORDER).orElseThrow();
+        versions.removeIf(version -> Lineage.ORDER.compare(version.lineage(), newest) < 0);
+        try {
+            return merge(id, versions).map(RecordEnvelope::encode).orElse(null);
+        } catch (ConfigException e) {
+            LOG.error("Failed to merge concurrent changes: {}; using the latest", e.getMessage());
+            return versions.getLast().encode();
+        }
+    }
+
+    private static Optional<RecordEnvelope> merge(RecordId id, List<RecordEnvelope> versions) {
+        Optional<RecordEnvelope> deleted =
+                versions.stream().filter(RecordEnvelope::isDeleted).findFirst();
+        if (deleted.isPresent() || versions.size() == 1) {
+            return deleted.or(() -> Optional.of(versions.getFirst()));
+        }
+        return switch (id.map()) {
+            case RecordId.REALMS, RecordId.USERS, RecordId.GROUPS ->
+                    Optional.of(mergeFacts(id, versions));
+            case RecordId.GRANTS -> mergeGrants(id, versions);
+            case RecordId.TOKENS -> mergeTokens(id, versions);
+            default -> Optional.of(versions.getLast());
         };
     }
 
-    private static boolean isEnabled(RecordId id, byte[] value) {
-        return RecordView.read(id, value, UserRecord::readStored)
-                .filter(UserRecord::isEnabled)
-                .isPresent();
+    private static RecordEnvelope mergeFacts(RecordId id, List<RecordEnvelope> versions) {
+        var parsed = new ArrayList<FactMerger.Version>();
+        for (RecordEnvelope version : versions) {
+            Optional<RecordFacts> facts = RecordFacts.of(id, version);
+            if (facts.isEmpty()) {
+                return version; // it may hold a revocation, and an invalid record grants nothing
+            }
+            parsed.add(new FactMerger.Version(facts.get(), version.history()));
+        }
+        // Users from earlier versions have no generation, and differ only in their account ID.
+        Object account = parsed.getLast().facts().value(UserRevision.ID);
+        parsed.removeIf(
+                version -> !Objects.equals(version.facts().value(UserRevision.ID), account));
+        return FactMerger.merge(id, versions.getLast().lineage(), parsed);
+    }
+
+    /** Merges the permissions, of which a record from an earlier version can have several. */
+    private static Optional<RecordEnvelope> mergeGrants(
+            RecordId id, List<RecordEnvelope> versions) {
+        GrantRecord latest =
+                RecordView.parse(id, versions.getLast().payload(), GrantRecord::readStored);
+        var permissions = new TreeSet<>(latest.permissions());
+        for (RecordEnvelope version : versions) {
+            Set<String> others =
+                    RecordView.parse(id, version.payload(), GrantRecord::readStored).permissions();
+            if (latest.denies()) {
+                permissions.addAll(others);
+            } else {
+                permissions.retainAll(others);
+            }
+        }
+        if (permissions.isEmpty() && !latest.permissions().isEmpty()) {
+            return Optional.empty();
+        }
+        byte[] payload = RecordJsonCodec.write(latest.withPermissions(permissions).toJson());
+        return Optional.of(RecordEnvelope.of(versions.getLast().lineage(), payload));
+    }
+
+    /**
+     * Keeps the latest new OAuth 2 grant. A refresh that is concurrent with any other change is
+     * revoked: either its token was used twice, or its grant was replaced and possibly revoked.
+     */
+    private static Optional<RecordEnvelope> mergeTokens(
+            RecordId id, List<RecordEnvelope> versions) {
+        return versions.reversed().stream()
+                .filter(
+                        version ->
+                                RecordView.parse(
+                                                id,
+                                                version.payload(),
+                                                json -> json.get("generation", "turn").asLong())
+                                        == 0)
+                .findFirst();
     }
 }

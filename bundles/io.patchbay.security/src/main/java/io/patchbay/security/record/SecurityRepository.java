@@ -1,77 +1,190 @@
 package io.patchbay.security.record;
 
-import static java.util.stream.Collectors.toSet;
-
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.store.Change;
-import io.patchbay.api.store.CorruptRecordException;
 import io.patchbay.api.store.Store;
+import io.patchbay.api.store.StoreException;
 import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.wamp.Uri;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.ArrayList;
+import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 
-/** The store-backed security records. Thread-safe and non-blocking. */
-public record SecurityRepository(Store store) implements RecordView {
+/**
+ * The store-backed security records. Readers and listeners see the {@linkplain CurrentRecords
+ * current records} without their merge metadata. Thread-safe and non-blocking.
+ */
+public final class SecurityRepository implements RecordView {
+
+    /** How often a writer repeats a transaction that read records which others then changed. */
+    public static final int MAX_ATTEMPTS = 20;
+
     private static final Logger LOG = LoggerFactory.getLogger(SecurityRepository.class);
+    private static final List<String> PARENTS_FIRST =
+            List.of(RecordId.USERS, RecordId.GROUPS, RecordId.REALMS);
 
+    private final Store store;
+    private final StoredRecords stored;
+    private final InstantSource clock;
+    private final RandomGenerator random;
+    private final OrphanCleaner cleaner;
+    private final ChangeFeed feed;
+    private final AtomicReference<CompletableFuture<?>> lastCommit =
+            new AtomicReference<>(CompletableFuture.completedFuture(true));
+
+    public SecurityRepository(Store store) {
+        this(store, InstantSource.system(), new Random());
+    }
+
+    /**
+     * @param random a thread-safe source for change IDs, which are not secret
+     */
+    public SecurityRepository(Store store, InstantSource clock, RandomGenerator random) {
+        this.store = store;
+        this.stored = StoredRecords.of(store);
+        this.clock = clock;
+        this.random = random;
+        this.cleaner = new OrphanCleaner(stored, clock, this::transact);
+        this.feed = new ChangeFeed(store, stored, cleaner::suspect);
+    }
+
+    public Store store() {
+        return store;
+    }
+
+    /** Adds a listener. It may also receive records that have not changed. */
     public ListenerRegistration listen(Store.ChangeListener listener) {
-        return store.listen(listener);
+        return feed.listen(listener);
     }
 
     /** Commits the changes atomically. The stage completes once they are durable and in effect. */
     public CompletionStage<Void> commit(List<Change> changes) {
-        return store.commit(changes);
+        return commit(changes, WriteOrigin.USER);
     }
 
-    /** See {@link Store#commit(List, WriteOrigin)}. */
+    /**
+     * See {@link Store#commit(List, WriteOrigin)}. Realms, groups and users are applied before the
+     * other records, and the removal of one of them also removes its children.
+     */
     public CompletionStage<Void> commit(List<Change> changes, WriteOrigin origin) {
-        return store.commit(changes, origin);
+        List<Change> ordered =
+                changes.stream()
+                        .sorted(
+                                Comparator.comparingInt(
+                                        change -> -PARENTS_FIRST.indexOf(change.map())))
+                        .toList();
+        return transact(origin, transaction -> ordered.forEach(transaction::apply));
+    }
+
+    private CompletionStage<Void> transact(
+            WriteOrigin origin, Consumer<RecordTransaction> operation) {
+        return transact(origin, operation, MAX_ATTEMPTS);
+    }
+
+    private CompletionStage<Void> transact(
+            WriteOrigin origin, Consumer<RecordTransaction> operation, int attempts) {
+        if (attempts == 0) {
+            return CompletableFuture.failedStage(contentionException());
+        }
+        RecordTransaction transaction = begin(origin);
+        operation.accept(transaction);
+        return tryCommit(transaction)
+                .thenCompose(
+                        isCommitted ->
+                                isCommitted
+                                        ? CompletableFuture.completedStage(null)
+                                        : transact(origin, operation, attempts - 1));
+    }
+
+    /** Returns the error for a transaction that has failed {@link #MAX_ATTEMPTS} times. */
+    public static StoreException contentionException() {
+        return new StoreException(
+                StoreException.Reason.OVERLOADED,
+                "the records are being changed by other writers",
+                null);
+    }
+
+    public RecordTransaction begin(WriteOrigin origin) {
+        return new RecordTransaction(stored, origin, clock, random);
+    }
+
+    /**
+     * Commits a transaction atomically, and then removes the children of the records it deleted.
+     *
+     * @return {@code false} if a record that it read has changed, in which case nothing was written
+     */
+    public CompletionStage<Boolean> tryCommit(RecordTransaction transaction) {
+        List<Change> writes = transaction.writes();
+        if (writes.isEmpty()) {
+            return CompletableFuture.completedStage(true);
+        }
+        List<Change> reads = transaction.reads();
+        var done = new CompletableFuture<Boolean>();
+        return lastCommit
+                .getAndSet(done)
+                .thenCompose(
+                        previous -> store.compareAndCommit(reads, writes, transaction.origin()))
+                .whenComplete((isCommitted, failure) -> done.complete(true))
+                .thenCompose(
+                        isCommitted ->
+                                isCommitted
+                                        ? removeChildren(transaction)
+                                        : CompletableFuture.completedStage(false));
+    }
+
+    private CompletionStage<Boolean> removeChildren(RecordTransaction committed) {
+        return cleaner.remove(committed.orphans())
+                .handle(
+                        (done, failure) -> {
+                            if (failure != null) {
+                                LOG.warn(
+                                        "Failed to remove the children of a deleted security record: {}; they have no effect and will be removed later",
+                                        failure.getMessage());
+                            }
+                            return true;
+                        });
+    }
+
+    /**
+     * Removes the orphans that have arrived from other nodes. Must be called periodically by one
+     * thread, which it blocks.
+     */
+    public void removeOrphans() {
+        cleaner.sweep();
     }
 
     @Override
     public Optional<byte[]> bytes(RecordId id) {
-        try {
-            return store.map(id.map()).get(id.key());
-        } catch (CorruptRecordException e) {
-            LOG.error("Ignoring corrupt security record: {}", e.getMessage());
-            return Optional.empty();
-        }
+        return new CurrentRecords(stored).bytes(id);
     }
 
     @Override
     public void forEach(String map, String prefix, BiConsumer<RecordId, byte[]> visitor) {
-        store.map(map)
-                .forEach(prefix, (key, value) -> visitor.accept(new RecordId(map, key), value));
+        new CurrentRecords(stored).forEach(map, prefix, visitor);
     }
 
     /** Returns the IDs of a map's corrupt records. */
     public Set<RecordId> corruptIds(String map) {
-        return store.map(map).corruptKeys().stream()
-                .map(key -> new RecordId(map, key))
-                .collect(toSet());
+        return stored.corruptIds(map);
     }
 
     /** Returns the changes that delete a realm and its contents. */
     public List<Change> realmDeletionChanges(Uri realm) {
-        var changes = new ArrayList<Change>();
-        for (String map : RecordId.REALM_CONTENT_MAPS) {
-            forEach(map, RecordId.prefix(realm), (id, value) -> changes.add(id.remove()));
-            corruptIds(map).stream()
-                    .filter(id -> id.realm().equals(realm))
-                    .forEach(id -> changes.add(id.remove()));
-        }
-        changes.add(RecordId.realm(realm).remove());
-        return changes;
+        return List.of(RecordId.realm(realm).remove());
     }
 
     /** Returns the IDs of the records loaded from the static realm file. */

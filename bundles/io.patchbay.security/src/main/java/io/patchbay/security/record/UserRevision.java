@@ -8,17 +8,17 @@ import java.util.Set;
 /**
  * The fields of a stored user that the router maintains. Clients can neither read nor set them.
  *
- * @param id distinguishes the user from earlier users of the same name. Empty for users created
- *     with their realm or by the realm file, which must yield the same record on every node
+ * @param id distinguishes the user from earlier users of the same name. Empty for the first user of
+ *     a name that the realm file creates, which must yield the same record on every node
  * @param credentials the credential version from before the password was rehashed, or empty
  * @param changedBy the ID of the session that last changed the credentials, or 0
  */
 public record UserRevision(String id, String credentials, long changedBy) {
-    private static final String ID = "account_id";
+    static final String ID = "account_id";
     private static final String CREDENTIALS = "credentials_version";
     private static final String CHANGED_BY = "credentials_changed_by";
 
-    /** The stored fields that describe the current credentials. */
+    /** The fields that are valid only for the credentials with which they were written. */
     static final Set<String> CREDENTIAL_FIELDS = Set.of(CREDENTIALS, CHANGED_BY);
 
     public static UserRevision of(String id) {

@@ -192,9 +192,31 @@ class SessionPermissionsTest {
             default -> {
                 String group = rule.role.substring(6);
                 boolean isNotShadowed = !rule.isInherited || !model.ownGroups.containsKey(group);
-                yield !isAnonymous && isNotShadowed && reaches(model, groups, group);
+                RealmModel graph = rule.denies ? model : withoutCycles(model);
+                yield !isAnonymous && isNotShadowed && reaches(graph, groups, group);
             }
         };
+    }
+
+    /** Memberships in a cycle of one realm's groups pass on denials only. */
+    private static RealmModel withoutCycles(RealmModel model) {
+        return new RealmModel(
+                model.hasPrototype,
+                withoutCycles(model.ownGroups),
+                withoutCycles(model.inheritedGroups),
+                model.rules,
+                model.isSecured);
+    }
+
+    private static Map<String, Set<String>> withoutCycles(Map<String, Set<String>> groups) {
+        var graph = new RealmModel(false, groups, Map.of(), List.of(), true);
+        var result = new HashMap<String, Set<String>>();
+        groups.forEach(
+                (group, parents) -> {
+                    result.put(group, new HashSet<>(parents));
+                    result.get(group).removeIf(parent -> reaches(graph, Set.of(parent), group));
+                });
+        return result;
     }
 
     private static boolean reaches(RealmModel model, Set<String> from, String target) {

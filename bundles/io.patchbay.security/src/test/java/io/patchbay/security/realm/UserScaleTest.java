@@ -60,6 +60,9 @@ class UserScaleTest {
         var realm =
                 RecordId.realm(REALM).put(RecordJsonCodec.write(Map.of("uri", REALM.toString())));
         commit(realm);
+        commit(
+                RecordId.group(REALM, "customers")
+                        .put(RecordJsonCodec.write(Map.of("name", "customers"))));
         int bytes = 0;
         for (int i = 0; i < USERS; i++) {
             var user =

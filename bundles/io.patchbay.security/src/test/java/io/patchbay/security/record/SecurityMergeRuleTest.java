@@ -7,9 +7,11 @@ import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.Test;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 class SecurityMergeRuleTest {
     private static final Uri REALM = Uri.of("com.example");
@@ -17,30 +19,68 @@ class SecurityMergeRuleTest {
     private final SecurityMergeRule rule = new SecurityMergeRule();
 
     @Test
-    void prefersDeletedOverDisabledOverUpdatedUser() {
-        int deleted = userPriority(null);
-        int disabled = userPriority(Map.of("username", "alice", "enabled", false));
-        int changed = userPriority(Map.of("username", "alice", "meta", Map.of("a", 1)));
+    void prefersDeletedOverDisabledOverUpdatedUserWithoutMergeMetadata() {
+        RecordId id = RecordId.user(REALM, "alice");
+        Map<String, Object> disabled = Map.of("username", "alice", "enabled", false);
+        Map<String, Object> changed = Map.of("username", "alice", "meta", Map.of("a", 1));
 
-        assertThat(deleted).isGreaterThan(disabled);
-        assertThat(disabled).isGreaterThan(changed);
+        assertThat(merge(id, null, disabled)).isNull();
+        assertThat(merge(id, disabled, changed)).contains("\"enabled\":false");
     }
 
-    private int userPriority(Map<String, Object> json) {
-        return rule.priority(
-                RecordId.USERS,
-                RecordId.user(REALM, "alice").key(),
-                json == null ? null : RecordJsonCodec.write(json));
+    @Test
+    void doesNotCombineDifferentAccountsWithoutMergeMetadata() {
+        Map<String, Object> first =
+                Map.of("username", "alice", "account_id", "1", "groups", List.of("a"));
+        Map<String, Object> second =
+                Map.of("username", "alice", "account_id", "2", "groups", List.of("b"));
+
+        assertThat(merge(RecordId.user(REALM, "alice"), first, second)).isEqualTo(text(second));
     }
 
     @Test
     void prefersRevocationOverAllowGrant() {
-        assertThat(grantPriority(false, false)).isGreaterThan(grantPriority(false, true));
+        GrantRecord grant = record(false, "wamp.call");
+
+        assertThat(merge(RecordId.grant(REALM, grant), null, grant.toJson())).isNull();
     }
 
     @Test
     void prefersDenyGrantOverItsRevocation() {
-        assertThat(grantPriority(true, true)).isGreaterThan(grantPriority(true, false));
+        GrantRecord grant = record(true, "wamp.call");
+
+        assertThat(merge(RecordId.grant(REALM, grant), grant.toJson(), null))
+                .isEqualTo(text(grant.toJson()));
+    }
+
+    @Test
+    void keepsBothRevocationsInGrantWithSeveralPermissions() {
+        RecordId id =
+                RecordId.grant(REALM, record(false, "wamp.call", "wamp.publish", "wamp.register"));
+
+        assertThat(
+                        merge(
+                                id,
+                                record(false, "wamp.call", "wamp.publish").toJson(),
+                                record(false, "wamp.call", "wamp.register").toJson()))
+                .isEqualTo(text(record(false, "wamp.call").toJson()));
+    }
+
+    @Test
+    void revokesOAuthGrantThatWasRefreshedOnTwoNodes() {
+        Map<String, Object> refreshed = Map.of("id", "a", "generation", 1);
+
+        assertThat(merge(RecordId.oauthGrant(REALM, "alice", "app", "all"), refreshed, refreshed))
+                .isNull();
+    }
+
+    @Test
+    void prefersNewOAuthGrantOverLaterRefreshOfReplacedGrant() {
+        Map<String, Object> replacement = Map.of("id", "b", "generation", 0);
+        Map<String, Object> refreshed = Map.of("id", "a", "generation", 1);
+
+        assertThat(merge(RecordId.oauthGrant(REALM, "alice", "app", "all"), replacement, refreshed))
+                .isEqualTo(text(replacement));
     }
 
     @Test
@@ -55,12 +95,17 @@ class SecurityMergeRuleTest {
                 .containsExactly(record(false, "wamp.call", "wamp.publish"));
     }
 
-    private int grantPriority(boolean denies, boolean exists) {
-        GrantRecord grant = record(denies, "wamp.call");
-        return rule.priority(
-                RecordId.GRANTS,
-                RecordId.grant(REALM, grant).key(),
-                exists ? RecordJsonCodec.write(grant.toJson()) : null);
+    private String merge(RecordId id, Map<String, Object> earlier, Map<String, Object> later) {
+        List<byte[]> values =
+                Stream.of(earlier, later)
+                        .map(json -> json == null ? null : RecordJsonCodec.write(json))
+                        .toList();
+        byte[] merged = rule.merge(id.map(), id.key(), values);
+        return merged == null ? null : new String(merged, StandardCharsets.UTF_8);
+    }
+
+    private static String text(Map<String, Object> json) {
+        return new String(RecordJsonCodec.write(json), StandardCharsets.UTF_8);
     }
 
     private static GrantRecord record(boolean denies, String... permissions) {

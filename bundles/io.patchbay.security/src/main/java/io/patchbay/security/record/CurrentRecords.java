@@ -1,0 +1,194 @@
+package io.patchbay.security.record;
+
+import io.patchbay.security.record.Incarnation.Reference;
+import io.patchbay.security.record.RecordEnvelope.Lineage;
+import io.patchbay.wamp.Uri;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+
+/**
+ * The stored records without deletion markers, orphans and dangling references. Every node derives
+ * the same view from the same records, so no repair needs to be written after a merge.
+ *
+ * <p>An instance caches the state of realms and groups and must be used for one read only. Not
+ * thread-safe.
+ */
+final class CurrentRecords implements RecordView {
+
+    private final StoredRecords stored;
+    private final Map<Uri, Incarnation> realms = new HashMap<>();
+    private final Map<Uri, Optional<Uri>> prototypes = new HashMap<>();
+    private final Map<RecordId, Incarnation> groups = new HashMap<>();
+
+    CurrentRecords(StoredRecords stored) {
+        this.stored = stored;
+    }
+
+    @Override
+    public Optional<byte[]> bytes(RecordId id) {
+        return stored.read(id).flatMap(value -> view(id, value));
+    }
+
+    @Override
+    public void forEach(String map, String prefix, BiConsumer<RecordId, byte[]> visitor) {
+        stored.scan(
+                map,
+                prefix,
+                (id, value) -> view(id, value).ifPresent(payload -> visitor.accept(id, payload)));
+    }
+
+    /** Returns what readers see of a stored value. */
+    Optional<byte[]> view(RecordId id, byte[] value) {
+        if (!id.isRealmScoped()) {
+            return Optional.of(value);
+        }
+        RecordEnvelope record = RecordEnvelope.decode(value);
+        if (record.isDeleted() || checkParents(id, record) != Reference.CURRENT) {
+            return Optional.empty();
+        }
+        if (id.map().equals(RecordId.ALIASES)) {
+            return Optional.of(record.payload()).filter(payload -> isAliasInUse(id, payload));
+        }
+        if (!RecordFacts.appliesTo(id.map())
+                || RecordFacts.references(id, record).stream()
+                        .allMatch(fact -> check(id, fact) == Reference.CURRENT)) {
+            return Optional.of(record.payload());
+        }
+        return RecordFacts.of(id, record)
+                .filter(facts -> dropReferences(id, facts, state -> state != Reference.CURRENT))
+                .map(RecordFacts::payload)
+                .or(() -> Optional.of(record.payload()));
+    }
+
+    /** Returns whether a stored value belongs to a realm, user or group that was deleted. */
+    boolean isOrphan(RecordId id, byte[] value) {
+        return id.isRealmScoped()
+                && checkParents(id, RecordEnvelope.decode(value)) == Reference.OBSOLETE;
+    }
+
+    /** Returns the state of a record's references to its realm and its owner. */
+    Reference checkParents(RecordId id, RecordEnvelope record) {
+        if (id.map().equals(RecordId.REALMS) || record.isMalformed()) {
+            return Reference.CURRENT;
+        }
+        Lineage lineage = record.lineage();
+        Reference realm = incarnation(RecordId.realm(id.realm())).check(lineage.realm());
+        if (realm != Reference.CURRENT
+                || (lineage.owner() == Lineage.NO_OWNER && id.hasOptionalOwner())) {
+            return realm;
+        }
+        return id.owner(record.payload())
+                .map(owner -> incarnation(owner).check(Math.max(0, lineage.owner())))
+                .orElse(Reference.CURRENT);
+    }
+
+    /** Returns the state of a realm, user or group. A group may be that of the prototype. */
+    Incarnation incarnation(RecordId id) {
+        if (id.map().equals(RecordId.REALMS)) {
+            return realms.computeIfAbsent(
+                    id.realm(),
+                    uri -> stored.envelope(id).map(Incarnation::of).orElse(Incarnation.UNKNOWN));
+        }
+        return id.map().equals(RecordId.GROUPS)
+                ? groups.computeIfAbsent(id, this::groupIncarnation)
+                : ownIncarnation(id);
+    }
+
+    private Incarnation ownIncarnation(RecordId id) {
+        Incarnation realm = incarnation(RecordId.realm(id.realm()));
+        return stored.envelope(id)
+                .filter(record -> realm.check(record.lineage().realm()) == Reference.CURRENT)
+                .map(Incarnation::of)
+                .orElse(Incarnation.UNKNOWN);
+    }
+
+    /**
+     * Adds the generations of both realms, so that a deletion in either ends the memberships. A
+     * group that shadows the prototype's is created with this sum and therefore keeps the members.
+     */
+    private Incarnation groupIncarnation(RecordId id) {
+        Incarnation own = ownIncarnation(id);
+        Uri prototype = own.exists() ? null : prototype(id.realm()).orElse(null);
+        if (prototype == null) {
+            return own;
+        }
+        Incarnation inherited = ownIncarnation(RecordId.group(prototype, id.name()));
+        return new Incarnation(own.generation() + inherited.generation(), inherited.exists());
+    }
+
+    private Optional<Uri> prototype(Uri realm) {
+        return prototypes.computeIfAbsent(realm, uri -> realm(uri).map(RealmRecord::prototypeUri));
+    }
+
+    /** Returns the fact with the current generation of the group or realm that it refers to. */
+    Fact bind(RecordId id, Fact fact) {
+        return target(id, fact).map(target -> fact.withTarget(target.generation())).orElse(fact);
+    }
+
+    private Optional<Incarnation> target(RecordId id, Fact fact) {
+        return fact.isMembership()
+                ? Optional.of(
+                        incarnation(
+                                RecordId.group(id.realm(), Objects.requireNonNull(fact.member()))))
+                : fact.referencedRealm().map(realm -> incarnation(RecordId.realm(realm)));
+    }
+
+    /**
+     * Removes the references in the given states. A user who loses the SSO realm is disabled, and a
+     * realm that loses its prototype is locked, because both lose restrictions.
+     *
+     * @return whether any reference was removed
+     */
+    boolean dropReferences(RecordId id, RecordFacts facts, Predicate<Reference> condition) {
+        List<Fact> dropped =
+                facts.all().stream().filter(fact -> condition.test(check(id, fact))).toList();
+        for (Fact fact : dropped) {
+            facts.remove(fact.name());
+            if (fact.field().equals(Fact.PROTOTYPE)) {
+                facts.set(Fact.ALLOW_CONNECTIONS, false);
+            } else if (fact.field().equals(Fact.SSO) && id.map().equals(RecordId.USERS)) {
+                facts.set(Fact.ENABLED, false);
+            }
+        }
+        return !dropped.isEmpty();
+    }
+
+    private Reference check(RecordId id, Fact fact) {
+        String member = fact.member();
+        if (member != null && fact.field().equals(Fact.ALIASES)) {
+            return ownsAlias(id, member) ? Reference.CURRENT : Reference.OBSOLETE;
+        }
+        Incarnation target = target(id, fact).orElse(null);
+        if (target == null) {
+            return Reference.CURRENT;
+        }
+        Reference state = target.check(fact.target());
+        // While a referenced realm is missing, the realm is closed or the user cannot log in.
+        boolean failsClosed =
+                state == Reference.PENDING && !target.exists() && !fact.isMembership();
+        return failsClosed ? Reference.CURRENT : state;
+    }
+
+    /** The alias record decides between users who list the same alias. A username beats both. */
+    private boolean ownsAlias(RecordId user, String alias) {
+        RecordId id = RecordId.alias(user.realm(), alias);
+        return stored.envelope(id)
+                        .filter(record -> id.owner(record.payload()).equals(Optional.of(user)))
+                        .filter(record -> checkParents(id, record) == Reference.CURRENT)
+                        .isPresent()
+                && !ownIncarnation(RecordId.user(user.realm(), alias)).exists();
+    }
+
+    private boolean isAliasInUse(RecordId alias, byte[] payload) {
+        return alias.owner(payload)
+                .flatMap(owner -> find(owner, UserRecord::readStored))
+                .filter(user -> user.aliases().contains(alias.name()))
+                .isPresent();
+    }
+}

@@ -1,0 +1,76 @@
+package io.patchbay.security.record;
+
+import io.patchbay.support.crypto.Hashes;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A part of a realm, user or group that merges independently: a field, an element of a set, or a
+ * member of an object. A set also has a fact for its field, which holds the order of its elements.
+ *
+ * @param member the element or member name, or {@code null} for a field
+ * @param target the generation of the group or realm that the fact refers to, or else 0
+ */
+record Fact(String field, @Nullable String member, @Nullable Object value, long target) {
+
+    static final String GROUPS = "groups";
+    static final String ALIASES = "aliases";
+    static final String KEYS = "authorized_keys";
+    static final String PASSWORD = "password_record";
+    static final String ENABLED = "enabled";
+    static final String ALLOW_CONNECTIONS = "allow_connections";
+    static final String PROTOTYPE = "prototype_uri";
+    static final String SSO = "sso_realm_uri";
+    static final Set<String> REALM_KEYS = Set.of("private_keys", "encryption_keys");
+
+    static final Set<String> SET_FIELDS =
+            Set.of(GROUPS, ALIASES, KEYS, "private_keys", "encryption_keys", "disabled_features");
+    static final Set<String> OBJECT_FIELDS =
+            Set.of("meta", "info", "retention", RealmQuotasCodec.FIELD, "dynamic_authenticators");
+
+    private static final int MAX_MEMBER_LENGTH = 40;
+    private static final int DIGEST_BYTES = 16;
+
+    /** Returns the name of a fact. Long members, which include private keys, are hashed. */
+    static String name(String field, @Nullable String member) {
+        if (member == null) {
+            return field;
+        }
+        if (member.length() <= MAX_MEMBER_LENGTH) {
+            return field + '/' + member;
+        }
+        byte[] digest = Hashes.sha256(member.getBytes(StandardCharsets.UTF_8));
+        return field + '#' + HexFormat.of().formatHex(digest, 0, DIGEST_BYTES);
+    }
+
+    String name() {
+        return name(field, member);
+    }
+
+    /** Returns the field of the fact with the given name. */
+    static String fieldOf(String name) {
+        return name.split("[/#]", 2)[0];
+    }
+
+    /** Returns whether this is a membership in the group named by {@link #member}. */
+    boolean isMembership() {
+        return member != null && field.equals(GROUPS);
+    }
+
+    /** Returns the realm that this fact refers to, if any. */
+    Optional<Uri> referencedRealm() {
+        return (field.equals(PROTOTYPE) || field.equals(SSO)) && value instanceof String uri
+                ? Optional.of(Uri.of(uri))
+                : Optional.empty();
+    }
+
+    Fact withTarget(long generation) {
+        return new Fact(field, member, value, generation);
+    }
+}

@@ -1,0 +1,169 @@
+package io.patchbay.security.record;
+
+import io.patchbay.api.store.WriteOrigin;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+
+/**
+ * Removes the children of deleted realms, users and groups, and expired deletion markers. Readers
+ * never see these records, so this only reclaims space. A record whose parent is merely missing is
+ * kept, because the parent may still arrive. Thread-safe.
+ */
+final class OrphanCleaner {
+
+    private static final Logger LOG = LoggerFactory.getLogger(OrphanCleaner.class);
+    private static final int BATCH_SIZE = 1000;
+    private static final int MAX_SUSPECTS = 10_000;
+    private static final Duration FULL_SCAN_INTERVAL = Duration.ofHours(1);
+
+    /**
+     * How long the marker of a user with a time-based generation is kept. After that, the clock
+     * alone gives a namesake a higher generation.
+     */
+    private static final Duration MARKER_LIFETIME = Duration.ofDays(30);
+
+    private final StoredRecords stored;
+    private final InstantSource clock;
+    private final BiFunction<WriteOrigin, Consumer<RecordTransaction>, CompletionStage<Void>>
+            transactions;
+    private final Set<RecordId> suspects = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean needsFullScan = new AtomicBoolean(true);
+    private volatile Instant lastPeriodicScan;
+
+    OrphanCleaner(
+            StoredRecords stored,
+            InstantSource clock,
+            BiFunction<WriteOrigin, Consumer<RecordTransaction>, CompletionStage<Void>>
+                    transactions) {
+        this.stored = stored;
+        this.clock = clock;
+        this.transactions = transactions;
+        this.lastPeriodicScan = clock.instant();
+    }
+
+    /** Notes an orphan, or a realm that may contain orphans, for the next sweep. */
+    void suspect(RecordId id) {
+        if (suspects.size() < MAX_SUSPECTS) {
+            suspects.add(id);
+        } else {
+            needsFullScan.set(true);
+        }
+    }
+
+    /** Removes those of the given records that are orphans. */
+    CompletionStage<Void> remove(List<RecordId> ids) {
+        return purge(
+                ids,
+                WriteOrigin.CLEANUP,
+                (transaction, id) ->
+                        transaction.purgeIf(id, (current, value) -> current.isOrphan(id, value)));
+    }
+
+    private CompletionStage<Void> purge(
+            List<RecordId> ids,
+            WriteOrigin origin,
+            BiConsumer<RecordTransaction, RecordId> action) {
+        CompletionStage<Void> done = CompletableFuture.completedStage(null);
+        for (int start = 0; start < ids.size(); start += BATCH_SIZE) {
+            List<RecordId> batch = ids.subList(start, Math.min(start + BATCH_SIZE, ids.size()));
+            done =
+                    done.thenCompose(
+                            previous ->
+                                    transactions.apply(
+                                            origin,
+                                            transaction ->
+                                                    batch.forEach(
+                                                            id -> action.accept(transaction, id))));
+        }
+        return done;
+    }
+
+    /** Blocks until the known orphans are removed. Never throws. */
+    void sweep() {
+        try {
+            // Not at startup: a node that is still catching up might purge a recreated user.
+            if (Duration.between(lastPeriodicScan, clock.instant())
+                            .abs()
+                            .compareTo(FULL_SCAN_INTERVAL)
+                    >= 0) {
+                lastPeriodicScan = clock.instant();
+                needsFullScan.set(true);
+                removeExpiredMarkers();
+            }
+            List<RecordId> orphans = findOrphans();
+            remove(orphans).toCompletableFuture().join();
+            // The store defers removals while it is catching up.
+            orphans.stream().filter(id -> stored.read(id).isPresent()).forEach(this::suspect);
+        } catch (RuntimeException e) {
+            needsFullScan.set(true);
+            LOG.warn("Failed to remove orphaned security records: {}; will retry", e.getMessage());
+        }
+    }
+
+    private List<RecordId> findOrphans() {
+        List<RecordId> ids =
+                suspects.stream().sorted(Comparator.comparing(RecordId::toString)).toList();
+        ids.forEach(suspects::remove);
+        var current = new CurrentRecords(stored);
+        var orphans = new LinkedHashSet<RecordId>();
+        BiConsumer<RecordId, byte[]> collector =
+                (id, value) -> {
+                    if (current.isOrphan(id, value)) {
+                        orphans.add(id);
+                    }
+                };
+        if (needsFullScan.getAndSet(false)) {
+            RecordId.REALM_CONTENT_MAPS.forEach(map -> stored.scan(map, "", collector));
+        }
+        for (RecordId id : ids) {
+            stored.read(id).ifPresent(value -> collector.accept(id, value));
+            id.childPrefixes()
+                    .forEach(prefix -> stored.scan(prefix.map(), prefix.key(), collector));
+        }
+        return List.copyOf(orphans);
+    }
+
+    private void removeExpiredMarkers() {
+        var expired = new ArrayList<RecordId>();
+        stored.scan(
+                RecordId.USERS,
+                "",
+                (id, value) -> {
+                    if (isExpiredMarker(value)) {
+                        expired.add(id);
+                    }
+                });
+        // Unlike a cleanup, this removal still wins over a concurrent edit of the deleted user.
+        purge(
+                        expired,
+                        WriteOrigin.GENERATED,
+                        (transaction, id) ->
+                                transaction.purgeIf(id, (current, value) -> isExpiredMarker(value)))
+                .toCompletableFuture()
+                .join();
+    }
+
+    private boolean isExpiredMarker(byte[] value) {
+        RecordEnvelope record = RecordEnvelope.decode(value);
+        return record.isDeleted()
+                && record.lineage().generation() >= RecordWriter.MIN_TIME_GENERATION
+                && record.deletedAt() < clock.millis() - MARKER_LIFETIME.toMillis();
+    }
+}

@@ -1,0 +1,142 @@
+package io.patchbay.security.record;
+
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * A record with its merge metadata. The encoding is the byte 1, a JSON header, a line feed and the
+ * payload. A record without metadata, such as one from an earlier version, is just its payload.
+ *
+ * @param lineage the incarnations of the record and its parents
+ * @param targets the generation of the group or realm that each fact refers to, unless it is 0
+ * @param history the changes of the facts since the record was created
+ * @param deletedAt the deletion time in epoch milliseconds if this is a deletion marker, or else 0
+ * @param payload the value that readers see; empty in a deletion marker
+ */
+@SuppressWarnings("ArrayRecordComponent") // envelopes are never compared
+record RecordEnvelope(
+        Lineage lineage,
+        Map<String, Long> targets,
+        FactHistory history,
+        long deletedAt,
+        byte[] payload) {
+
+    private static final byte HEADER_START = 1;
+    private static final byte HEADER_END = '\n';
+
+    /**
+     * Identifies the incarnation to which a record belongs. A generation increases whenever a name
+     * is deleted and used again.
+     *
+     * @param realm the generation of the containing realm
+     * @param owner the generation of the user or group that owns the record, or {@link #NO_OWNER}
+     * @param generation the record's own generation if it is a realm, user or group
+     */
+    record Lineage(long realm, long owner, long generation) {
+        /** The owner of a ticket whose holder is not a user of the realm, among others. */
+        static final long NO_OWNER = -1;
+
+        static final Lineage INITIAL = new Lineage(0, NO_OWNER, 0);
+
+        /** Orders records by incarnation, with the newest last. */
+        static final Comparator<Lineage> ORDER =
+                Comparator.comparingLong(Lineage::realm)
+                        .thenComparingLong(lineage -> Math.max(0, lineage.owner))
+                        .thenComparingLong(Lineage::generation);
+    }
+
+    static RecordEnvelope of(Lineage lineage, byte[] payload) {
+        return new RecordEnvelope(lineage, Map.of(), FactHistory.EMPTY, 0, payload);
+    }
+
+    static RecordEnvelope deletionMarker(Lineage lineage, long millis) {
+        return new RecordEnvelope(
+                lineage, Map.of(), FactHistory.EMPTY, Math.max(1, millis), new byte[0]);
+    }
+
+    boolean isDeleted() {
+        return deletedAt != 0;
+    }
+
+    /** Returns whether the header could not be decoded, which makes the payload unparsable too. */
+    boolean isMalformed() {
+        return hasHeader(payload);
+    }
+
+    private static boolean hasHeader(byte[] stored) {
+        return stored.length > 0 && stored[0] == HEADER_START;
+    }
+
+    static RecordEnvelope decode(byte[] stored) {
+        if (!hasHeader(stored)) {
+            return of(Lineage.INITIAL, stored);
+        }
+        int end = 1;
+        while (end < stored.length && stored[end] != HEADER_END) {
+            end++;
+        }
+        try {
+            Object header = RecordJsonCodec.read("header", Arrays.copyOfRange(stored, 1, end));
+            byte[] payload =
+                    Arrays.copyOfRange(stored, Math.min(end + 1, stored.length), stored.length);
+            return read(ConfigReader.of("header", header), payload);
+        } catch (ConfigException e) {
+            return of(Lineage.INITIAL, stored); // reported by the code that parses the payload
+        }
+    }
+
+    private static RecordEnvelope read(ConfigReader header, byte[] payload) {
+        var targets = new HashMap<String, Long>();
+        ConfigReader storedTargets = header.get("targets");
+        storedTargets
+                .asMap()
+                .keySet()
+                .forEach(fact -> targets.put(fact, storedTargets.get(fact).asLong()));
+        var lineage =
+                new Lineage(
+                        number(header, "realm", 0),
+                        number(header, "owner", Lineage.NO_OWNER),
+                        number(header, "generation", 0));
+        return new RecordEnvelope(
+                lineage,
+                targets,
+                FactHistory.read(header),
+                number(header, "deleted_at", 0),
+                payload);
+    }
+
+    static long number(ConfigReader header, String key, long defaultValue) {
+        return header.has(key) ? header.get(key).asLong() : defaultValue;
+    }
+
+    byte[] encode() {
+        var header = new HashMap<String, Object>();
+        header.put("realm", lineage.realm());
+        header.put("generation", lineage.generation());
+        header.put("deleted_at", deletedAt);
+        header.values().removeIf(Long.valueOf(0)::equals);
+        if (lineage.owner() != Lineage.NO_OWNER) {
+            header.put("owner", lineage.owner());
+        }
+        if (!targets.isEmpty()) {
+            header.put("targets", targets);
+        }
+        history.write(header);
+        if (header.isEmpty()) {
+            return payload;
+        }
+        byte[] json = RecordJsonCodec.write(header);
+        return ByteBuffer.allocate(json.length + payload.length + 2)
+                .put(HEADER_START)
+                .put(json)
+                .put(HEADER_END)
+                .put(payload)
+                .array();
+    }
+}

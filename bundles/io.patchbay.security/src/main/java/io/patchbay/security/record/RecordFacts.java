@@ -1,0 +1,181 @@
+package io.patchbay.security.record;
+
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
+import io.patchbay.json.InvalidJsonException;
+import io.patchbay.json.Json;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The facts of a realm, user or group, by name. Mutable and not thread-safe. */
+final class RecordFacts {
+
+    private static final Set<String> MAPS =
+            Set.of(RecordId.REALMS, RecordId.USERS, RecordId.GROUPS);
+
+    private static final List<String> REFERENCE_FIELDS =
+            List.of(Fact.GROUPS, Fact.ALIASES, Fact.PROTOTYPE, Fact.SSO);
+
+    private final RecordId id;
+    private final Map<String, Fact> byName = new TreeMap<>();
+
+    RecordFacts(RecordId id) {
+        this.id = id;
+    }
+
+    /** Returns whether a map holds records that consist of facts and can have children. */
+    static boolean appliesTo(String map) {
+        return MAPS.contains(map);
+    }
+
+    /** Splits a record into facts; empty if it is invalid. */
+    static Optional<RecordFacts> of(RecordId id, RecordEnvelope envelope) {
+        Map<String, Object> json;
+        try {
+            json = RecordView.parse(id, envelope.payload(), reader -> normalize(id, reader));
+        } catch (ConfigException e) {
+            return Optional.empty(); // reported by the code that uses the record
+        }
+        var facts = new RecordFacts(id);
+        json.forEach(facts::addField);
+        facts.addTargets(envelope);
+        return Optional.of(facts);
+    }
+
+    /** Returns the facts that refer to other records. Cheaper than {@link #of}, for lookups. */
+    static List<Fact> references(RecordId id, RecordEnvelope envelope) {
+        var facts = new RecordFacts(id);
+        try {
+            if (Json.read(envelope.payload()) instanceof Map<?, ?> json) {
+                for (String field : REFERENCE_FIELDS) {
+                    Object value = json.get(field);
+                    if (value != null) {
+                        facts.addField(field, value);
+                    }
+                }
+            }
+        } catch (InvalidJsonException e) {
+            return List.of(); // reported by the code that uses the record
+        }
+        facts.addTargets(envelope);
+        return facts.all();
+    }
+
+    private void addTargets(RecordEnvelope envelope) {
+        envelope.targets()
+                .forEach(
+                        (name, target) ->
+                                byName.computeIfPresent(
+                                        name, (key, fact) -> fact.withTarget(target)));
+    }
+
+    /** Returns the current persisted form, so that differences in notation are not changes. */
+    private static Map<String, Object> normalize(RecordId id, ConfigReader record) {
+        return switch (id.map()) {
+            case RecordId.REALMS -> RealmRecord.read(record).toJson();
+            case RecordId.USERS -> UserRecord.readStored(record).toJson();
+            default -> GroupRecord.read(record).toJson();
+        };
+    }
+
+    private void addField(String field, Object value) {
+        if (Fact.OBJECT_FIELDS.contains(field) && value instanceof Map<?, ?> members) {
+            members.forEach((key, member) -> put(new Fact(field, key.toString(), member, 0)));
+            return;
+        }
+        set(field, value);
+        if (Fact.SET_FIELDS.contains(field) && value instanceof List<?> elements) {
+            elements.forEach(element -> put(new Fact(field, element.toString(), element, 0)));
+        }
+    }
+
+    Set<String> names() {
+        return byName.keySet();
+    }
+
+    List<Fact> all() {
+        return List.copyOf(byName.values());
+    }
+
+    @Nullable Fact get(String name) {
+        return byName.get(name);
+    }
+
+    @Nullable Object value(String name) {
+        Fact fact = byName.get(name);
+        return fact == null ? null : fact.value();
+    }
+
+    void put(Fact fact) {
+        byName.put(fact.name(), fact);
+    }
+
+    void set(String field, Object value) {
+        put(new Fact(field, null, value, 0));
+    }
+
+    void remove(String name) {
+        byName.remove(name);
+    }
+
+    RecordFacts copy() {
+        var copy = new RecordFacts(id);
+        copy.byName.putAll(byName);
+        return copy;
+    }
+
+    /** Returns the elements of a set in their recorded order. */
+    List<String> elements(String field) {
+        var present = new LinkedHashSet<String>();
+        for (Fact fact : byName.values()) {
+            if (fact.field().equals(field) && fact.member() != null) {
+                present.add(fact.member());
+            }
+        }
+        var ordered = new LinkedHashSet<String>();
+        if (value(field) instanceof List<?> order) {
+            order.stream().map(Object::toString).filter(present::contains).forEach(ordered::add);
+        }
+        ordered.addAll(present);
+        return List.copyOf(ordered);
+    }
+
+    /**
+     * Returns the record's persisted form.
+     *
+     * @throws ConfigException if the facts do not form a valid record
+     */
+    byte[] payload() {
+        var json = new HashMap<String, Object>();
+        var objects = new HashMap<String, Map<String, @Nullable Object>>();
+        for (Fact fact : byName.values()) {
+            if (Fact.SET_FIELDS.contains(fact.field())) {
+                json.computeIfAbsent(fact.field(), this::elements);
+            } else if (fact.member() != null) {
+                objects.computeIfAbsent(fact.field(), field -> new HashMap<>())
+                        .put(fact.member(), fact.value());
+            } else if (fact.value() != null) {
+                json.put(fact.field(), fact.value());
+            }
+        }
+        json.putAll(objects);
+        byte[] combined = RecordJsonCodec.write(json);
+        return RecordJsonCodec.write(
+                RecordView.parse(id, combined, reader -> normalize(id, reader)));
+    }
+
+    RecordEnvelope toEnvelope(RecordEnvelope.Lineage lineage, FactHistory history) {
+        var targets = new HashMap<String, Long>();
+        byName.forEach((name, fact) -> targets.put(name, fact.target()));
+        targets.values().removeIf(target -> target == 0);
+        return new RecordEnvelope(lineage, targets, history.prune(names()), 0, payload());
+    }
+}

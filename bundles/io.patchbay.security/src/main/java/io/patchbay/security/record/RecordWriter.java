@@ -1,0 +1,226 @@
+package io.patchbay.security.record;
+
+import io.patchbay.api.store.WriteOrigin;
+import io.patchbay.security.record.Incarnation.Reference;
+import io.patchbay.security.record.RecordEnvelope.Lineage;
+
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+
+/** Converts writes and removals to stored changes that carry merge metadata. */
+record RecordWriter(
+        StoredRecords stored, WriteOrigin origin, InstantSource clock, RandomGenerator random) {
+
+    /** The number of random bits below the milliseconds of a change ID or user generation. */
+    private static final int RANDOM_BITS = 20;
+
+    /** The minimum distance between two change IDs of a fact. */
+    private static final long CHANGE_STEP = 1L << 28;
+
+    /** The lowest generation that is derived from the clock. */
+    static final long MIN_TIME_GENERATION = 1L << 32;
+
+    /**
+     * Returns the value to store for a record.
+     *
+     * @param reasserted the facts that count as changed even if they are equal
+     * @param isSelfService whether a user requested the change with the old password
+     */
+    byte[] put(RecordId id, byte[] payload, Set<String> reasserted, boolean isSelfService) {
+        if (!id.isRealmScoped()) {
+            return payload;
+        }
+        var current = new CurrentRecords(stored);
+        if (!RecordFacts.appliesTo(id.map())) {
+            return RecordEnvelope.of(childLineage(current, id, payload), payload).encode();
+        }
+        RecordEnvelope previous = live(current, id).orElse(null);
+        Lineage lineage = previous == null ? newLineage(current, id) : previous.lineage();
+        RecordEnvelope plain = RecordEnvelope.of(lineage, payload);
+        RecordFacts next = RecordFacts.of(id, plain).orElse(null);
+        if (next == null) {
+            return plain.encode();
+        }
+        next.all().forEach(fact -> next.put(current.bind(id, fact)));
+        RecordFacts facts = previous == null ? null : RecordFacts.of(id, previous).orElse(null);
+        if (previous == null || facts == null) {
+            return create(id, lineage, next).encode();
+        }
+        Set<String> changed = update(current, id, facts, next, reasserted);
+        return facts.toEnvelope(lineage, record(previous.history(), changed, isSelfService))
+                .encode();
+    }
+
+    private Optional<RecordEnvelope> live(CurrentRecords current, RecordId id) {
+        return stored.envelope(id)
+                .filter(record -> !record.isDeleted() && !record.isMalformed())
+                .filter(record -> current.checkParents(id, record) == Reference.CURRENT);
+    }
+
+    private RecordEnvelope create(RecordId id, Lineage lineage, RecordFacts facts) {
+        if (id.map().equals(RecordId.USERS)
+                && lineage.generation() > 0
+                && facts.get(UserRevision.ID) == null) {
+            facts.set(UserRevision.ID, Long.toHexString(lineage.generation()));
+        }
+        // Keys are additions, so that those of a concurrent creation stay valid too.
+        Set<String> keys =
+                facts.all().stream()
+                        .filter(
+                                fact ->
+                                        fact.member() != null
+                                                && Fact.REALM_KEYS.contains(fact.field()))
+                        .map(Fact::name)
+                        .collect(Collectors.toCollection(TreeSet::new));
+        return facts.toEnvelope(lineage, record(FactHistory.EMPTY, keys, false));
+    }
+
+    /**
+     * Applies the differences between what the writer saw and wrote, and returns the changed facts.
+     * Pending references, which the writer could not see, are kept.
+     */
+    private Set<String> update(
+            CurrentRecords current,
+            RecordId id,
+            RecordFacts facts,
+            RecordFacts next,
+            Set<String> reasserted) {
+        current.dropReferences(id, facts, state -> state == Reference.OBSOLETE);
+        RecordFacts seen = facts.copy();
+        current.dropReferences(id, seen, state -> state == Reference.PENDING);
+        var changed = new TreeSet<>(seen.names());
+        changed.addAll(next.names());
+        changed.removeIf(name -> Objects.equals(seen.get(name), next.get(name)));
+        changed.addAll(reasserted);
+        changed.remove(UserRevision.ID);
+        for (String name : changed) {
+            Fact fact = next.get(name);
+            if (fact == null) {
+                facts.remove(name);
+            } else {
+                facts.put(fact);
+            }
+        }
+        changed.removeAll(UserRevision.CREDENTIAL_FIELDS);
+        if (origin == WriteOrigin.GENERATED) {
+            changed.remove(Fact.PASSWORD); // a rehash must not compete with a new password
+        }
+        return changed;
+    }
+
+    /** A self-service change advances the ID minimally, so that a concurrent reset wins. */
+    private FactHistory record(FactHistory history, Set<String> changed, boolean isSelfService) {
+        var byFact = new HashMap<>(history.byFact());
+        for (String name : changed) {
+            FactHistory.Changes changes = history.of(name);
+            long latest = changes.heads().isEmpty() ? history.prunedUpTo() : changes.latest();
+            long id =
+                    isSelfService
+                            ? randomize(changes.latest() + 1)
+                            : randomize(Math.max(latest + CHANGE_STEP, time()));
+            byFact.put(name, changes.followedBy(id));
+        }
+        return new FactHistory(byFact, history.prunedUpTo());
+    }
+
+    private long time() {
+        return clock.millis() << RANDOM_BITS;
+    }
+
+    private long randomize(long number) {
+        return number + random.nextInt(1 << RANDOM_BITS);
+    }
+
+    private static long realmGeneration(CurrentRecords current, RecordId id) {
+        return id.map().equals(RecordId.REALMS)
+                ? 0
+                : current.incarnation(RecordId.realm(id.realm())).generation();
+    }
+
+    private static Lineage childLineage(CurrentRecords current, RecordId id, byte[] payload) {
+        long owner =
+                id.owner(payload)
+                        .map(current::incarnation)
+                        .filter(
+                                found ->
+                                        id.hasOptionalOwner()
+                                                ? found.exists()
+                                                : found.generation() > 0)
+                        .map(Incarnation::generation)
+                        .orElse(Lineage.NO_OWNER);
+        return new Lineage(realmGeneration(current, id), owner, 0);
+    }
+
+    private Lineage newLineage(CurrentRecords current, RecordId id) {
+        return new Lineage(
+                realmGeneration(current, id), Lineage.NO_OWNER, newGeneration(current, id));
+    }
+
+    /**
+     * Realms, groups and file users get the same generation on all nodes, so that concurrent
+     * creations share their children. Users that are added concurrently are different accounts.
+     */
+    private long newGeneration(CurrentRecords current, RecordId id) {
+        Incarnation name = current.incarnation(id);
+        if (origin == WriteOrigin.USER && id.map().equals(RecordId.USERS)) {
+            return randomize(Math.max(name.generation(), time()));
+        }
+        if (isUnreadable(id)) {
+            return Math.max(name.generation(), highestChildGeneration(id).orElse(0));
+        }
+        if (origin != WriteOrigin.USER || !name.equals(Incarnation.UNKNOWN)) {
+            return name.generation();
+        }
+        // Skip the generation of the orphans and memberships that earlier versions left behind.
+        if (id.map().equals(RecordId.REALMS)) {
+            return highestChildGeneration(id).orElse(-1) + 1;
+        }
+        return realmGeneration(current, id) == 0 ? 1 : 0;
+    }
+
+    private boolean isUnreadable(RecordId id) {
+        return stored.envelope(id)
+                .map(RecordEnvelope::isMalformed)
+                .orElseGet(() -> stored.corruptIds(id.map()).contains(id));
+    }
+
+    private OptionalLong highestChildGeneration(RecordId parent) {
+        boolean isRealm = parent.map().equals(RecordId.REALMS);
+        return children(stored, parent).stream()
+                .flatMap(child -> stored.envelope(child).stream())
+                .map(RecordEnvelope::lineage)
+                .mapToLong(lineage -> isRealm ? lineage.realm() : Math.max(0, lineage.owner()))
+                .max();
+    }
+
+    /** Returns the deletion marker for a realm, user or group; empty if it does not exist. */
+    Optional<byte[]> deletionMarker(RecordId id) {
+        var current = new CurrentRecords(stored);
+        return live(current, id)
+                .map(RecordEnvelope::lineage)
+                .or(
+                        () ->
+                                isUnreadable(id)
+                                        ? Optional.of(newLineage(current, id))
+                                        : Optional.empty())
+                .map(lineage -> RecordEnvelope.deletionMarker(lineage, clock.millis()).encode());
+    }
+
+    /** Returns the stored children of all incarnations of a parent, except a user's aliases. */
+    static List<RecordId> children(StoredRecords stored, RecordId parent) {
+        var children = new ArrayList<RecordId>();
+        for (RecordId prefix : parent.childPrefixes()) {
+            stored.scan(prefix.map(), prefix.key(), (id, value) -> children.add(id));
+        }
+        return children;
+    }
+}
