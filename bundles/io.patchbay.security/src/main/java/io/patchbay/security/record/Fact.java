@@ -32,7 +32,14 @@ record Fact(String field, @Nullable String member, @Nullable Object value, long 
     static final Set<String> SET_FIELDS =
             Set.of(GROUPS, ALIASES, KEYS, "private_keys", "encryption_keys", "disabled_features");
     static final Set<String> OBJECT_FIELDS =
-            Set.of("meta", "info", "retention", RealmQuotasCodec.FIELD, "dynamic_authenticators");
+            Set.of(
+                    "meta",
+                    "info",
+                    "retention",
+                    RealmQuotasCodec.FIELD,
+                    "dynamic_authenticators",
+                    "shared_authenticators",
+                    "role_authorizers");
 
     private static final int MAX_MEMBER_LENGTH = 40;
     private static final int DIGEST_BYTES = 16;

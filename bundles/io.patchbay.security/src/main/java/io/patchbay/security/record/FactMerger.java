@@ -15,6 +15,7 @@ import java.util.TreeSet;
 final class FactMerger {
 
     private static final String AUTHMETHODS = "authmethods";
+    private static final String SHARED_AUTHENTICATORS = "shared_authenticators";
 
     /** A parsed version of the record. */
     record Version(RecordFacts facts, FactHistory history) {}
@@ -63,7 +64,9 @@ final class FactMerger {
                                 version -> restrictiveness(name, version.facts().get(name)))
                         .thenComparingLong(version -> version.history().of(name).latest()));
         Fact winner = concurrent.getLast().facts().get(name);
-        return winner != null && name.equals(AUTHMETHODS) ? intersect(winner, concurrent) : winner;
+        boolean isAllowList =
+                name.equals(AUTHMETHODS) || Fact.fieldOf(name).equals(SHARED_AUTHENTICATORS);
+        return winner != null && isAllowList ? intersect(winner, concurrent) : winner;
     }
 
     /** Ranks a state of a fact; {@code null} means that the fact is absent. */
@@ -74,17 +77,19 @@ final class FactMerger {
             return fact == null ? Long.MAX_VALUE : fact.target();
         }
         return switch (field) {
-            case Fact.ENABLED, Fact.ALLOW_CONNECTIONS -> preference(fact, false);
+            case Fact.ENABLED, Fact.ALLOW_CONNECTIONS, "static_tickets" -> preference(fact, false);
             case "security_enabled", "close_on_token_expiry", "is_prototype", "is_sso_realm" ->
                     preference(fact, true);
             case Fact.PROTOTYPE,
                     Fact.SSO,
                     AUTHMETHODS,
                     "dynamic_authorizer",
+                    "role_authorizers",
                     "disabled_features",
                     RealmQuotasCodec.FIELD ->
                     fact == null ? -1 : fact.target();
-            case "dynamic_authenticators", TrustRule.FIELD -> fact == null ? 1 : 0;
+            case "dynamic_authenticators", SHARED_AUTHENTICATORS, TrustRule.FIELD ->
+                    fact == null ? 1 : 0;
             default -> 0;
         };
     }
@@ -105,7 +110,7 @@ final class FactMerger {
                 common.retainAll(list);
             }
         }
-        return new Fact(winner.field(), null, common, 0);
+        return new Fact(winner.field(), winner.member(), common, 0);
     }
 
     private static void truncate(RecordFacts facts, String field, int limit) {

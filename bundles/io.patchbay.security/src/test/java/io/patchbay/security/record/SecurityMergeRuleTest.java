@@ -39,6 +39,36 @@ class SecurityMergeRuleTest {
     }
 
     @Test
+    void mergesDynamicAuthSettingsRestrictively() {
+        Map<String, Object> earlier =
+                Map.of(
+                        "uri",
+                        REALM.toString(),
+                        "static_tickets",
+                        false,
+                        "role_authorizers",
+                        Map.of("staff", "check.staff"),
+                        "shared_authenticators",
+                        Map.of("login", List.of("a", "b")));
+        Map<String, Object> later =
+                Map.of(
+                        "uri",
+                        REALM.toString(),
+                        "static_tickets",
+                        true,
+                        "role_authorizers",
+                        Map.of("guest", "check.guest"),
+                        "shared_authenticators",
+                        Map.of("login", List.of("a", "c")));
+
+        assertThat(merge(RecordId.realm(REALM), earlier, later))
+                .contains(
+                        "\"static_tickets\":false",
+                        "\"role_authorizers\":{\"guest\":\"check.guest\",\"staff\":\"check.staff\"}",
+                        "\"shared_authenticators\":{\"login\":[\"a\"]}");
+    }
+
+    @Test
     void prefersRevocationOverAllowGrant() {
         GrantRecord grant = record(false, "wamp.call");
 
