@@ -4,11 +4,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.security.Security;
 import java.time.Duration;
 import java.time.Instant;
 
 /** Manages the lifecycle of the router process, from locking the data directory to releasing it. */
 final class Launcher {
+    private static final String DNS_CACHE_TTL = "networkaddress.cache.ttl";
     private static final Logger LOG = LoggerFactory.getLogger(Launcher.class);
 
     private final DataDirectoryLock dataLock;
@@ -28,6 +30,7 @@ final class Launcher {
      * a failure.
      */
     static void run(DirectoryLayout layout) throws InterruptedException {
+        shortenDnsCache();
         layout.createDirectories();
         var settings = LauncherSettings.read(layout.settings(), System::getenv);
         // Read by ListenerSettings in the bundles.
@@ -36,6 +39,15 @@ final class Launcher {
         var kernel = EmbeddedFramework.install(layout, settings);
         new ConfigFiles(layout.etc(), layout.deploy()).watch(settings.watchInterval());
         new Launcher(dataLock, kernel, settings.drainTimeout()).serve();
+    }
+
+    /** The JDK's default of 30 s would hide the new address of a restarted node or broker. */
+    private static void shortenDnsCache() {
+        if (Security.getProperty(DNS_CACHE_TTL) == null
+                && System.getProperty("sun.net.inetaddr.ttl") == null) {
+            Security.setProperty(DNS_CACHE_TTL, "2");
+            Security.setProperty("networkaddress.cache.negative.ttl", "2");
+        }
     }
 
     private void serve() throws InterruptedException {
