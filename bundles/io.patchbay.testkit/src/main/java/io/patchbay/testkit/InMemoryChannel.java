@@ -2,6 +2,7 @@ package io.patchbay.testkit;
 
 import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.cluster.Node;
+import io.patchbay.api.cluster.ResumableChannelHandler;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
@@ -10,10 +11,10 @@ import io.patchbay.api.transport.EventLoopExecutor;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
@@ -26,11 +27,12 @@ public final class InMemoryChannel implements Connection {
     private static final byte POISON = (byte) 0xee;
 
     private final EventLoopExecutor loop;
-    private final Queue<byte[]> inbound = new ArrayDeque<>();
+    private final Queue<byte[]> inbound = new ConcurrentLinkedQueue<>();
     private @Nullable InMemoryChannel opposite;
     private @Nullable ConnectionHandler handler;
     private boolean reading = true;
     private boolean frozen;
+    private boolean suspended;
     private boolean closed;
     private final AtomicLong pending = new AtomicLong();
 
@@ -89,6 +91,25 @@ public final class InMemoryChannel implements Connection {
                 });
     }
 
+    /**
+     * Freezes or unfreezes this end, and tells its handler that the other node is unreachable or
+     * reachable again. The handler must be a {@link ResumableChannelHandler}. Thread-safe.
+     */
+    public void setSuspended(boolean isSuspended) {
+        loop.execute(
+                () -> {
+                    suspended = isSuspended;
+                    frozen = isSuspended;
+                    var resumable = (ResumableChannelHandler) Objects.requireNonNull(handler);
+                    if (isSuspended) {
+                        resumable.suspended();
+                    } else {
+                        resumable.resumed();
+                        deliverQueued();
+                    }
+                });
+    }
+
     /** Returns the opposite end. */
     public InMemoryChannel other() {
         return Objects.requireNonNull(opposite);
@@ -103,6 +124,12 @@ public final class InMemoryChannel implements Connection {
     private void end() {
         if (!closed) {
             closed = true;
+            if (suspended && handler instanceof ResumableChannelHandler resumable) {
+                int limit = ResumableChannelHandler.DISCARDED_PREFIX_BYTES;
+                for (byte[] message : other().inbound) {
+                    resumable.discarded(message, Math.min(message.length, limit));
+                }
+            }
             if (handler != null) {
                 handler.closed();
             }

@@ -91,8 +91,8 @@ final class ChannelFlowControl {
         connection.setReading(pauseCount == 0);
     }
 
-    /** Resumes all sessions that the disconnected peer had paused. */
-    void close() {
+    /** Resumes all sessions that the peer had paused before it became unreachable. */
+    void resumeAll() {
         paused.forEach(RouterSession::resumeLater);
         paused.clear();
     }

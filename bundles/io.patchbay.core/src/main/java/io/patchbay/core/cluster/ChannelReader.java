@@ -58,6 +58,7 @@ final class ChannelReader {
             case FrameType.SYMBOL ->
                     symbols.addInbound(new String(data, offset + 1, length - 1, UTF_8));
             case FrameType.MESSAGE,
+                    FrameType.EVENT,
                     FrameType.QUERY,
                     FrameType.QUERY_RESULT,
                     FrameType.CALLER_OPEN,
@@ -66,7 +67,7 @@ final class ChannelReader {
             case FrameType.CALLER_CLOSE ->
                     removeRemoteCaller(ByteArrayAccess.getLong(data, offset + 1 + Integer.BYTES));
             case FrameType.SYNC_COMPLETE ->
-                    channel.advertiser.onSyncComplete(ByteArrayAccess.getLong(data, offset + 1));
+                    channel.onSyncComplete(ByteArrayAccess.getLong(data, offset + 1));
             case FrameType.ROUTE_UPDATE,
                     FrameType.PAUSE,
                     FrameType.RESUME,
@@ -263,6 +264,13 @@ final class ChannelReader {
         if (remoteCaller != null) {
             remoteCaller.close();
         }
+    }
+
+    /** Fails the pending calls of the peer's callers and interrupts their callees. */
+    void abortCalls() {
+        remoteCallers
+                .values()
+                .forEach(caller -> caller.realm.dealer().abortCalls(caller.dealerSession));
     }
 
     /** Releases all remote caller sessions after the peer has disconnected. */

@@ -11,6 +11,7 @@ import io.patchbay.wamp.Message.WithPayload;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.codec.MessageCodec;
+import io.patchbay.wamp.format.ByteArrayAccess;
 import io.patchbay.wamp.format.ByteSink;
 import io.patchbay.wamp.format.Format;
 import io.patchbay.wamp.format.ValueWriter;
@@ -89,6 +90,11 @@ final class ChannelWriter {
         sink.put(codec.head(), 0, codec.headLength());
         connection.send(sink.array(), sink.length(), tail.bytes(), tail.offset(), tail.length());
         return true;
+    }
+
+    /** Returns the realm of an EVENT frame that this writer has sent. */
+    String realmOf(byte[] frame) {
+        return symbols.outboundName(ByteArrayAccess.getInt(frame, 1 + Short.BYTES));
     }
 
     /** Sends the session details of a local caller. */

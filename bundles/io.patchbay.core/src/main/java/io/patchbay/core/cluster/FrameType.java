@@ -13,7 +13,10 @@ final class FrameType {
     /** Defines the name for the next symbol ID. */
     static final int SYMBOL = 1;
 
-    /** A PUBLISH, CALL, CANCEL, RESULT or ERROR: serializer, realm, session, and the message. */
+    /**
+     * A retained or meta PUBLISH, or a CALL, CANCEL, RESULT or ERROR: serializer, realm, session,
+     * and the message.
+     */
     static final int MESSAGE = 2;
 
     /** Route entries of a realm. */
@@ -68,6 +71,12 @@ final class FrameType {
      * payload is that of the call.
      */
     static final int CALL_REJECTED = 14;
+
+    /**
+     * A forwarded PUBLISH. Has the layout of {@link #MESSAGE}; the type lets the sender count the
+     * events among the messages that a closing channel discards.
+     */
+    static final int EVENT = 15;
 
     private FrameType() {}
 }

@@ -1,8 +1,8 @@
 package io.patchbay.core.cluster;
 
+import io.patchbay.api.cluster.ResumableChannelHandler;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.Connection;
-import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.registry.LongMap;
@@ -27,7 +27,7 @@ import java.util.function.Consumer;
  * payload and prefixed with a header that identifies the realm and session. Confined to the
  * connection's event loop.
  */
-final class PeerChannel implements ConnectionHandler {
+final class PeerChannel implements ResumableChannelHandler {
     private static final Logger LOG = LoggerFactory.getLogger(PeerChannel.class);
 
     final RoutingProtocol protocol;
@@ -46,6 +46,7 @@ final class PeerChannel implements ConnectionHandler {
 
     private final ChannelReader reader;
     private final LongMap<AnnouncedCaller> announcedCallers = new LongMap<>();
+    private boolean isSuspended;
 
     /**
      * A local caller whose session details have been sent to the peer.
@@ -164,6 +165,52 @@ final class PeerChannel implements ConnectionHandler {
             callback.accept(null);
         } else {
             pendingQueries.send(realm, session, request, callback);
+            if (isSuspended) {
+                pendingQueries.failAll(); // the peer still gets the query if the channel resumes
+            }
+        }
+    }
+
+    void onSyncComplete(long completedRequests) {
+        advertiser.onSyncComplete(completedRequests);
+        reportGap();
+    }
+
+    /** Reports missed events once the peer's subscriptions are known and all channels are ready. */
+    void reportGap() {
+        if (advertiser.isSynced()) {
+            protocol.gaps.report(this);
+        }
+    }
+
+    boolean isSuspended() {
+        return isSuspended;
+    }
+
+    /** Fails everything that waits for the peer. Only events wait for the channel to resume. */
+    @Override
+    public void suspended() {
+        isSuspended = true;
+        peerNode.onChannelSuspended(this);
+        reader.abortCalls();
+        pendingQueries.failAll();
+        flow.resumeAll();
+    }
+
+    @Override
+    public void resumed() {
+        isSuspended = false;
+        peerNode.onChannelResumed();
+        if (index == 0) {
+            protocol.realms.all().forEach(advertiser::requestSync); // restores the registrations
+        }
+    }
+
+    @Override
+    public void discarded(byte[] prefix, int length) {
+        if (prefix[0] == FrameType.EVENT) {
+            counters().nodeEventsDropped.increment();
+            protocol.gaps.onEventDiscarded(peerNode.node(), writer.realmOf(prefix));
         }
     }
 
@@ -206,12 +253,15 @@ final class PeerChannel implements ConnectionHandler {
     @Override
     public void closed() {
         antiEntropy.stop();
+        if (peerNode.wasReady()) {
+            protocol.gaps.open(peerNode.node());
+        }
         peerNode.close();
         reader.close();
         announcedCallers.drain(AnnouncedCaller::removeListener);
-        flow.close();
+        flow.resumeAll();
         queueMemory.discard();
-        pendingQueries.close();
+        pendingQueries.failAll();
         protocol.onChannelClosed(peerNode, loopState.loop());
     }
 }

@@ -48,7 +48,15 @@ final class PeerForwardingSession extends ChannelSession implements RemoteDealer
         channel.announceCaller(realm, caller);
         boolean sent = channel.writer.send(realm.uri(), caller.id(), call);
         session.queued(call.payload());
+        if (channel.isSuspended()) {
+            channel.loop().execute(this::abortInvocations); // was routed just before the outage
+        }
         return sent;
+    }
+
+    /** Fails the forwarded calls, and cancels them in case the channel resumes. */
+    void abortInvocations() {
+        realm.dealer().abortInvocations(dealerSession);
     }
 
     @Override
@@ -56,10 +64,14 @@ final class PeerForwardingSession extends ChannelSession implements RemoteDealer
         channel.writer.send(realm.uri(), caller.id(), new Cancel(request, options));
     }
 
-    /** Forwards an event, or drops it if the channel is overloaded or the event is too large. */
+    /**
+     * Forwards an event, or drops it if the channel is closed or overloaded, or the event is too
+     * large.
+     */
     void publish(RouterSession publisher, Publish event) {
-        if (!session.tryAdmit(publisher, event.payload())
-                || !channel.writer.send(realm.uri(), publisher.id(), event)) {
+        if (channel.peerNode.isClosed()
+                || !session.tryAdmit(publisher, event.payload())
+                || !channel.writer.send(FrameType.EVENT, realm.uri(), publisher.id(), event)) {
             channel.counters().nodeEventsDropped.increment();
         } else {
             session.queued(event.payload());

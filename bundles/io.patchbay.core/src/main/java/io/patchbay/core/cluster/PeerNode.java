@@ -4,19 +4,21 @@ import io.patchbay.api.cluster.Node;
 import io.patchbay.core.broker.Broker;
 import io.patchbay.core.dealer.Dealer;
 import io.patchbay.core.realm.Realm;
-import io.patchbay.core.runtime.IncrementalTaskQueue;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.session.RouterSession;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.BooleanSupplier;
 
 /**
- * A connected node and its routing channels. If any channel fails, all are closed, the node's
- * routes are purged and pending requests fail. Reconnecting creates a new instance. Thread-safe.
+ * A connected node and its routing channels. While they are suspended, the node keeps its
+ * subscriptions, but calls fail and its registrations are purged. If any channel closes, all are
+ * closed and all routes are purged; reconnecting then creates a new instance. Thread-safe.
  */
 final class PeerNode {
     private final PeerNodes peerNodes;
@@ -24,7 +26,9 @@ final class PeerNode {
     private final AtomicReferenceArray<PeerChannel> channels;
     private final Map<Realm, PeerRealm> remoteRealms = new ConcurrentHashMap<>();
     private int openChannels;
-    private volatile boolean reachable;
+    private long suspendedSinceNanos;
+    private volatile int suspendedChannels;
+    private volatile boolean wasReady;
     private volatile boolean closed;
 
     PeerNode(PeerNodes peerNodes, Node node, int channels) {
@@ -53,7 +57,7 @@ final class PeerNode {
      * Returns the index of the data channel for a session. The choice is stable to preserve message
      * order, and prefers the first channel on the session's event loop so that writes are batched.
      * The control channel is excluded to avoid head-of-line blocking. Valid only while the peer is
-     * reachable.
+     * ready.
      */
     int channelOf(RouterSession session) {
         int dataChannels = channels.length() - 1;
@@ -69,9 +73,22 @@ final class PeerNode {
         return 1 + (int) (session.id() % dataChannels);
     }
 
-    /** Returns whether all channels are ready for calls and events. */
+    /** Returns whether all channels accept events, which a suspended channel buffers. */
+    boolean isReady() {
+        return wasReady && !closed;
+    }
+
+    boolean wasReady() {
+        return wasReady;
+    }
+
+    /** Returns whether all channels accept calls. */
     boolean isReachable() {
-        return reachable;
+        return isReady() && suspendedChannels == 0;
+    }
+
+    boolean isSuspended() {
+        return suspendedChannels > 0 && !closed;
     }
 
     boolean isClosed() {
@@ -101,8 +118,51 @@ final class PeerNode {
     /** Records that a channel has received INIT. Runs on the channel's event loop. */
     void onChannelReady(PeerChannel channel) {
         if (markChannelReady(channel)) {
-            peerNodes.onPeerReachable(this);
+            onReachable();
         }
+    }
+
+    private void onReachable() {
+        peerNodes.onPeerReachable(this);
+        PeerChannel control = channels.get(0);
+        control.loop().execute(control::reportGap);
+    }
+
+    /** Runs on the channel's event loop. */
+    void onChannelSuspended(PeerChannel channel) {
+        if (addSuspendedChannels(1) == 1) {
+            markSuspended(channel.loop().nanoTime());
+        }
+        for (PeerRealm remote : remoteRealms.values()) {
+            remote.abortInvocations(channel.index);
+            if (channel.index == 0) {
+                purgeRegistrations(remote, channel.loopState, channel::isSuspended);
+            }
+        }
+    }
+
+    void onChannelResumed() {
+        if (addSuspendedChannels(-1) == 0 && isReady()) {
+            onReachable();
+        }
+    }
+
+    private synchronized int addSuspendedChannels(int delta) {
+        int count = suspendedChannels + delta;
+        suspendedChannels = count;
+        return count;
+    }
+
+    private synchronized void markSuspended(long nanos) {
+        suspendedSinceNanos = nanos;
+    }
+
+    /** Returns for how long the channels have been suspended. */
+    synchronized Duration suspendedFor() {
+        PeerChannel control = channels.get(0);
+        return suspendedChannels == 0 || control == null
+                ? Duration.ZERO
+                : Duration.ofNanos(control.loop().nanoTime() - suspendedSinceNanos);
     }
 
     private synchronized boolean markChannelReady(PeerChannel channel) {
@@ -112,8 +172,8 @@ final class PeerNode {
         if (channel.index == 0) {
             peerNodes.add(this, channel.advertiser);
         }
-        reachable = ++openChannels == channels.length();
-        return reachable;
+        wasReady = ++openChannels == channels.length();
+        return wasReady;
     }
 
     /** Closes all channels and purges the peer's routes after a channel failure. Idempotent. */
@@ -123,7 +183,6 @@ final class PeerNode {
                 return;
             }
             closed = true;
-            reachable = false;
         }
         peerNodes.remove(this);
         remoteRealms.values().forEach(PeerRealm::close);
@@ -141,14 +200,27 @@ final class PeerNode {
 
     /** Incrementally removes this node's routes from the registries of all realms. */
     private void purgeRoutes(LoopState loopState) {
-        IncrementalTaskQueue tasks = loopState.incrementalTasks();
         for (PeerRealm remote : remoteRealms.values()) {
-            Dealer dealer = remote.realm().dealer();
             Broker broker = remote.realm().broker();
-            tasks.addForEach(
-                    dealer.registry().from(1),
-                    entry -> dealer.registrations().removeRoute(remote, entry));
-            tasks.addForEach(broker.registry().from(1), entry -> broker.removeRoute(remote, entry));
+            purgeRegistrations(remote, loopState, () -> true);
+            loopState
+                    .incrementalTasks()
+                    .addForEach(
+                            broker.registry().from(1), entry -> broker.removeRoute(remote, entry));
         }
+    }
+
+    private static void purgeRegistrations(
+            PeerRealm remote, LoopState loopState, BooleanSupplier isStillNeeded) {
+        Dealer dealer = remote.realm().dealer();
+        loopState
+                .incrementalTasks()
+                .addForEach(
+                        dealer.registry().from(1),
+                        entry -> {
+                            if (isStillNeeded.getAsBoolean()) {
+                                dealer.registrations().removeRoute(remote, entry);
+                            }
+                        });
     }
 }

@@ -47,6 +47,11 @@ public final class PeerNodes implements ClusterPeerView {
         advertiser.start();
     }
 
+    /** Returns the number of peers. */
+    synchronized int count() {
+        return peers.size();
+    }
+
     /** Returns whether the node's routes have been fully received. */
     synchronized boolean isSynced(Node node) {
         return IntStream.range(0, peers.size())
@@ -60,7 +65,9 @@ public final class PeerNodes implements ClusterPeerView {
 
     void remove(PeerNode peer) {
         drop(peer);
-        realms.get().all().forEach(realm -> realm.meta().onNodeLost(peer.node()));
+        realms.get()
+                .all()
+                .forEach(realm -> realm.meta().onNodeLost(peer.node(), peer.suspendedFor()));
     }
 
     @Override

@@ -76,7 +76,20 @@ final class PeerRealm implements RemoteDealer {
 
     @Override
     public boolean isDisconnected() {
-        return peerNode.isClosed();
+        return peerNode.isClosed() || peerNode.isSuspended();
+    }
+
+    @Override
+    public boolean isSuspended() {
+        return peerNode.isSuspended();
+    }
+
+    /** Fails the calls forwarded over a channel. Runs on that channel's event loop. */
+    void abortInvocations(int channel) {
+        PeerForwardingSession proxy = proxies[channel];
+        if (proxy != null) {
+            proxy.abortInvocations();
+        }
     }
 
     @Override
@@ -115,8 +128,9 @@ final class PeerRealm implements RemoteDealer {
     @Override
     public void publish(RouterSession publisher, Publish message, boolean ordered) {
         PeerForwardingSession proxy =
-                isReachable() ? proxyAt(ordered ? 0 : peerNode.channelOf(publisher)) : null;
+                peerNode.isReady() ? proxyAt(ordered ? 0 : peerNode.channelOf(publisher)) : null;
         if (proxy == null) {
+            publisher.counters().nodeEventsDropped.increment();
             return;
         }
         int size = message.payload().length();
@@ -131,7 +145,7 @@ final class PeerRealm implements RemoteDealer {
     @Override
     public void query(RouterSession caller, Call request, Consumer<@Nullable Message> callback) {
         PeerChannel channel = peerNode.channel(0);
-        if (channel == null || !isReachable()) {
+        if (channel == null || !peerNode.isReady()) {
             callback.accept(null);
         } else {
             channel.loop().execute(() -> channel.query(realm, caller.id(), request, callback));

@@ -63,7 +63,7 @@ final class PendingNodeQueries {
     }
 
     /** Completes all outstanding queries with {@code null}. */
-    void close() {
+    void failAll() {
         queries.drain(query -> query.complete(null));
     }
 }

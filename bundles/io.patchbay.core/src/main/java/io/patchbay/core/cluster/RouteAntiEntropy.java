@@ -24,6 +24,9 @@ import java.util.Iterator;
 final class RouteAntiEntropy {
     private static final Duration PERIOD = Duration.ofSeconds(30);
 
+    /** With more peers the period grows, so that the idle traffic of a node does not. */
+    private static final int PEERS_PER_PERIOD = 10;
+
     /** Any remaining realms are compared in later rounds. */
     private static final int REALMS_PER_ROUND = 100;
 
@@ -41,7 +44,9 @@ final class RouteAntiEntropy {
     }
 
     void start() {
-        timer = channel.loop().schedule(this::sendDigests, PERIOD);
+        int factor =
+                Math.max(1, Math.ceilDiv(channel.protocol.peerNodes.count(), PEERS_PER_PERIOD));
+        timer = channel.loop().schedule(this::sendDigests, PERIOD.multipliedBy(factor));
     }
 
     void stop() {

@@ -35,7 +35,8 @@ public final class RoutingProtocol implements ClusterProtocol {
     final SessionContext context;
 
     final RealmRegistry realms;
-    private final PeerNodes peerNodes;
+    final EventGaps gaps = new EventGaps();
+    final PeerNodes peerNodes;
     private final Map<Node, PeerNode> peers = new HashMap<>();
 
     public RoutingProtocol(RouterHost host, RealmRegistry realms, PeerNodes peerNodes) {

@@ -14,6 +14,7 @@ import java.util.Map;
  */
 final class SymbolTable {
     private final Map<String, Integer> outbound = new HashMap<>();
+    private final List<String> outboundNames = new ArrayList<>();
     private final List<Uri> inbound = new ArrayList<>();
 
     /** Returns the outbound ID of a name, or -1 if none is assigned. */
@@ -24,7 +25,12 @@ final class SymbolTable {
     /** Assigns the next outbound ID. The caller must send the definition to the peer. */
     int addOutbound(String name) {
         outbound.put(name, outbound.size());
+        outboundNames.add(name);
         return outbound.size() - 1;
+    }
+
+    String outboundName(int id) {
+        return outboundNames.get(id);
     }
 
     /** Assigns the next inbound ID to a name defined by the peer. */

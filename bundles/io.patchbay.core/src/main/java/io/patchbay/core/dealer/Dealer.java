@@ -16,6 +16,7 @@ import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionMemory;
 import io.patchbay.support.memory.MemoryBudget.Use;
+import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
@@ -280,6 +281,24 @@ public final class Dealer {
             return;
         }
         CallerSide.cancel(call, mode, WampError.CANCELED);
+    }
+
+    /** Fails and cancels the calls that a proxy has forwarded to a node that is unreachable. */
+    public void abortInvocations(DealerSession proxy) {
+        Dict options = Dict.of("mode", CancelMode.KILL_NO_WAIT.wireName());
+        proxy.invocations()
+                .drain(
+                        call -> {
+                            call.callee.interrupt(call, options);
+                            CalleeSide.onCalleeEnded(call);
+                        });
+    }
+
+    /** Fails the calls of a caller whose node is unreachable, and interrupts their callees. */
+    public void abortCalls(DealerSession remoteCaller) {
+        for (PendingCall call : remoteCaller.calls().snapshot()) {
+            CallerSide.abort(call, WampError.CANCELED, "the caller's node was unreachable");
+        }
     }
 
     /**

@@ -6,6 +6,7 @@ import io.patchbay.wamp.Payload;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.function.Consumer;
 
 /** The calls of one session that await a final response. Confined to the session's event loop. */
@@ -139,6 +140,10 @@ public final class PendingCalls {
                 && pending.noneMatch(
                         later ->
                                 later.sequence > call.sequence && later.callee.session() == callee);
+    }
+
+    List<PendingCall> snapshot() {
+        return pending.values();
     }
 
     void drain(Consumer<PendingCall> consumer) {

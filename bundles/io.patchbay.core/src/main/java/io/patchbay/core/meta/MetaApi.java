@@ -14,6 +14,7 @@ import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -62,8 +63,8 @@ public final class MetaApi implements RealmMetaApi {
     }
 
     @Override
-    public void onNodeLost(Node node) {
-        testaments.onNodeLost(node);
+    public void onNodeLost(Node node, Duration unreachableFor) {
+        testaments.onNodeLost(node, unreachableFor);
     }
 
     private void add(Feature feature, String prefix, Map<String, MetaProcedure> byName) {

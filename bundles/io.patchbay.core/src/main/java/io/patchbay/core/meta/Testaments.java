@@ -19,6 +19,8 @@ import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -133,7 +135,7 @@ final class Testaments {
      */
     private void replicate(SessionTestaments testaments, Runnable onComplete) {
         RemoteRealm backup = testaments.backup;
-        if (backup == null || !backup.isReachable()) {
+        if (!isUsable(backup)) {
             RemoteRealm[] reachable =
                     Arrays.stream(realm.remoteRealms())
                             .filter(RemoteRealm::isReachable)
@@ -201,14 +203,16 @@ final class Testaments {
     }
 
     /** Marks an unreachable node's replicas as orphaned and starts the grace period. */
-    void onNodeLost(Node node) {
+    void onNodeLost(Node node, Duration unreachableFor) {
+        Duration remaining = RECONNECT_GRACE.minus(unreachableFor);
+        Duration grace = remaining.isNegative() ? Duration.ZERO : remaining;
         replicas.forEach(
                 (id, entry) -> {
                     if (entry.node.equals(node) && replicas.remove(id, entry)) {
                         orphaned.put(id, entry);
                         EventLoopExecutor loop = entry.testaments.session.loop();
                         Runnable publish = () -> publishOrphaned(id, entry);
-                        loop.execute(() -> loop.schedule(publish, RECONNECT_GRACE));
+                        loop.execute(() -> loop.schedule(publish, grace));
                     }
                 });
         ensureBackup();
@@ -231,9 +235,13 @@ final class Testaments {
     }
 
     private void ensureBackup(SessionTestaments testaments) {
-        RemoteRealm backup = testaments.backup;
-        if (testaments.session.isOpen() && (backup == null || !backup.isReachable())) {
+        if (testaments.session.isOpen() && !isUsable(testaments.backup)) {
             replicate(testaments, () -> {});
         }
+    }
+
+    /** A suspended backup keeps its replica, so a second backup could publish a duplicate. */
+    private static boolean isUsable(@Nullable RemoteRealm backup) {
+        return backup != null && (backup.isReachable() || backup.isSuspended());
     }
 }

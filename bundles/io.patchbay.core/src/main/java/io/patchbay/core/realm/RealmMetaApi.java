@@ -5,6 +5,8 @@ import io.patchbay.core.dealer.BuiltInProcedures;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Message;
 
+import java.time.Duration;
+
 /** The meta API of a realm, as seen by the dealer and by other nodes. Thread-safe. */
 public interface RealmMetaApi extends BuiltInProcedures {
     /**
@@ -16,6 +18,10 @@ public interface RealmMetaApi extends BuiltInProcedures {
     /** Called when all channels to a node are ready. */
     void onNodeReachable(Node node);
 
-    /** Called when the channels to a node are lost. */
-    void onNodeLost(Node node);
+    /**
+     * Called when the channels to a node are lost.
+     *
+     * @param unreachableFor for how long the channels had been suspended
+     */
+    void onNodeLost(Node node, Duration unreachableFor);
 }

@@ -28,6 +28,9 @@ public interface RemoteRealm {
      */
     boolean isDisconnected();
 
+    /** Returns whether the peer is unreachable, but still gets what is sent if it returns soon. */
+    boolean isSuspended();
+
     /** Returns the digest of the routes received from the peer. */
     RouteDigest digest();
 

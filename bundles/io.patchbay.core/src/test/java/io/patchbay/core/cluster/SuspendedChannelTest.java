@@ -1,0 +1,145 @@
+package io.patchbay.core.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.patchbay.testkit.InMemoryChannel;
+import io.patchbay.testkit.TestClient;
+import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.WampError;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** Tests routing while a node is unreachable and its channels wait to resume. */
+class SuspendedChannelTest {
+    private static final String TOPIC = "com.example.topic";
+    private static final String PROCEDURE = "com.example.procedure";
+
+    private final InMemoryCluster nodes = new InMemoryCluster(2);
+    private final TestClient near = nodes.client(0);
+    private final TestClient far = nodes.client(1);
+
+    @AfterEach
+    void closeAndCheckForLeaks() {
+        nodes.close();
+    }
+
+    private void setSuspended(boolean isSuspended) {
+        for (InMemoryChannel channel : nodes.get(0).channels()) {
+            channel.setSuspended(isSuspended);
+            channel.other().setSuspended(isSuspended);
+        }
+        nodes.settle();
+    }
+
+    private List<Object> firstArguments(TestClient subscriber) {
+        return subscriber.received(Message.Event.class).stream()
+                .map(event -> event.payload().args().getFirst())
+                .toList();
+    }
+
+    @Test
+    void deliversEventsAfterResumeWithoutGapEvent() {
+        far.subscribe(TOPIC);
+        far.subscribe(EventGaps.TOPIC.toString());
+
+        setSuspended(true);
+        near.publish(TOPIC, "first");
+        near.publish(TOPIC, "second");
+        assertThat(far.received()).isEmpty();
+        setSuspended(false);
+
+        assertThat(firstArguments(far)).containsExactly("first", "second");
+        assertThat(nodes.get(0).counters().nodeEventsDropped.sum()).isZero();
+    }
+
+    @Test
+    void countsDiscardedEventsAndReportsGapOnceAfterReconnect() {
+        far.subscribe(TOPIC);
+        far.subscribe(EventGaps.TOPIC.toString());
+        setSuspended(true);
+        near.publish(TOPIC, "first");
+        near.publish(TOPIC, "second");
+        nodes.settle();
+
+        nodes.disconnectAll();
+        nodes.connectAll();
+        setSuspended(true);
+        setSuspended(false);
+
+        assertThat(nodes.get(0).counters().nodeEventsDropped.sum()).isEqualTo(2);
+        assertThat(far.received(Message.Event.class))
+                .extracting(event -> event.payload().kwargs())
+                .containsExactly(Map.of("node", "n1", "discarded", 2L));
+    }
+
+    @Test
+    void failsCallsAtOnceAndIgnoresLateResult() {
+        far.register(PROCEDURE);
+        near.call(PROCEDURE);
+        long invocation = far.next(Message.Invocation.class).request();
+        nodes.get(0).channels().forEach(InMemoryChannel::freeze);
+        far.yield(invocation, "late");
+
+        setSuspended(true);
+        assertThat(near.next(Message.Error.class).error()).isEqualTo(WampError.CANCELED);
+        near.call(PROCEDURE);
+        assertThat(near.next(Message.Error.class).error()).isEqualTo(WampError.NO_SUCH_PROCEDURE);
+        setSuspended(false);
+
+        near.call(PROCEDURE);
+        far.yield(far.next(Message.Invocation.class).request(), "current");
+        assertThat(near.next(Message.Result.class).payload().args()).containsExactly("current");
+        assertThat(near.received()).isEmpty();
+    }
+
+    @Test
+    void interruptsCalleeAndAnswersCallerIfOnlyCalleeNodeSuspends() {
+        near.register(PROCEDURE);
+        far.call(PROCEDURE);
+        near.next(Message.Invocation.class);
+
+        nodes.get(0).channels().forEach(channel -> channel.setSuspended(true));
+
+        near.next(Message.Interrupt.class);
+        assertThat(far.next(Message.Error.class).error()).isEqualTo(WampError.CANCELED);
+    }
+
+    @Test
+    void freesRegistrationAndResolvesConflictAfterResume() {
+        far.register(PROCEDURE);
+        setSuspended(true);
+        near.register(PROCEDURE);
+
+        setSuspended(false);
+
+        assertThat(near.next(Message.Goodbye.class).reason())
+                .isEqualTo(WampError.PROCEDURE_ALREADY_EXISTS);
+        TestClient caller = nodes.client(0);
+        caller.call(PROCEDURE);
+        far.yield(far.next(Message.Invocation.class).request());
+        caller.next(Message.Result.class);
+        nodes.get(0).advance(Duration.ofMinutes(2));
+        assertThat(nodes.get(0).counters().routeResyncs.sum()).isZero();
+    }
+
+    @Test
+    void countsSuspensionTowardsTestamentGracePeriod() {
+        far.subscribe(TOPIC);
+        near.call("wamp.session.add_testament", Payload.of(TOPIC, List.of("gone")));
+        near.next(Message.Result.class);
+
+        setSuspended(true);
+        nodes.get(1).advance(Duration.ofSeconds(12));
+        assertThat(far.received()).isEmpty();
+        nodes.disconnectAll();
+        nodes.get(1).advance(Duration.ofSeconds(1));
+
+        assertThat(firstArguments(far)).containsExactly("gone");
+    }
+}
