@@ -121,6 +121,13 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
                 description = "Time to wait for the response to a ping, in milliseconds")
         int heartbeat_timeout_ms() default 2_500;
 
+        @AttributeDefinition(description = "Longest outage that loses no events, in milliseconds")
+        int resume_timeout_ms() default 10_000;
+
+        @AttributeDefinition(
+                description = "Total size of the replay buffers during an outage, in bytes")
+        long resume_buffer_bytes() default 67_108_864;
+
         @AttributeDefinition(description = "Maximum size of a message between nodes, in bytes")
         int message_limit_bytes() default 33_554_432;
 
@@ -392,8 +399,9 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     }
 
     /** Returns all links, including those to unreachable nodes. */
-    synchronized List<NodeLink> links() {
-        return membership == null ? List.of() : membership.links().all();
+    List<NodeLink> links() {
+        MembershipRuntime running = membership;
+        return running == null ? List.of() : running.links().all();
     }
 
     @Deactivate
@@ -434,7 +442,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     }
 
     /** Returns the advertised address, or empty if this node is not listening. */
-    synchronized Optional<String> address() {
+    Optional<String> address() {
         return Optional.ofNullable(membership).map(running -> running.links().self().address());
     }
 
@@ -469,10 +477,11 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     }
 
     @Override
-    public synchronized void collect(Sink sink) {
-        if (membership != null) {
+    public void collect(Sink sink) {
+        MembershipRuntime running = membership;
+        if (running != null) {
             gossip.collect(sink);
-            membership.collect(sink);
+            running.collect(sink);
         }
     }
 

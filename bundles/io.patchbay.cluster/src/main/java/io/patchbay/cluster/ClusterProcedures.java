@@ -104,6 +104,8 @@ public final class ClusterProcedures implements ManagementProcedures {
         connection.put("node", link.name());
         connection.put(ADDRESS, link.address());
         connection.put("connected", link.node() != null);
+        connection.put("relay", link.relay().orElse(""));
+        connection.put("connections", link.connectionCount());
         connection.put("channels", link.channelCounts());
         connection.put("clock_skew_ms", link.skewMillis());
         return connection;

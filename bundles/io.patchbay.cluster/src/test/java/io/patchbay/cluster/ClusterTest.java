@@ -265,7 +265,7 @@ class ClusterTest {
 
     @Test
     void evictsNodeAfterEvictionTimeout() {
-        ClusterNodeFixture a = start("a", "node.eviction.timeout.s", "1");
+        ClusterNodeFixture a = start("a", "node.eviction.timeout.s", "1", "resume.timeout.ms", "0");
         var removed = new CopyOnWriteArrayList<String>();
         a.cluster().addRemovalListener(removed::add);
         ClusterNodeFixture b = start("b", "seeds", a.address());

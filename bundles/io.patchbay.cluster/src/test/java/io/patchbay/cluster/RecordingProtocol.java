@@ -1,9 +1,11 @@
 package io.patchbay.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.cluster.Node;
+import io.patchbay.api.cluster.ResumableChannelHandler;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.wamp.Uri;
@@ -12,11 +14,13 @@ import java.util.Arrays;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** A cluster protocol that records its channels and the messages received on them. */
 final class RecordingProtocol implements ClusterProtocol {
     private final String name;
     private final int channels;
+    private boolean isResumable;
     private final BlockingQueue<RecordedChannel> openedChannels = new LinkedBlockingQueue<>();
 
     RecordingProtocol(String name, int channels) {
@@ -24,8 +28,39 @@ final class RecordingProtocol implements ClusterProtocol {
         this.channels = channels;
     }
 
+    /** Creates a protocol with one channel that stays open during an outage. */
+    static RecordingProtocol resumable(String name) {
+        var protocol = new RecordingProtocol(name, 1);
+        protocol.isResumable = true;
+        return protocol;
+    }
+
+    private static final class ResumableRecordedChannel extends RecordedChannel
+            implements ResumableChannelHandler {
+        ResumableRecordedChannel(Connection connection, Node node, int index) {
+            super(connection, node, index);
+        }
+
+        @Override
+        public void suspended() {
+            isSuspended = true;
+        }
+
+        @Override
+        public void resumed() {
+            isSuspended = false;
+        }
+
+        @Override
+        public void discarded(byte[] prefix, int length) {
+            discarded.incrementAndGet();
+        }
+    }
+
     /** A channel with its received messages. */
-    static final class RecordedChannel implements ConnectionHandler {
+    static class RecordedChannel implements ConnectionHandler {
+        final AtomicInteger discarded = new AtomicInteger();
+        volatile boolean isSuspended;
         private final Connection connection;
         private final Node node;
         private final int index;
@@ -58,6 +93,14 @@ final class RecordingProtocol implements ClusterProtocol {
 
         byte[] next() {
             return take(received);
+        }
+
+        void awaitSuspended(boolean expected) {
+            await().atMost(ClusterNodeFixture.TIMEOUT).until(() -> isSuspended == expected);
+        }
+
+        int discardedCount() {
+            return discarded.get();
         }
 
         void awaitClosed() {
@@ -98,7 +141,10 @@ final class RecordingProtocol implements ClusterProtocol {
 
     @Override
     public ConnectionHandler open(Connection channel, Node node, int index) {
-        var recorded = new RecordedChannel(channel, node, index);
+        RecordedChannel recorded =
+                isResumable
+                        ? new ResumableRecordedChannel(channel, node, index)
+                        : new RecordedChannel(channel, node, index);
         openedChannels.add(recorded);
         return recorded;
     }

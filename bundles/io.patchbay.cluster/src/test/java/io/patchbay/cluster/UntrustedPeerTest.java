@@ -59,6 +59,11 @@ class UntrustedPeerTest {
                 .untilAsserted(() -> assertThat(a.rejectedCount(reason)).isEqualTo(count));
     }
 
+    private boolean isConnected(String name) {
+        return a.cluster().links().stream()
+                .anyMatch(link -> link.name().equals(name) && link.isConnected());
+    }
+
     private HandshakeRequest request(String cluster, Node node) {
         return new HandshakeRequest(
                 cluster, node, "127.0.0.1:1", HandshakeRequest.CONTROL, 0, Claim.EMPTY);
@@ -144,10 +149,6 @@ class UntrustedPeerTest {
             assertThat(response.get("refused")).isEqualTo("name_taken");
             assertThat(response.get("because")).contains(b.address());
         }
-        try (RawLinkClient client = RawLinkClient.connect(a.address())) {
-            assertThat(handshake(client, request("patchbay", linked)).get("refused"))
-                    .isEqualTo("not_now");
-        }
         awaitRejected(Reason.NAME_TAKEN, 1);
         assertThat(a.cluster().reachableNodes()).contains(linked);
     }
@@ -180,9 +181,8 @@ class UntrustedPeerTest {
 
             assertThat(newer.send(new ControlMessage(attributes)).receive().getLong("version"))
                     .isEqualTo(HandshakeRequest.MAX_VERSION);
-            newer.send(ControlMessage.of("unheard-of", "x").with("users", ""));
-            await().atMost(ClusterNodeFixture.TIMEOUT)
-                    .until(() -> a.reachableNames().contains("Newer"));
+            newer.send(ControlMessage.of("unheard-of", "x"));
+            await().atMost(ClusterNodeFixture.TIMEOUT).until(() -> isConnected("Newer"));
         }
     }
 
@@ -191,13 +191,14 @@ class UntrustedPeerTest {
         try (RawLinkClient frozen = RawLinkClient.connect(a.address())) {
             assertThat(handshake(frozen, request("patchbay", new Node("Frozen", 1))).has("refused"))
                     .isFalse();
-            await().atMost(ClusterNodeFixture.TIMEOUT)
-                    .until(() -> a.reachableNames().contains("Frozen"));
+            await().atMost(ClusterNodeFixture.TIMEOUT).until(() -> isConnected("Frozen"));
+            assertThat(a.reachableNames())
+                    .as("only members are reachable")
+                    .doesNotContain("Frozen");
 
             frozen.awaitClosed();
 
-            await().atMost(ClusterNodeFixture.TIMEOUT)
-                    .until(() -> !a.reachableNames().contains("Frozen"));
+            await().atMost(ClusterNodeFixture.TIMEOUT).until(() -> !isConnected("Frozen"));
         }
     }
 }

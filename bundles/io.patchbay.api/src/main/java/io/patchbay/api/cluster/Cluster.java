@@ -19,7 +19,7 @@ public interface Cluster {
     /** Returns the local node, which never changes. */
     Node self();
 
-    /** Returns the currently reachable nodes, including the local node. */
+    /** Returns the local node and the members to which a direct or relayed path works. */
     Set<Node> reachableNodes();
 
     /**

@@ -49,6 +49,7 @@ public record ClusterSettings(
 
     private static final int MAX_PORT = 65_535;
     private static final int DAY_MS = 86_400_000;
+    private static final int MAX_RESUME_MS = 600_000;
     private static final int MIN_MESSAGE = 1 << 16;
     private static final int MAX_MESSAGE = 1 << 28;
     private static final int MAX_CONNECTIONS = 10_000;
@@ -73,7 +74,9 @@ public record ClusterSettings(
                         settings.getInt("message.limit.bytes", MIN_MESSAGE, MAX_MESSAGE),
                         settings.getLong("queue.limit.bytes", MIN_MESSAGE, Long.MAX_VALUE),
                         millis(settings, "heartbeat.interval.ms"),
-                        millis(settings, "heartbeat.timeout.ms")),
+                        millis(settings, "heartbeat.timeout.ms"),
+                        Duration.ofMillis(settings.getInt("resume.timeout.ms", 0, MAX_RESUME_MS)),
+                        settings.getLong("resume.buffer.bytes", 0, Long.MAX_VALUE)),
                 new Quorum(
                         settings.getInt("nodes.min", 0, MAX_NODES),
                         millis(settings, "nodes.min.timeout.ms")),

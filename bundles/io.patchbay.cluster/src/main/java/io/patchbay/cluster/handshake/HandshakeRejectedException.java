@@ -26,7 +26,7 @@ public final class HandshakeRejectedException extends Exception {
         TOO_MANY,
         /** The node connected to itself. */
         SELF,
-        /** A transient condition: the peer will be dialed back or should retry. */
+        /** A transient condition: the peer should retry. */
         NOT_NOW;
 
         /** Returns whether the rejection should be counted and logged. */

@@ -10,22 +10,23 @@ import io.patchbay.cluster.wire.ControlMessage;
  *
  * @param cluster the name of the cluster
  * @param address the node's advertised address, as {@code host:port}
- * @param protocol the protocol that owns the channel, or {@link #CONTROL}
+ * @param protocol the protocol of the channel that needs a dedicated connection, or {@link
+ *     #CONTROL}
  * @param index the channel index within the protocol
  * @param claim the cluster identity of the node
  */
 public record HandshakeRequest(
         String cluster, Node node, String address, String protocol, int index, Claim claim) {
-    /** Reserved protocol name of the control connection, which tracks reachability. */
+    /** Reserved protocol name of the connection that all channels share. */
     public static final String CONTROL = ".control";
 
     /**
      * Oldest supported link protocol version. The next release must still support this release's
      * version.
      */
-    static final int MIN_VERSION = 2;
+    static final int MIN_VERSION = 3;
 
-    public static final int MAX_VERSION = 2;
+    public static final int MAX_VERSION = 3;
 
     private static final int MAX_STRING_LENGTH = 255;
 
@@ -46,7 +47,8 @@ public record HandshakeRequest(
         return describeNode().with("version", version);
     }
 
-    private ControlMessage describeNode() {
+    /** Encodes the identity of the node, which {@link #parse} decodes. */
+    public ControlMessage describeNode() {
         return ControlMessage.of("cluster", cluster)
                 .with("name", node.name())
                 .with("run", node.bootId())
@@ -64,7 +66,7 @@ public record HandshakeRequest(
      *
      * @throws HandshakeRejectedException if a required attribute is missing or invalid
      */
-    static HandshakeRequest parse(ControlMessage message) throws HandshakeRejectedException {
+    public static HandshakeRequest parse(ControlMessage message) throws HandshakeRejectedException {
         String name = message.get("name");
         String address = message.get("address");
         long bootId = message.getLong("run");

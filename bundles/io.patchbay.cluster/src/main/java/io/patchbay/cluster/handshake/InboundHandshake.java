@@ -4,6 +4,9 @@ import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
 import io.patchbay.cluster.wire.ControlMessage;
 import io.patchbay.cluster.wire.LinkConnection;
+import io.patchbay.net.NettyLoop;
+
+import org.jspecify.annotations.Nullable;
 
 import java.math.BigInteger;
 import java.security.SecureRandom;
@@ -16,8 +19,11 @@ public final class InboundHandshake extends LinkHandshake {
         /** Returns the identity of the local node. */
         HandshakeRequest self();
 
+        /** Returns the event loop that the connection must use, or {@code null} for any. */
+        @Nullable NettyLoop requiredLoop(HandshakeRequest request);
+
         /**
-         * Accepts a connection and marks it as established.
+         * Accepts a connection.
          *
          * @return a supplier of the message handler, to be called after the response has been sent
          * @throws HandshakeRejectedException if the connection is rejected
@@ -57,10 +63,34 @@ public final class InboundHandshake extends LinkHandshake {
                             .formatted(request.node(), request.cluster(), localCluster));
         }
         authenticatePeer(request);
-        Supplier<ConnectionHandler> handler = acceptor.accept(request, connection);
-        finish();
-        connection.send(acceptor.self().toResponse(version));
-        connection.attach(handler.get());
+        String target = message.get("target");
+        if (!target.isEmpty() && !target.equals(acceptor.self().node().name())) {
+            throw Reason.NOT_NOW.exception("the address now belongs to another node");
+        }
+        NettyLoop loop = acceptor.requiredLoop(request);
+        if (loop == null || loop == connection.loop()) {
+            accept(request, connection, version);
+            finish();
+        } else {
+            finish();
+            connection.moveTo(loop, moved -> acceptOrAbort(request, moved, version));
+        }
+    }
+
+    private void accept(HandshakeRequest request, LinkConnection accepted, int version)
+            throws HandshakeRejectedException {
+        Supplier<ConnectionHandler> handler = acceptor.accept(request, accepted);
+        accepted.send(acceptor.self().toResponse(version));
+        accepted.attach(handler.get());
+    }
+
+    private void acceptOrAbort(HandshakeRequest request, LinkConnection moved, int version) {
+        try {
+            accept(request, moved, version);
+        } catch (HandshakeRejectedException e) {
+            rejections.report(moved.info().remote(), e);
+            moved.abort();
+        }
     }
 
     @Override

@@ -42,18 +42,19 @@ public final class NodeDialer {
     }
 
     /**
-     * Opens a connection and starts the handshake. Connections are assigned to event loops
-     * round-robin.
+     * Opens a connection on the given event loop and starts the handshake.
      *
+     * @param target the name of the node that must answer; empty for any
      * @param onFailure called on an arbitrary thread if connecting or the handshake fails
      */
     public void connect(
+            NettyLoop loop,
             String address,
+            String target,
             HandshakeRequest request,
             OutboundHandshake.Callback callback,
             Consumer<HandshakeRejectedException> onFailure) {
-        NettyLoop loop = loops.next();
-        var attempt = new Attempt(request, callback, onFailure);
+        var attempt = new Attempt(target, request, callback, onFailure);
         // DNS resolution may block.
         Thread.ofVirtual().name("patchbay-cluster-dial").start(() -> dial(loop, address, attempt));
     }

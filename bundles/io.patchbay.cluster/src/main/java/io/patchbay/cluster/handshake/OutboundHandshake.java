@@ -25,9 +25,11 @@ public final class OutboundHandshake extends LinkHandshake {
     /**
      * A connection attempt.
      *
+     * @param target the name of the node that must answer; empty for any
      * @param onFailure called on an arbitrary thread if connecting or the handshake fails
      */
     record Attempt(
+            String target,
             HandshakeRequest request,
             Callback callback,
             Consumer<HandshakeRejectedException> onFailure) {
@@ -55,7 +57,8 @@ public final class OutboundHandshake extends LinkHandshake {
                 throw Reason.MALFORMED.exception("the peer is not a Patchbay cluster node");
             }
             requestSent = true;
-            connection.send(attempt.request.toMessage(message.get("nonce")));
+            connection.send(
+                    attempt.request.toMessage(message.get("nonce")).with("target", attempt.target));
             return;
         }
         HandshakeRequest remote = HandshakeRequest.parse(message);

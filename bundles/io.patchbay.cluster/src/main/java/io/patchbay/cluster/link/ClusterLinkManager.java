@@ -3,8 +3,10 @@ package io.patchbay.cluster.link;
 import io.patchbay.api.cluster.ClusterIdentity.Claim;
 import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.cluster.Node;
-import io.patchbay.api.transport.CloseReason;
+import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.cluster.channel.ChannelKey;
+import io.patchbay.cluster.channel.ChannelResources;
 import io.patchbay.cluster.config.ClusterSettings;
 import io.patchbay.cluster.config.HostPortFormat;
 import io.patchbay.cluster.config.NodeContext;
@@ -13,68 +15,79 @@ import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
 import io.patchbay.cluster.handshake.HandshakeRequest;
 import io.patchbay.cluster.handshake.InboundHandshake;
 import io.patchbay.cluster.handshake.NodeDialer;
-import io.patchbay.cluster.link.NodeLink.ChannelKey;
 import io.patchbay.cluster.wire.ControlMessage;
+import io.patchbay.cluster.wire.FrameType;
 import io.patchbay.cluster.wire.LinkConnection;
+import io.patchbay.cluster.wire.NetworkPath;
+import io.patchbay.net.NettyLoop;
 import io.patchbay.net.TrafficCounters;
-import io.patchbay.support.retry.Backoff;
+import io.patchbay.support.memory.NodeMemory;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Maintains the links to all other nodes. Of each pair, the node whose name sorts first dials. If
- * the other node connects first, its handshake is rejected and it is dialed back. Thread-safe.
+ * Maintains the links to all other nodes. The {@link MembershipProtocol} decides which nodes are
+ * members; this class admits connections, which either node may open, and publishes which members
+ * are reachable. Thread-safe.
  */
 public final class ClusterLinkManager implements InboundHandshake.Acceptor {
-    /** Placeholder seed address that matches any connected node. */
-    public static final String ANY_NODE = "anybody:1";
-
     private static final Logger LOG = LoggerFactory.getLogger(ClusterLinkManager.class);
-    private static final ChannelKey CONTROL = new ChannelKey(HandshakeRequest.CONTROL, 0);
-    private static final Backoff BACKOFF =
-            new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
-    private static final int CONNECT_TIMEOUT_S = 3;
+    private static final Duration IDENTITY_RETRY_DELAY = Duration.ofMillis(100);
 
+    /** How long this node looks for a path to a non-member that a membership message is for. */
+    private static final Duration DEMAND_TIMEOUT = Duration.ofSeconds(5);
+
+    /** How long each step of a graceful departure may take. */
+    private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(1);
+
+    /** The idle heartbeats of a node are limited to about this many per heartbeat interval. */
+    private static final int IDLE_HEARTBEATS = 10;
+
+    final ProtocolChannels channels;
+    final RelayRouter relays;
     private final NodeContext context;
     private final NodeDialer dialer;
     private final ReachabilityTracker reachability;
     private final KnownNodesFile knownNodes;
     private final ClusterBootstrapPolicy bootstrap;
-    private final ProtocolChannels channels;
-    private final Function<ClusterLinkManager, MembershipProtocol> swimFactory;
-    private final Map<String, NodeLink> links = new TreeMap<>();
-    private final Map<String, CompletableFuture<LinkConnection>> pendingConnections =
-            new HashMap<>();
-    private final Set<Long> departedBootIds = new HashSet<>();
+    private final ChannelResources resources;
+    private final LinkSupervisor supervisor;
+    private final MembershipProtocol swim;
+
+    /** Modified under the lock. */
+    private final Map<String, NodeLink> links = new ConcurrentSkipListMap<>();
 
     /**
      * Addresses of nodes that left gracefully. They may return, but do not count as unreachable.
      */
     private final Map<String, String> departedAddresses = new TreeMap<>();
 
-    private @Nullable MembershipProtocol swim;
     private volatile HandshakeRequest self;
     private Claim announcedClaim = Claim.EMPTY;
     private BootstrapVote announcedVote = BootstrapVote.WAIT;
-    private boolean plaintextWarningLogged;
+    private volatile int idleHeartbeatFactor = 1;
+    private boolean hasJoined;
+    private boolean hasConnected;
     private boolean persistenceDisabled;
     private boolean closed;
 
@@ -94,8 +107,11 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
         this.reachability = reachability;
         this.knownNodes = knownNodes;
         this.bootstrap = new ClusterBootstrapPolicy(settings, context.identity());
-        this.swimFactory = swimFactory;
-        this.channels = new ProtocolChannels(this, dialer);
+        this.resources = new ChannelResources(settings.links(), NodeMemory.SHARED.internal());
+        this.channels = new ProtocolChannels(this, dialer, context.loops(), resources);
+        this.relays = new RelayRouter(this, settings.links());
+        this.supervisor = new LinkSupervisor(this, relays, channels, settings.links());
+        this.swim = swimFactory.apply(this);
     }
 
     @Override
@@ -113,22 +129,57 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
                 self.cluster(), self.node(), self.address(), protocol, index, bootstrap.claim());
     }
 
-    /** Tries to open a control connection to an address where a node may be listening. */
-    public void probe(String address, Consumer<HandshakeRejectedException> onFailure) {
+    /**
+     * Tries to connect to an address where a node may be listening.
+     *
+     * @param name the name of the node that must answer; empty for any
+     */
+    public void probe(String address, String name, Consumer<HandshakeRejectedException> onFailure) {
+        connect(address, name, () -> {}, onFailure);
+    }
+
+    /** Dials the node of a link, and then runs the callback under the lock. */
+    void dial(NodeLink link, Runnable onComplete) {
+        connect(
+                link.address(),
+                link.name(),
+                onComplete,
+                e -> LOG.debug("Cluster: failed to connect to node {}", link.name(), e));
+    }
+
+    private void connect(
+            String address,
+            String name,
+            Runnable onComplete,
+            Consumer<HandshakeRejectedException> onFailure) {
         if (!bootstrap.isIdentityLoaded()) {
-            return; // discovery retries
+            runUnlessClosed(onComplete); // the callers retry
+            return;
         }
         dialer.connect(
+                context.loops().next(),
                 address,
+                name,
                 handshakeRequest(HandshakeRequest.CONTROL, 0),
                 (remote, connection) -> {
-                    seedAnswered(address, remote.node().name());
-                    return onAccepted(remote, connection);
+                    runUnlessClosed(onComplete);
+                    try {
+                        return onConnected(admit(remote), remote.node(), connection);
+                    } finally {
+                        seedAnswered(address, remote.node().name());
+                    }
                 },
                 rejection -> {
+                    runUnlessClosed(onComplete);
                     seedAnswered(address, rejection.responder());
                     onFailure.accept(rejection);
                 });
+    }
+
+    /** Returns whether this node is connected to the node that last answered at the address. */
+    public synchronized boolean isSeedConnected(String address) {
+        NodeLink link = links.get(bootstrap.seeds().nodeAt(address));
+        return link != null && link.isConnected();
     }
 
     private synchronized void seedAnswered(String address, String node) {
@@ -142,15 +193,25 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
     }
 
     public synchronized Optional<String> bootstrapBlocker(Set<String> emptyNodes) {
-        return closed
-                ? Optional.of("the cluster listener is closed")
-                : bootstrap.blocker(self, links.values(), emptyNodes);
+        if (closed) {
+            return Optional.of("the cluster listener is closed");
+        }
+        return bootstrap.blocker(self, all(), emptyNodes).or(this::joinBlocker);
+    }
+
+    /** A member that this node has not contacted yet may hold data. */
+    private Optional<String> joinBlocker() {
+        return isJoining() ? Optional.of("waiting for the membership table") : Optional.empty();
+    }
+
+    private boolean isJoining() {
+        return hasConnected && !hasJoined;
     }
 
     /** Sends a status message to all peers if this node's claim or vote has changed. */
     public synchronized void announceBootstrapState() {
         Claim claim = bootstrap.claim();
-        BootstrapVote vote = bootstrap.vote(self, links.values());
+        BootstrapVote vote = isJoining() ? BootstrapVote.WAIT : bootstrap.vote(self, all());
         if (!closed && (!claim.equals(announcedClaim) || vote != announcedVote)) {
             announcedClaim = claim;
             announcedVote = vote;
@@ -159,14 +220,15 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
     }
 
     /** Refuses a peer whose records belong to another cluster. Called with the lock held. */
-    void checkIdentity(String name, String address, Claim claim) throws HandshakeRejectedException {
+    private void checkIdentity(String name, String address, Claim claim)
+            throws HandshakeRejectedException {
         switch (bootstrap.negotiate(claim)) {
             case ACCEPT -> announceBootstrapState();
             case RETRY -> throw Reason.NOT_NOW.exception("the store is not available yet");
             case PEER_MUST_RESET -> {
                 // A refusal is not authenticated, so present the claim in a new handshake.
                 if (HostPortFormat.isValid(address)) {
-                    scheduleRetry(() -> probe(address, rejection -> {}), 1);
+                    schedule(() -> probe(address, name, rejection -> {}), IDENTITY_RETRY_DELAY);
                 }
                 throw Reason.NOT_NOW.exception(name + " must first discard its generated records");
             }
@@ -179,21 +241,10 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
         }
     }
 
-    /** Adds a node discovered through SWIM, unless that boot ID has already left. */
-    public synchronized void addNode(String name, long bootId, String address) {
-        if (!departedBootIds.contains(bootId)) {
-            addNode(name, address);
-        }
-    }
-
-    /** Adds a node and, unless it is connected, updates its address and starts dialing. */
+    /** Adds a node that was known before this node started. */
     public synchronized void addNode(String name, String address) {
-        if (!closed && !name.equals(self.node().name())) {
-            NodeLink link = getOrCreateLink(name, address);
-            if (link.node() == null) {
-                link.setAddress(address);
-                dial(link);
-            }
+        if (!name.equals(self.node().name())) {
+            markKnown(getOrCreateLink(name, address));
         }
     }
 
@@ -205,145 +256,232 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
 
     /** Removes a node and stops dialing it. Returns whether it was known. */
     public synchronized boolean removeNode(String name) {
-        NodeLink link = links.remove(name);
-        if (link != null) {
-            link.withControl(LinkConnection::abort);
+        NodeLink link = links.get(name);
+        boolean isKnown = departedAddresses.remove(name) != null || (link != null && link.isKnown);
+        if (link != null && link.hasMembers()) {
+            // The membership protocol would not report the member again if it returned.
+            link.isKnown = false;
+            link.terminateChannels("the node was removed");
+        } else if (link != null) {
+            discard(link, "the node was removed");
         }
-        boolean isKnown = departedAddresses.remove(name) != null || link != null;
-        saveKnownNodes();
+        publishMembership();
         return isKnown;
     }
 
+    private void discard(NodeLink link, String reason) {
+        links.remove(link.name());
+        link.setReachable(null);
+        link.terminateChannels(reason);
+        link.paths.close();
+    }
+
     /**
-     * Returns the nodes that no node has been connected to within the timeout. Returns none unless
-     * this node reaches a majority, because it may itself be partitioned.
+     * Returns the nodes that have not been members for the timeout. Returns none unless this node
+     * reaches a majority, because it may itself be partitioned.
      */
     public synchronized List<String> evictionCandidates(Duration timeout) {
-        long reachable = connected().size() + 1L;
-        return 2 * reachable <= links.size() + 1
+        List<NodeLink> known = all();
+        long reachable = known.stream().filter(link -> link.node() != null).count() + 1;
+        return 2 * reachable <= known.size() + 1
                 ? List.of()
-                : links.values().stream()
-                        .filter(link -> link.isUnreachableFor(timeout))
+                : known.stream()
+                        .filter(link -> link.isAbsentFor(timeout))
                         .map(NodeLink::name)
                         .toList();
     }
 
-    /** Handles the graceful departure of a node. */
-    public synchronized void onNodeLeft(String name, long bootId) {
-        NodeLink link = links.get(name);
-        departedBootIds.add(bootId);
-        if (link != null && (link.node() == null || link.node().bootId() == bootId)) {
-            links.remove(name);
-            departedAddresses.put(name, link.address());
-            saveKnownNodes();
+    /** Handles a new member, or new metadata of a member. */
+    public synchronized void onMemberUpdated(Member member) {
+        if (!closed && !member.node().name().equals(self.node().name())) {
+            NodeLink link = getOrCreateLink(member.node().name(), member.address());
+            link.putMember(member);
+            link.nextOpen.set(Duration.ZERO);
+            reconcile(link);
         }
     }
 
-    /**
-     * Returns the control connection to the given address, connecting if necessary. The future
-     * fails after {@link #CONNECT_TIMEOUT_S} seconds.
-     */
-    public CompletableFuture<LinkConnection> controlConnection(String address) {
-        CompletableFuture<LinkConnection> future;
+    /** Handles a member that has left gracefully or has been declared dead. */
+    public synchronized void onMemberRemoved(Node node, String id, boolean hasLeft) {
+        NodeLink link = links.get(node.name());
+        if (link == null || !link.removeMember(id)) {
+            return;
+        }
+        boolean isGone = node.equals(link.peer) && link.member() == null;
+        if (isGone && hasLeft) {
+            LOG.info("Cluster: node {} has left", node);
+            discard(link, "the node has left");
+            departedAddresses.put(link.name(), link.address());
+            publishMembership();
+        } else {
+            if (isGone) {
+                LOG.warn("Cluster: the failure detector has removed node {}", node);
+            }
+            reconcile(link);
+        }
+    }
+
+    /** Called when the membership protocol has contacted the members that it first learned of. */
+    public synchronized void onJoined() {
+        hasJoined = true;
+        publishMembership();
+    }
+
+    /** Sends a membership message, which waits briefly if there is no path to the node yet. */
+    public void sendMembershipMessage(String name, String address, byte[] message) {
+        NodeLink existing = links.get(name);
+        NetworkPath path = existing == null ? null : existing.paths.current();
+        if (path != null) {
+            path.send(FrameType.SWIM, message);
+            return;
+        }
         synchronized (this) {
-            LinkConnection control = findControlConnection(address);
-            if (control != null) {
-                return CompletableFuture.completedFuture(control);
+            if (!closed) {
+                NodeLink link = getOrCreateLink(name, address);
+                link.paths.enqueue(message);
+                link.demandEnd.set(DEMAND_TIMEOUT);
+                reconcile(link);
             }
-            future = pendingConnections.get(address);
-            if (future != null) {
-                return future;
-            }
-            future =
-                    new CompletableFuture<LinkConnection>()
-                            .orTimeout(CONNECT_TIMEOUT_S, TimeUnit.SECONDS);
-            pendingConnections.put(address, future);
         }
-        future.whenComplete((control, failure) -> removePendingConnection(address));
-        if (HostPortFormat.isValid(address)) {
-            probe(address, rejection -> {});
+    }
+
+    /** Sends a membership message to a random connected node, if there is one. */
+    public void sendMembershipMessageToAny(byte[] message) {
+        List<NetworkPath> paths = directPaths();
+        if (!paths.isEmpty()) {
+            paths.get(ThreadLocalRandom.current().nextInt(paths.size()))
+                    .send(FrameType.SWIM, message);
         }
-        return future;
     }
 
-    /** Returns a random matching control connection, or {@code null} if there is none. */
-    private @Nullable LinkConnection findControlConnection(String address) {
-        List<NodeLink> candidates = connected();
-        candidates.removeIf(link -> !address.equals(ANY_NODE) && !address.equals(link.address()));
-        return candidates.isEmpty()
-                ? null
-                : candidates.get(ThreadLocalRandom.current().nextInt(candidates.size())).control();
+    List<NetworkPath> directPaths() {
+        return links.values().stream()
+                .map(link -> link.paths.direct())
+                .filter(Objects::nonNull)
+                .toList();
     }
 
-    /** Returns the links that are up, in a new list. */
-    private List<NodeLink> connected() {
-        var connected = new ArrayList<>(links.values());
-        connected.removeIf(link -> link.node() == null);
-        return connected;
-    }
-
-    private synchronized void removePendingConnection(String address) {
-        pendingConnections.remove(address);
-    }
-
-    /** Returns the membership protocol, which is started with the first link. */
-    synchronized MembershipProtocol swim() {
-        if (swim == null) {
-            swim = swimFactory.apply(this);
-        }
+    MembershipProtocol swim() {
         return swim;
     }
 
     public synchronized void add(ClusterProtocol protocol) {
         channels.add(protocol);
-        broadcastStatus();
-        links.values().forEach(channels::openMissing);
+        swim.setProtocols(channels.names());
+        for (NodeLink link : links.values()) {
+            link.nextOpen.set(Duration.ZERO);
+            reconcile(link);
+        }
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // closing never fails
     public synchronized void remove(ClusterProtocol protocol) {
         if (channels.remove(protocol)) {
-            broadcastStatus();
-            links.values().forEach(link -> link.closeChannels(protocol));
+            swim.setProtocols(channels.names());
+            ProtocolChannels.closeGracefully(links.values(), other -> other == protocol);
         }
     }
 
-    /** Returns all links, including those to unreachable nodes. */
-    public synchronized List<NodeLink> all() {
-        return List.copyOf(links.values());
+    /** Returns the links to all known nodes, including unreachable ones. */
+    public List<NodeLink> all() {
+        return links.values().stream().filter(link -> link.isKnown).toList();
     }
 
-    /** Announces the departure to all nodes and closes the links. */
-    public synchronized void close() {
-        closed = true;
-        if (swim != null) {
-            swim.close();
+    @Nullable NodeLink find(String name) {
+        return links.get(name);
+    }
+
+    public void collect(Sink sink) {
+        resources.collect(sink);
+        relays.collect(sink);
+        all().forEach(link -> link.collect(sink));
+    }
+
+    /**
+     * Delivers the pending messages, announces the departure and closes the links. Blocks until the
+     * other nodes have reacted, for a few seconds at most.
+     */
+    public void close() {
+        synchronized (this) {
+            closed = true;
+            dialer.close();
+            reachability.stop(self.node());
         }
-        dialer.close();
-        links.values().forEach(link -> link.withControl(ClusterLinkManager::leave));
-        reachability.stop(self.node());
+        await(ProtocolChannels.closeGracefully(links.values(), protocol -> true));
+        swim.close();
+        // A node disconnects when it learns of the departure.
+        var disconnects =
+                links.values().stream()
+                        .filter(link -> link.node() != null)
+                        .map(link -> link.paths.disconnected());
+        await(CompletableFuture.allOf(disconnects.toArray(CompletableFuture<?>[]::new)));
+        synchronized (this) {
+            for (NodeLink link : links.values()) {
+                link.terminateChannels("this node is leaving");
+                link.paths.abort();
+            }
+        }
     }
 
-    private static void leave(LinkConnection control) {
-        control.send(ControlMessage.of("leaving", "true"));
-        control.close(CloseReason.GOING_AWAY);
+    private static void await(CompletableFuture<?> future) {
+        try {
+            future.get(LEAVE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.debug("Cluster: not all nodes have reacted to the departure", e);
+        }
+    }
+
+    @Override
+    public @Nullable NettyLoop requiredLoop(HandshakeRequest request) {
+        var key = new ChannelKey(request.protocol(), request.index());
+        return request.protocol().equals(HandshakeRequest.CONTROL)
+                ? null
+                : channels.loopOf(request.node().name(), key);
     }
 
     @Override
     public synchronized Supplier<ConnectionHandler> accept(
             HandshakeRequest request, LinkConnection connection) throws HandshakeRejectedException {
+        NodeLink link = admit(request);
+        return request.protocol().equals(HandshakeRequest.CONTROL)
+                ? () -> onConnected(link, request.node(), connection)
+                : channels.acceptDedicated(request, connection);
+    }
+
+    /** Checks the identity that a node presents on a new path, and returns its link. */
+    synchronized NodeLink admit(HandshakeRequest remote) throws HandshakeRejectedException {
+        Node node = remote.node();
         if (closed) {
             throw Reason.NOT_NOW.exception(self.node() + " is shutting down");
         }
-        if (request.node().equals(self.node())) {
+        if (node.equals(self.node())) {
             throw Reason.SELF.exception("the node connected to itself");
         }
-        if (request.node().name().equals(self.node().name())) {
-            throw rejectLocalNameConflict(request);
+        if (node.name().equals(self.node().name())) {
+            throw rejectLocalNameConflict(remote);
         }
-        checkIdentity(request.node().name(), request.address(), request.claim());
-        return request.protocol().equals(HandshakeRequest.CONTROL)
-                ? acceptControl(request, connection)
-                : channels.accept(links.get(request.node().name()), request, connection);
+        checkIdentity(node.name(), remote.address(), remote.claim());
+        NodeLink link = getOrCreateLink(node.name(), remote.address());
+        if (!node.equals(link.peer)) {
+            NetworkPath path = link.paths.current();
+            if (path != null) {
+                path.connection().ping(); // the previous process may have crashed
+                throw nameTaken(node, link.address());
+            }
+            link.terminateChannels("the node has restarted");
+            bootstrap.seeds().forget(node.name());
+            link.peer = node;
+        }
+        link.setAddress(remote.address());
+        markKnown(link);
+        return link;
+    }
+
+    private void markKnown(NodeLink link) {
+        link.isKnown = true;
+        departedAddresses.remove(link.name());
     }
 
     /**
@@ -361,138 +499,86 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
                 "node name '%s' is already in use at %s".formatted(existing.name(), address));
     }
 
-    private Supplier<ConnectionHandler> acceptControl(
-            HandshakeRequest request, LinkConnection connection) throws HandshakeRejectedException {
-        NodeLink link = getOrCreateLink(request.node().name(), request.address());
-        rejectIfConnected(link, request.node());
-        if (isDialingSide(link)) {
-            link.setAddress(request.address());
-            dial(link);
-            throw Reason.NOT_NOW.exception("the accepting node will dial back");
+    /** Makes a connection that has completed its handshake the path of an admitted node. */
+    private synchronized ConnectionHandler onConnected(
+            NodeLink link, Node node, LinkConnection connection) {
+        if (!isActive(link) || !node.equals(link.peer)) {
+            connection.abort(); // the link has changed since the admission
+            return new SharedConnectionHandler(this, link, connection);
         }
-        onLinkUp(link, request, connection);
-        return () -> {
-            connection.send(status());
-            return new ControlConnectionHandler(this, link, connection);
-        };
-    }
-
-    /** Rejects a second connection under the name of a connected node. */
-    private static void rejectIfConnected(NodeLink link, Node remote)
-            throws HandshakeRejectedException {
-        Node existing = link.node();
-        if (remote.equals(existing)) {
-            throw Reason.NOT_NOW.exception("the node is already connected");
-        }
-        if (existing != null) {
-            throw nameTaken(existing, link.address());
-        }
-    }
-
-    /** Establishes the link after the remote node has accepted the control connection. */
-    private synchronized ConnectionHandler onAccepted(
-            HandshakeRequest remote, LinkConnection connection) throws HandshakeRejectedException {
-        checkIdentity(remote.node().name(), remote.address(), remote.claim());
-        NodeLink link = getOrCreateLink(remote.node().name(), remote.address());
-        rejectIfConnected(link, remote.node());
-        if (closed) {
-            throw Reason.NOT_NOW.exception("this node is shutting down");
-        }
-        onLinkUp(link, remote, connection);
-        connection.send(status());
-        return new ControlConnectionHandler(this, link, connection);
-    }
-
-    private void onLinkUp(NodeLink link, HandshakeRequest remote, LinkConnection connection) {
-        if (!connection.info().secure() && !plaintextWarningLogged) {
-            plaintextWarningLogged = true;
+        if (!connection.info().secure() && !hasConnected) {
             LOG.warn(
                     "Cluster: TLS is not configured, so local processes can connect to"
                             + " this node without a certificate; see docs/clustering.md");
         }
-        connection.establish(link.traffic(), 1);
-        link.markUp(remote, connection);
-        LOG.info("Cluster: linked with {} at {}", remote.node(), remote.address());
+        hasConnected = true;
+        if (!link.isConnected()) {
+            LOG.info("Cluster: linked with {} at {}", node, link.address());
+        }
+        connection.establish(link.traffic, () -> idleHeartbeatFactor);
+        link.paths.add(connection);
+        swim.start();
         publishMembership();
-        CompletableFuture<LinkConnection> pending = pendingConnections.get(remote.address());
-        if (pending != null) {
-            pending.complete(connection);
-        }
-        swim().start();
+        reconcile(link);
+        return new SharedConnectionHandler(this, link, connection);
     }
 
-    /** Handles the loss of a control connection and starts reconnecting. */
-    synchronized void onLinkDown(NodeLink link, LinkConnection connection) {
-        if (link.control() == connection) {
+    synchronized void onConnectionClosed(NodeLink link, LinkConnection connection) {
+        if (link.paths.remove(connection) && !link.isConnected() && !closed) {
             LOG.info("Cluster: the link with node {} is down", link.name());
-            link.markDown();
-            publishMembership();
-            dial(link);
+        }
+        reconcile(link);
+        links.keySet().forEach(name -> onRelayFailed(name, connection));
+    }
+
+    /** Stops relaying to the named node over the connection. */
+    synchronized void onRelayFailed(String name, LinkConnection connection) {
+        NodeLink link = links.get(name);
+        if (link != null && relays.drop(link, connection)) {
+            reconcile(link);
         }
     }
 
-    /** Handles a status or departure message. */
-    synchronized void onControlMessage(NodeLink link, ControlMessage message)
+    /** Handles a status message, and cuts the node off at once if it has joined another cluster. */
+    synchronized void onStatus(NodeLink link, ControlMessage message)
             throws HandshakeRejectedException {
         if (message.has("identity") && bootstrap.isIdentityLoaded()) {
-            checkIdentity(link.name(), link.address(), HandshakeRequest.claimOf(message));
-        }
-        if (message.has("leaving") && link.node() != null) {
-            onNodeLeft(link.name(), link.node().bootId());
-        }
-        if (message.has("users")) {
-            link.vote(BootstrapVote.parse(message.get("bootstrap")));
-            link.offers(Set.copyOf(List.of(message.get("users").split(","))));
-            channels.openMissing(link);
-        }
-        for (String node : message.get("nodes").split(",")) {
-            int separator = node.indexOf('=');
-            NodeLink known = separator > 0 ? links.get(node.substring(0, separator)) : null;
-            if (known != null) {
-                known.markSeen();
-            } else if (separator > 0) {
-                addNode(node.substring(0, separator), node.substring(separator + 1));
+            try {
+                checkIdentity(link.name(), link.address(), HandshakeRequest.claimOf(message));
+            } catch (HandshakeRejectedException e) {
+                link.paths.abort();
+                link.peer = null;
+                reconcile(link);
+                throw e;
             }
+        }
+        if (message.has("bootstrap")) {
+            link.vote(BootstrapVote.parse(message.get("bootstrap")));
         }
         if (message.getLong("time") > 0) {
             link.updateClockSkew(message.getLong("time") - System.currentTimeMillis());
         }
     }
 
-    /** Returns whether this node opens the connections of the link. */
-    boolean isDialingSide(NodeLink link) {
-        return self.node().name().compareTo(link.name()) < 0;
+    void reconcile(NodeLink link) {
+        supervisor.reconcile(link);
     }
 
-    private void dial(NodeLink link) {
-        if (!closed
-                && links.get(link.name()) == link
-                && link.node() == null
-                && isDialingSide(link)
-                && bootstrap.isIdentityLoaded()
-                && link.reserve(CONTROL)) {
-            dialer.connect(
-                    link.address(),
-                    handshakeRequest(HandshakeRequest.CONTROL, 0),
-                    (remote, connection) -> {
-                        onDialSucceeded(link);
-                        return onAccepted(remote, connection);
-                    },
-                    rejection -> onDialFailed(link, rejection));
+    /** Called when a link has no path and needs none. Discovery still dials known nodes. */
+    void onLinkIdle(NodeLink link) {
+        link.paths.discardQueued();
+        if (!link.isKnown) {
+            links.remove(link.name());
         }
     }
 
-    private synchronized void onDialSucceeded(NodeLink link) {
-        link.release(CONTROL);
+    boolean isActive(NodeLink link) {
+        return !closed && links.get(link.name()) == link;
     }
 
-    private synchronized void onDialFailed(NodeLink link, HandshakeRejectedException rejection) {
-        link.release(CONTROL);
-        LOG.debug(
-                "Cluster: failed to connect to node {}: {}; will retry",
-                link.name(),
-                rejection.getMessage());
-        scheduleRetry(() -> dial(link), link.incrementFailures() + 1);
+    /** Returns whether this node's choice wins if both nodes act at the same time. */
+    boolean takesPrecedence(NodeLink link) {
+        return self.node().name().compareTo(link.name()) < 0;
     }
 
     /** Runs a task on the timer loop, preserving the submission order of each thread. */
@@ -500,9 +586,8 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
         context.timerLoop().execute(task);
     }
 
-    /** Runs a task under the lock after the backoff delay of the given attempt, unless closed. */
-    void scheduleRetry(Runnable task, int attempt) {
-        Duration delay = Duration.ofNanos(BACKOFF.delayNanos(attempt));
+    /** Runs a task under the lock after a delay, unless this manager is closed by then. */
+    void schedule(Runnable task, Duration delay) {
         context.timerLoop().schedule(() -> runUnlessClosed(task), delay);
     }
 
@@ -513,35 +598,38 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
     }
 
     private NodeLink getOrCreateLink(String name, String address) {
-        departedAddresses.remove(name);
         return links.computeIfAbsent(
                 name, absent -> new NodeLink(name, address, new TrafficCounters(context.loops())));
     }
 
-    /** Sends the local protocols, connected nodes and current time to all connected nodes. */
+    /** Sends the status message to all nodes that have a path. */
     public synchronized void broadcastStatus() {
         ControlMessage status = status();
-        links.values().forEach(link -> link.withControl(control -> control.send(status)));
+        for (NodeLink link : links.values()) {
+            if (link.activePath != null) {
+                link.activePath.send(status);
+            }
+        }
     }
 
-    /**
-     * Builds the status message. It lists the connected nodes, so that a new node need not wait for
-     * SWIM.
-     */
-    private synchronized ControlMessage status() {
-        var nodes = connected().stream().map(link -> link.name() + "=" + link.address());
-        return ControlMessage.of("users", channels.names())
-                .with("identity", bootstrap.claim().encode())
+    /** Builds the status message: the cluster identity, the bootstrap vote and the time. */
+    synchronized ControlMessage status() {
+        return ControlMessage.of("identity", bootstrap.claim().encode())
                 .with("bootstrap", announcedVote.name())
-                .with("nodes", String.join(",", nodes.toList()))
                 .with("time", System.currentTimeMillis());
     }
 
-    private void publishMembership() {
+    /** Publishes and persists the reachable and known nodes. Called with the lock held. */
+    void publishMembership() {
+        if (closed) {
+            return;
+        }
+        List<NodeLink> known = all();
         var reachable = new HashSet<Node>();
         reachable.add(self.node());
-        connected().forEach(link -> reachable.add(link.node()));
-        reachability.onMembershipChanged(Set.copyOf(reachable), links.size() + 1);
+        known.stream().map(NodeLink::node).filter(Objects::nonNull).forEach(reachable::add);
+        idleHeartbeatFactor = Math.ceilDiv(reachable.size(), IDLE_HEARTBEATS);
+        reachability.onMembershipChanged(Set.copyOf(reachable), known.size() + 1, isJoining());
         saveKnownNodes();
         announceBootstrapState();
     }
@@ -551,7 +639,7 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
             return;
         }
         var addresses = new TreeMap<>(departedAddresses);
-        links.values().forEach(link -> addresses.put(link.name(), link.address()));
+        all().forEach(link -> addresses.put(link.name(), link.address()));
         knownNodes.save(addresses);
     }
 }

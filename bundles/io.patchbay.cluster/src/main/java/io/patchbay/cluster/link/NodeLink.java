@@ -1,11 +1,9 @@
 package io.patchbay.cluster.link;
 
-import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.cluster.Node;
 import io.patchbay.api.metrics.MetricSource.Sink;
-import io.patchbay.api.transport.CloseReason;
-import io.patchbay.cluster.handshake.HandshakeRequest;
-import io.patchbay.cluster.wire.LinkConnection;
+import io.patchbay.cluster.channel.ResumableChannel;
+import io.patchbay.cluster.wire.NetworkPath;
 import io.patchbay.net.TrafficCounters;
 import io.patchbay.support.metrics.ScopedSink;
 
@@ -14,40 +12,64 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * The connections to one other node: a control connection, which tracks reachability, and the
- * channels of the protocols that both nodes support. Guarded by the {@link ClusterLinkManager}
- * lock.
+ * The state kept for one other node: its membership, the paths to it, and the channels on them. The
+ * node is reachable while it is a member and a path works. Guarded by the {@link
+ * ClusterLinkManager} lock; the public methods are thread-safe.
  */
 public final class NodeLink {
-    /** Identifies one channel of a protocol. */
-    record ChannelKey(String protocol, int index) {}
-
     private static final Logger LOG = LoggerFactory.getLogger(NodeLink.class);
     private static final long SKEW_MAX_MS = 5_000;
 
-    private final String name;
-    private final TrafficCounters traffic;
-    private final Map<ChannelKey, LinkConnection> channels = new HashMap<>();
-    private final Set<ChannelKey> dialing = new HashSet<>();
-    private String address;
-    private @Nullable LinkConnection control;
-    private @Nullable Node node;
-    private Set<String> protocols = Set.of();
-    private BootstrapVote vote = BootstrapVote.WAIT;
-    private int failures;
-    private long skewMillis;
+    final LinkPaths paths = new LinkPaths();
+    final TrafficCounters traffic;
 
-    /** The {@link System#nanoTime} at which any node last reported a link to the remote node. */
-    private long lastSeenNanos = System.nanoTime();
+    /** At most one per key. May be read from any thread. */
+    final List<ResumableChannel> channels = new CopyOnWriteArrayList<>();
+
+    /** Until then, the membership protocol needs a path even if the node is not a member. */
+    final Deadline demandEnd = new Deadline();
+
+    /** Until then, a node without a path still counts as reachable. */
+    final Deadline graceEnd = new Deadline();
+
+    final Deadline resumeEnd = new Deadline();
+    final Deadline nextSync = new Deadline();
+    final Deadline nextOpen = new Deadline();
+
+    /** The path that the channels were last told to use. */
+    @Nullable NetworkPath activePath;
+
+    /** The process that answered on the most recent path. */
+    @Nullable Node peer;
+
+    /** Whether this node has ever had a path to the node. Otherwise the link is not listed. */
+    volatile boolean isKnown;
+
+    /** Whether the membership tables must be synchronized after an outage. */
+    boolean needsSync;
+
+    boolean isReconcileScheduled;
+
+    private final String name;
+
+    /** Includes earlier processes of the node until the membership protocol removes them. */
+    private final List<Member> members = new ArrayList<>();
+
+    private volatile String address;
+    private volatile @Nullable Node reachableNode;
+    private volatile long skewMillis;
+    private BootstrapVote vote = BootstrapVote.WAIT;
+
+    /** The {@link System#nanoTime} at which the node was last a member. */
+    private long lastMemberNanos = System.nanoTime();
 
     NodeLink(String name, String address, TrafficCounters traffic) {
         this.name = name;
@@ -69,44 +91,72 @@ public final class NodeLink {
         address = newAddress;
     }
 
-    TrafficCounters traffic() {
-        return traffic;
-    }
-
-    /** Returns the connected node, or {@code null} if the link is down. */
+    /** Returns the remote node, or {@code null} if it is unreachable. */
     public @Nullable Node node() {
-        return node;
+        return reachableNode;
     }
 
-    @Nullable LinkConnection control() {
-        return control;
+    void setReachable(@Nullable Node node) {
+        reachableNode = node;
     }
 
-    void markUp(HandshakeRequest remote, LinkConnection connection) {
-        node = remote.node();
-        address = remote.address();
-        control = connection;
-        failures = 0;
+    /** Returns whether there is a direct connection to the node. */
+    public boolean isConnected() {
+        return paths.direct() != null;
     }
 
-    /** Records that some node is, or just was, connected to the remote node. */
-    void markSeen() {
-        lastSeenNanos = System.nanoTime();
+    /** Returns the name of the node that relays the traffic, if any. */
+    public Optional<String> relay() {
+        return Optional.ofNullable(paths.relay()).map(LinkPaths.Relay::node);
     }
 
-    /** Returns whether no node has reported a link to the remote node for the given duration. */
-    boolean isUnreachableFor(Duration duration) {
-        return node == null && System.nanoTime() - lastSeenNanos > duration.toNanos();
+    /** Returns the number of connections in use: the shared one and those of busy channels. */
+    public int connectionCount() {
+        long dedicated = channels.stream().filter(ResumableChannel::hasDedicatedConnection).count();
+        return (isConnected() ? 1 : 0) + (int) dedicated;
     }
 
-    /** Marks the control connection as lost and aborts all channels. */
-    void markDown() {
-        markSeen();
-        control = null;
-        node = null;
-        protocols = Set.of();
-        vote = BootstrapVote.WAIT;
-        List.copyOf(channels.values()).forEach(channel -> channel.loop().execute(channel::abort));
+    void putMember(Member member) {
+        members.replaceAll(other -> other.id().equals(member.id()) ? member : other);
+        if (!members.contains(member)) {
+            members.add(member);
+        }
+    }
+
+    /** Removes a member and returns whether it was present. */
+    boolean removeMember(String id) {
+        boolean isRemoved = members.removeIf(member -> member.id().equals(id));
+        if (isRemoved) {
+            lastMemberNanos = System.nanoTime();
+        }
+        return isRemoved;
+    }
+
+    /** Returns the member entry of the {@link #peer}, or {@code null} if it is not a member. */
+    @Nullable Member member() {
+        for (Member member : members.reversed()) {
+            if (member.node().equals(peer)) {
+                return member;
+            }
+        }
+        return null;
+    }
+
+    boolean hasMembers() {
+        return !members.isEmpty();
+    }
+
+    /** Returns whether the node has had neither membership nor a path for the given duration. */
+    boolean isAbsentFor(Duration duration) {
+        return members.isEmpty()
+                && paths.current() == null
+                && System.nanoTime() - lastMemberNanos > duration.toNanos();
+    }
+
+    /** Removes and closes all channels. The reason completes "because" in the log. */
+    void terminateChannels(String reason) {
+        channels.forEach(channel -> channel.terminate(reason));
+        channels.clear();
     }
 
     BootstrapVote vote() {
@@ -117,13 +167,10 @@ public final class NodeLink {
         vote = received;
     }
 
-    /** Sets the protocols that the remote node supports. */
-    void offers(Set<String> names) {
-        protocols = names;
-    }
-
-    boolean offers(ClusterProtocol protocol) {
-        return protocols.contains(protocol.name());
+    /** Forgets what the node has reported, because it can no longer update it. */
+    void clearStatus() {
+        vote = BootstrapVote.WAIT;
+        skewMillis = 0;
     }
 
     /** Records how far the remote clock is ahead of the local one. */
@@ -148,55 +195,25 @@ public final class NodeLink {
         return skewMillis;
     }
 
-    /**
-     * Reserves a channel for dialing. Returns {@code false} if it is already open or being dialed.
-     */
-    boolean reserve(ChannelKey key) {
-        return !channels.containsKey(key) && dialing.add(key);
-    }
-
-    void release(ChannelKey key) {
-        dialing.remove(key);
-    }
-
-    boolean hasChannel(ChannelKey key) {
-        return channels.containsKey(key);
-    }
-
-    void addChannel(ChannelKey key, LinkConnection connection) {
-        dialing.remove(key);
-        channels.put(key, connection);
-    }
-
-    void removeChannel(ChannelKey key, LinkConnection connection) {
-        channels.remove(key, connection);
-    }
-
-    /** Closes the channels of a protocol that was unregistered. */
-    void closeChannels(ClusterProtocol protocol) {
-        channels.forEach(
-                (key, connection) -> {
-                    if (key.protocol().equals(protocol.name())) {
-                        connection.loop().execute(() -> connection.close(CloseReason.GOING_AWAY));
-                    }
-                });
-    }
-
     /** Returns the number of open channels per protocol. */
     public Map<String, Integer> channelCounts() {
         var counts = new TreeMap<String, Integer>();
-        channels.keySet().forEach(key -> counts.merge(key.protocol(), 1, Integer::sum));
+        for (ResumableChannel channel : channels) {
+            if (channel.isOpen()) {
+                counts.merge(channel.descriptor().key().protocol(), 1, Integer::sum);
+            }
+        }
         return counts;
-    }
-
-    /** Counts a failed connection attempt and returns the number of consecutive failures. */
-    int incrementFailures() {
-        return ++failures;
     }
 
     public void collect(Sink target) {
         var sink = new ScopedSink(target, "patchbay_cluster_", "node", name);
-        sink.gauge("link_up", "Whether the remote node is reachable", node == null ? 0 : 1);
+        sink.gauge("link_up", "Whether the remote node is reachable", node() == null ? 0 : 1);
+        sink.gauge(
+                "link_relayed",
+                "Whether the traffic to the remote node passes through a third node",
+                relay().isPresent() ? 1 : 0);
+        sink.gauge("link_connections", "Connections to the remote node", connectionCount());
         sink.gauge(
                 "clock_skew_seconds",
                 "Offset of the remote node's clock from the local clock",
@@ -214,13 +231,5 @@ public final class NodeLink {
                 "link_sent_messages_total",
                 "Messages sent to the remote node",
                 traffic.framesSent());
-    }
-
-    /** Runs an action on the loop of the control connection if the link is up. */
-    void withControl(Consumer<LinkConnection> action) {
-        LinkConnection current = control;
-        if (current != null) {
-            current.loop().execute(() -> action.accept(current));
-        }
     }
 }

@@ -1,38 +1,67 @@
 package io.patchbay.cluster.link;
 
+import io.netty.channel.EventLoop;
 import io.patchbay.api.cluster.ClusterProtocol;
+import io.patchbay.api.cluster.Node;
 import io.patchbay.api.transport.ConnectionHandler;
-import io.patchbay.cluster.config.LinkSettings;
+import io.patchbay.cluster.channel.ChannelKey;
+import io.patchbay.cluster.channel.ChannelResources;
+import io.patchbay.cluster.channel.ResumableChannel;
+import io.patchbay.cluster.channel.ResumableChannel.Descriptor;
+import io.patchbay.cluster.channel.Segment;
 import io.patchbay.cluster.handshake.HandshakeRejectedException;
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
 import io.patchbay.cluster.handshake.HandshakeRequest;
 import io.patchbay.cluster.handshake.NodeDialer;
-import io.patchbay.cluster.link.NodeLink.ChannelKey;
+import io.patchbay.cluster.wire.ControlMessage;
+import io.patchbay.cluster.wire.FrameType;
 import io.patchbay.cluster.wire.LinkConnection;
+import io.patchbay.cluster.wire.NetworkPath;
+import io.patchbay.net.EventLoops;
+import io.patchbay.net.NettyLoop;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Opens and reopens the channels of each {@link ClusterProtocol} that both nodes of a link support.
- * The node whose name sorts first dials. Guarded by the {@link ClusterLinkManager} lock, which is
- * not held when a channel is passed to its protocol.
+ * Opens the channels of each {@link ClusterProtocol} that both nodes of a link support, and a
+ * dedicated connection for each busy channel. Either node may open a channel. Guarded by the {@link
+ * ClusterLinkManager} lock unless noted otherwise.
  */
 final class ProtocolChannels {
     private static final Logger LOG = LoggerFactory.getLogger(ProtocolChannels.class);
+    private static final Duration REOPEN_DELAY = Duration.ofMillis(100);
+    private static final Duration OPEN_RETRY_DELAY = Duration.ofMillis(500);
+    private static final Duration DEDICATED_RETRY_DELAY = Duration.ofSeconds(5);
 
     private final ClusterLinkManager links;
     private final NodeDialer dialer;
+    private final ChannelResources resources;
+    private final List<NettyLoop> loops = new ArrayList<>();
     private final Map<String, ClusterProtocol> protocols = new TreeMap<>();
 
-    ProtocolChannels(ClusterLinkManager links, NodeDialer dialer) {
+    ProtocolChannels(
+            ClusterLinkManager links,
+            NodeDialer dialer,
+            EventLoops eventLoops,
+            ChannelResources resources) {
         this.links = links;
         this.dialer = dialer;
+        this.resources = resources;
+        eventLoops.workers().forEach(loop -> loops.add(eventLoops.loop((EventLoop) loop)));
     }
 
     void add(ClusterProtocol protocol) {
@@ -49,79 +78,223 @@ final class ProtocolChannels {
         return String.join(",", protocols.keySet());
     }
 
-    /** Accepts a channel opened by the remote node. */
-    Supplier<ConnectionHandler> accept(
-            @Nullable NodeLink link, HandshakeRequest request, LinkConnection connection)
-            throws HandshakeRejectedException {
-        ClusterProtocol protocol = protocols.get(request.protocol());
-        var key = new ChannelKey(request.protocol(), request.index());
-        if (link == null
-                || !request.node().equals(link.node())
-                || protocol == null
-                || request.index() >= protocol.channels()
-                || link.hasChannel(key)) {
-            throw Reason.NOT_NOW.exception("the requested channel is not available");
+    /** Opens the missing channels of a reachable node and returns whether all are open. */
+    boolean openMissing(NodeLink link) {
+        Member member = link.member();
+        NetworkPath path = link.activePath;
+        if (link.node() == null || member == null || path == null) {
+            return false;
         }
-        register(link, key, connection);
-        return () -> protocol.open(connection, request.node(), key.index());
+        boolean isComplete = true;
+        boolean isRetryDue = link.nextOpen.hasPassed();
+        for (ClusterProtocol protocol : protocols.values()) {
+            int count = member.protocols().contains(protocol.name()) ? protocol.channels() : 0;
+            for (int i = 0; i < count; i++) {
+                var key = new ChannelKey(protocol.name(), i);
+                ResumableChannel channel = find(link, key);
+                if (channel != null && channel.isOpen()) {
+                    continue;
+                }
+                isComplete = false;
+                if (isRetryDue) {
+                    link.nextOpen.set(OPEN_RETRY_DELAY);
+                    long id = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE);
+                    sendOpen(channel == null ? create(link, path, protocol, i, id) : channel, path);
+                }
+            }
+        }
+        return isComplete;
     }
 
-    /** Opens the missing channels of a link if this node is the dialing side. */
-    void openMissing(NodeLink link) {
-        if (link.node() == null || !links.isDialingSide(link)) {
-            return;
+    private static @Nullable ResumableChannel find(NodeLink link, ChannelKey key) {
+        for (ResumableChannel channel : link.channels) {
+            if (channel.descriptor().key().equals(key)) {
+                return channel;
+            }
         }
-        for (ClusterProtocol protocol : protocols.values()) {
-            for (int i = 0; link.offers(protocol) && i < protocol.channels(); i++) {
-                var key = new ChannelKey(protocol.name(), i);
-                if (link.reserve(key)) {
-                    dial(link, protocol, key);
-                }
+        return null;
+    }
+
+    private ResumableChannel create(
+            NodeLink link, NetworkPath path, ClusterProtocol protocol, int index, long id) {
+        var key = new ChannelKey(protocol.name(), index);
+        Node node = Objects.requireNonNull(link.node());
+        var descriptor = new Descriptor(id, key, protocol, node, path.connection().info());
+        var channel =
+                new ResumableChannel(
+                        descriptor, loopOf(link.name(), key), path, resources, new LinkOwner(link));
+        link.channels.add(channel);
+        return channel;
+    }
+
+    /**
+     * Returns the event loop of a channel. It is constant, so that a protocol sees a channel close
+     * before its successor opens. Thread-safe.
+     */
+    NettyLoop loopOf(String node, ChannelKey key) {
+        int hash = node.hashCode() + key.protocol().hashCode() + key.index();
+        return loops.get(Math.floorMod(hash, loops.size()));
+    }
+
+    /** Sends from the channel's event loop, after the predecessor has closed there. */
+    private static void sendOpen(ResumableChannel channel, NetworkPath path) {
+        Descriptor descriptor = channel.descriptor();
+        ControlMessage open =
+                ControlMessage.of("id", descriptor.id())
+                        .with("protocol", descriptor.key().protocol())
+                        .with("index", descriptor.key().index());
+        channel.execute(() -> path.send(FrameType.OPEN, open.encode()));
+    }
+
+    /** Handles the remote node's request to open a channel. Thread-safe. */
+    void onOpen(NodeLink link, ControlMessage request) {
+        synchronized (links) {
+            NetworkPath path = link.activePath;
+            if (!links.isActive(link) || link.node() == null || path == null) {
+                return; // this node opens the channel once the remote node is reachable
+            }
+            ClusterProtocol protocol = protocols.get(request.get("protocol"));
+            long index = request.getLong("index");
+            if (protocol == null || index < 0 || index >= protocol.channels()) {
+                Segment.sendReset(path, request.getLong("id"));
+            } else {
+                accept(link, path, protocol, (int) index, request.getLong("id"));
             }
         }
     }
 
-    private void dial(NodeLink link, ClusterProtocol protocol, ChannelKey key) {
-        dialer.connect(
-                link.address(),
-                links.handshakeRequest(key.protocol(), key.index()),
-                (remote, connection) -> {
-                    synchronized (links) {
-                        requireStillNeeded(link, protocol, remote);
-                        links.checkIdentity(link.name(), remote.address(), remote.claim());
-                        register(link, key, connection);
-                    }
-                    return protocol.open(connection, remote.node(), key.index());
-                },
-                rejection -> onDialFailed(link, key, rejection));
+    private void accept(
+            NodeLink link, NetworkPath path, ClusterProtocol protocol, int index, long id) {
+        ResumableChannel existing = find(link, new ChannelKey(protocol.name(), index));
+        if (existing == null) {
+            create(link, path, protocol, index, id).accept();
+        } else if (existing.descriptor().id() == id) {
+            existing.accept();
+        } else if (!existing.isOpen() && links.takesPrecedence(link)) {
+            sendOpen(existing, path); // both nodes are opening the channel
+        } else {
+            link.channels.remove(existing);
+            existing.terminate("the node has closed the channel");
+            create(link, path, protocol, index, id).accept();
+        }
     }
 
-    private void requireStillNeeded(NodeLink link, ClusterProtocol protocol, HandshakeRequest peer)
+    /** Passes a frame to its channel. Thread-safe. */
+    static void onSegment(NodeLink link, byte[] frame, int start, int length) {
+        long id = Segment.channelId(frame, start);
+        for (ResumableChannel channel : link.channels) {
+            if (channel.descriptor().id() == id) {
+                channel.receive(frame, start, length);
+                return;
+            }
+        }
+        NetworkPath path = link.paths.current();
+        if (path != null && frame[start] != FrameType.RESET) {
+            Segment.sendReset(path, id);
+        }
+    }
+
+    /**
+     * Closes the matching channels of each link once all of them have delivered their messages,
+     * because a protocol may discard the input of its other channels when the first one closes.
+     *
+     * @return a future that completes when the channels are about to close
+     */
+    static CompletableFuture<?> closeGracefully(
+            Collection<NodeLink> links, Predicate<ClusterProtocol> filter) {
+        var closed = new ArrayList<CompletableFuture<?>>();
+        for (NodeLink link : links) {
+            List<ResumableChannel> matching =
+                    link.channels.stream()
+                            .filter(channel -> filter.test(channel.descriptor().protocol()))
+                            .toList();
+            var drained = matching.stream().map(ResumableChannel::drain);
+            Runnable close = () -> matching.forEach(it -> it.terminate("its protocol is stopping"));
+            closed.add(
+                    CompletableFuture.allOf(drained.toArray(CompletableFuture<?>[]::new))
+                            .thenRun(close));
+        }
+        return CompletableFuture.allOf(closed.toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Accepts a dedicated connection, which must be on the event loop of its channel. */
+    Supplier<ConnectionHandler> acceptDedicated(HandshakeRequest request, LinkConnection connection)
             throws HandshakeRejectedException {
-        if (!peer.node().equals(link.node()) || protocols.get(protocol.name()) != protocol) {
-            throw Reason.NOT_NOW.exception("the channel is no longer needed");
+        NodeLink link = links.find(request.node().name());
+        var key = new ChannelKey(request.protocol(), request.index());
+        ResumableChannel channel = link == null ? null : find(link, key);
+        if (link == null || channel == null || !request.node().equals(link.node())) {
+            throw Reason.NOT_NOW.exception("the requested channel is not open");
+        }
+        return () -> attach(link, channel, connection);
+    }
+
+    private static ConnectionHandler attach(
+            NodeLink link, ResumableChannel channel, LinkConnection connection) {
+        connection.establish(link.traffic, () -> 1);
+        channel.attach(connection);
+        return new DedicatedConnectionHandler(channel, connection);
+    }
+
+    private record DedicatedConnectionHandler(ResumableChannel channel, LinkConnection connection)
+            implements EstablishedConnectionHandler {
+        @Override
+        public void receive(byte[] data, int offset, int length) {
+            if (length >= Segment.HEADER_BYTES
+                    && FrameType.isSegment(data[offset])
+                    && Segment.channelId(data, offset) == channel.descriptor().id()) {
+                channel.receive(data, offset, length);
+            } else {
+                connection.abort();
+            }
+        }
+
+        @Override
+        public void closed() {
+            channel.detach(connection);
         }
     }
 
-    private void onDialFailed(NodeLink link, ChannelKey key, HandshakeRejectedException rejection) {
-        synchronized (links) {
-            LOG.debug(
-                    "Cluster: failed to open {} to node {}; retrying", key, link.name(), rejection);
-            link.release(key);
-            links.scheduleRetry(() -> openMissing(link), 2);
+    private final class LinkOwner implements ResumableChannel.Owner {
+        private final NodeLink link;
+        private final Deadline nextDial = new Deadline();
+
+        LinkOwner(NodeLink link) {
+            this.link = link;
         }
-    }
 
-    private void register(NodeLink link, ChannelKey key, LinkConnection connection) {
-        connection.establish(link.traffic(), LinkSettings.CHANNEL_HEARTBEAT_FACTOR);
-        link.addChannel(key, connection);
-        connection.channel().closeFuture().addListener(future -> onClosed(link, key, connection));
-    }
+        /** Both nodes see the traffic; the one that opened the shared connection dials. */
+        @Override
+        public void onBusy(ResumableChannel channel) {
+            NetworkPath shared = link.paths.direct();
+            if (shared == null
+                    || !shared.connection().isOutbound()
+                    || !nextDial.renewIfPassed(DEDICATED_RETRY_DELAY)) {
+                return;
+            }
+            ChannelKey key = channel.descriptor().key();
+            dialer.connect(
+                    channel.loop(),
+                    link.address(),
+                    link.name(),
+                    links.handshakeRequest(key.protocol(), key.index()),
+                    (remote, connection) -> {
+                        if (!remote.node().equals(channel.descriptor().node())) {
+                            throw Reason.NOT_NOW.exception("another node has answered");
+                        }
+                        return attach(link, channel, connection);
+                    },
+                    e -> LOG.debug("Cluster: {} keeps using the shared connection", channel, e));
+        }
 
-    private void onClosed(NodeLink link, ChannelKey key, LinkConnection connection) {
-        synchronized (links) {
-            link.removeChannel(key, connection);
-            links.scheduleRetry(() -> openMissing(link), 1);
+        @Override
+        public void onClosed(ResumableChannel channel) {
+            synchronized (links) {
+                if (link.channels.remove(channel)) {
+                    link.nextOpen.set(REOPEN_DELAY);
+                    links.reconcile(link);
+                }
+            }
         }
     }
 }

@@ -10,12 +10,13 @@ public interface ReachabilityTracker {
     boolean isDiscovering();
 
     /**
-     * Called when a link goes up or down.
+     * Called when the reachable or known nodes may have changed.
      *
      * @param reachable the reachable nodes, including this one
      * @param totalCount the number of known nodes
+     * @param isJoining whether this node is still contacting the members that it first learned of
      */
-    void onMembershipChanged(Set<Node> reachable, int totalCount);
+    void onMembershipChanged(Set<Node> reachable, int totalCount, boolean isJoining);
 
     /** Called when this node closes all its links. */
     void stop(Node self);

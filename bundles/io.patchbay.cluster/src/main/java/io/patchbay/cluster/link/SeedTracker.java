@@ -43,6 +43,16 @@ public final class SeedTracker {
         }
     }
 
+    /** Returns the name of the node that last answered at the address; empty if none did. */
+    String nodeAt(String address) {
+        return nodeByAddress.getOrDefault(address, "");
+    }
+
+    /** Forgets the addresses of a node that has restarted, because it may have moved. */
+    void forget(String node) {
+        nodeByAddress.values().removeIf(node::equals);
+    }
+
     /**
      * Returns the seeds that may be a node other than the linked ones.
      *

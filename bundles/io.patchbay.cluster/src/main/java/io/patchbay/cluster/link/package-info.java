@@ -1,7 +1,4 @@
-/**
- * Links to other nodes. A link consists of a control connection and the channels of the cluster
- * protocols.
- */
+/** Links to other nodes: the direct and relayed paths to each node, and the channels on them. */
 @NullMarked
 package io.patchbay.cluster.link;
 

@@ -56,6 +56,7 @@ public final class MembershipRuntime {
     private final NodeDiscovery discovery;
     private final Consumer<String> onConflict;
     private long conflictStartNanos;
+    private long lastConflictNanos;
     private boolean isConflictLogged;
     private volatile boolean closed;
 
@@ -87,7 +88,9 @@ public final class MembershipRuntime {
                         settings,
                         partitionMonitor,
                         knownNodes,
-                        manager -> new SwimProtocol(manager, gossip));
+                        manager ->
+                                new SwimProtocol(
+                                        manager, gossip, settings.links().resumeTimeout()));
         this.listener =
                 SocketListener.open(
                         context.loops(), settings.listener().orElseThrow(), this::accept);
@@ -142,7 +145,7 @@ public final class MembershipRuntime {
         rejections.collect(sink);
         certificates.collect(sink);
         partitionMonitor.collect(sink);
-        links.all().forEach(link -> link.collect(sink));
+        links.collect(sink);
     }
 
     /** No link is possible before the store is loaded, so that time does not count. */
@@ -177,8 +180,11 @@ public final class MembershipRuntime {
      */
     private synchronized void onNameTaken(String message) {
         long now = System.nanoTime();
-        if (conflictStartNanos == 0) {
+        boolean isNewConflict = now - lastConflictNanos > 2 * NAME_CONFLICT_TIMEOUT.toNanos();
+        lastConflictNanos = now;
+        if (conflictStartNanos == 0 || isNewConflict) {
             conflictStartNanos = now;
+            isConflictLogged = false;
         } else if (now - conflictStartNanos > NAME_CONFLICT_TIMEOUT.toNanos()) {
             if (partitionMonitor.isDiscovering()) {
                 onConflict.accept(message);

@@ -71,7 +71,7 @@ final class NodeDiscovery {
         if (closed) {
             return;
         }
-        boolean linked = links.all().stream().anyMatch(link -> link.node() != null);
+        boolean linked = links.all().stream().anyMatch(NodeLink::isConnected);
         loop.schedule(this::poll, linked ? CONNECTED_INTERVAL : DISCOVERY_INTERVAL);
         if (++rounds % STATUS_ROUNDS == 0) {
             links.broadcastStatus();
@@ -88,24 +88,25 @@ final class NodeDiscovery {
     }
 
     private void probeAll() {
-        for (String address : unconnectedAddresses()) {
-            links.probe(address, rejection -> onRejected(address, rejection));
-        }
-    }
-
-    private Set<String> unconnectedAddresses() {
         Map<String, List<String>> hosts = seeds.addresses(this::logSeedError);
         links.seedsResolved(hosts);
-        var unconnected = new LinkedHashSet<String>();
-        hosts.values().forEach(unconnected::addAll);
-        selfAddresses.retainAll(unconnected);
-        var connected = new LinkedHashSet<String>();
+        var seedAddresses = new LinkedHashSet<String>();
+        hosts.values().forEach(seedAddresses::addAll);
+        selfAddresses.retainAll(seedAddresses);
         for (NodeLink link : links.all()) {
-            (link.node() == null ? unconnected : connected).add(link.address());
+            if (link.isConnected()) {
+                seedAddresses.remove(link.address());
+            } else if (!seedAddresses.contains(link.address())) {
+                probe(link.address(), link.name());
+            }
         }
-        unconnected.removeAll(connected);
-        unconnected.removeAll(selfAddresses);
-        return unconnected;
+        seedAddresses.removeAll(selfAddresses);
+        seedAddresses.removeIf(links::isSeedConnected);
+        seedAddresses.forEach(address -> probe(address, ""));
+    }
+
+    private void probe(String address, String node) {
+        links.probe(address, node, rejection -> onRejected(address, rejection));
     }
 
     private void logSeedError(String error) {

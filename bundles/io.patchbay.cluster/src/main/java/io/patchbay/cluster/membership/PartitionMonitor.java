@@ -61,15 +61,10 @@ public final class PartitionMonitor implements ReachabilityTracker {
         return view.discovering();
     }
 
-    /**
-     * Updates the reachable nodes.
-     *
-     * @param reachable the reachable nodes, including this one
-     * @param totalCount the number of known nodes
-     */
     @Override
-    public synchronized void onMembershipChanged(Set<Node> reachable, int totalCount) {
-        update(reachable, totalCount, reachable.size() == 1 && isDiscovering());
+    public synchronized void onMembershipChanged(
+            Set<Node> reachable, int totalCount, boolean isJoining) {
+        update(reachable, totalCount, (reachable.size() == 1 || isJoining) && isDiscovering());
     }
 
     private void update(Set<Node> reachable, int totalCount, boolean discovering) {
@@ -82,6 +77,9 @@ public final class PartitionMonitor implements ReachabilityTracker {
         }
         listeners.update(
                 new View(reachable, discovering, !hasQuorum && listeners.view().isolated()));
+        if (partitioned) {
+            checkPartition(); // the alarm is raised after a delay, but cleared at once
+        }
         timerLoop.schedule(this::checkPartition, PARTITION_CHECK_DELAY);
     }
 

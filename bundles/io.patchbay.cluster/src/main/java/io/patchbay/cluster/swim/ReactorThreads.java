@@ -43,8 +43,20 @@ public final class ReactorThreads {
         }
         executors.forEach(ReactorThreads::awaitQueuedTasks);
         executors.forEach(ExecutorService::shutdownNow);
+        executors.forEach(ReactorThreads::awaitTermination);
         if (!executors.isEmpty()) {
             Schedulers.shutdownNow(); // a restarted bundle then creates new shared schedulers
+        }
+    }
+
+    /**
+     * Waits for a running task, which could no longer load classes after the bundle has stopped.
+     */
+    private static void awaitTermination(ExecutorService executor) {
+        try {
+            executor.awaitTermination(1, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 

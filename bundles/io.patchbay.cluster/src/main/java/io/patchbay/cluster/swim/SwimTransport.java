@@ -1,10 +1,10 @@
 package io.patchbay.cluster.swim;
 
 import io.patchbay.cluster.link.ClusterLinkManager;
-import io.patchbay.cluster.wire.LinkConnection;
 import io.scalecube.cluster.transport.api.Message;
 import io.scalecube.cluster.transport.api.Transport;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,19 +12,22 @@ import reactor.core.publisher.BufferOverflowStrategy;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Hooks;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.MonoSink;
 import reactor.core.publisher.Sinks;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Carries SWIM messages over the control connections, so that they are authenticated and need no
- * separate port. Thread-safe.
+ * Carries SWIM messages over the links, so that they are authenticated, need no separate port, and
+ * take the same paths as all other traffic. A transport address is {@code name@host:port}; the name
+ * selects the link. Thread-safe.
  */
 final class SwimTransport implements Transport {
+    /** A placeholder seed address that matches any connected node. */
+    static final String ANY_NODE = "any:1";
+
     private static final Logger LOG = LoggerFactory.getLogger(SwimTransport.class);
     private static final int MAX_BUFFERED_MESSAGES = 10_000;
 
@@ -37,6 +40,15 @@ final class SwimTransport implements Transport {
     private final ClusterLinkManager links;
     private final SwimCodec codec = new SwimCodec();
     private final Sinks.Many<Message> received = Sinks.many().multicast().directBestEffort();
+
+    /** The messages that arrived before ScaleCube listened. Accessed serially. */
+    private final List<Message> early = new ArrayList<>();
+
+    private boolean isListening;
+
+    /** ScaleCube's first SYNC message, which lists only this member. */
+    private volatile byte @Nullable [] introduction;
+
     private volatile boolean stopped;
 
     SwimTransport(ClusterLinkManager links) {
@@ -46,12 +58,42 @@ final class SwimTransport implements Transport {
     /** Decodes and emits a message. Emissions from all links are serialized. */
     void receive(byte[] data, int offset, int length) throws IOException {
         Message message = codec.decode(data, offset, length);
-        links.executeSerially(() -> received.tryEmitNext(message));
+        links.executeSerially(() -> emit(message));
+    }
+
+    private void emit(Message message) {
+        if (isListening) {
+            received.tryEmitNext(message);
+        } else if (early.size() < MAX_BUFFERED_MESSAGES) {
+            early.add(message);
+        }
+    }
+
+    private void startEmitting() {
+        isListening = true;
+        early.forEach(this::emit);
+        early.clear();
+    }
+
+    /**
+     * Sends the first SYNC message to another node, which responds with its membership table.
+     * ScaleCube has no operation to join after its start.
+     */
+    void synchronize(String name, String address) {
+        byte[] message = introduction;
+        if (message != null) {
+            links.sendMembershipMessage(name, address, message);
+        }
+    }
+
+    /** Returns the {@code host:port} part of a transport address. */
+    static String advertisedAddress(String address) {
+        return address.substring(address.lastIndexOf('@') + 1);
     }
 
     @Override
     public String address() {
-        return links.self().address();
+        return links.self().node().name() + "@" + links.self().address();
     }
 
     @Override
@@ -75,25 +117,23 @@ final class SwimTransport implements Transport {
 
     @Override
     public Mono<Void> send(String address, Message message) {
-        return Mono.create(sink -> send(address, message, sink));
+        return Mono.fromRunnable(() -> transmit(address, message));
     }
 
-    private void send(String address, Message message, MonoSink<Void> sink) {
-        var disposed = new AtomicBoolean();
-        sink.onDispose(() -> disposed.set(true));
-        CompletableFuture<LinkConnection> connected = links.controlConnection(address);
-        connected.whenComplete(
-                (control, failure) -> {
-                    if (disposed.get()) {
-                        return; // the subscriber has cancelled
-                    }
-                    if (failure != null) {
-                        sink.error(failure);
-                    } else {
-                        control.sendSwim(codec.encode(message));
-                        sink.success();
-                    }
-                });
+    private void transmit(String address, Message message) {
+        String name = address.substring(0, Math.max(0, address.lastIndexOf('@')));
+        if (address.equals(ANY_NODE)) {
+            if (introduction == null) {
+                // Without a correlation ID, ScaleCube treats it like a periodic SYNC.
+                introduction = codec.encode(Message.with(message).correlationId(null).build());
+                links.executeSerially(this::startEmitting);
+            }
+            links.sendMembershipMessageToAny(codec.encode(message));
+        } else if (name.isEmpty() || name.equals(links.self().node().name())) {
+            throw new IllegalArgumentException("no other node has the address " + address);
+        } else {
+            links.sendMembershipMessage(name, advertisedAddress(address), codec.encode(message));
+        }
     }
 
     @Override

@@ -1,4 +1,4 @@
-/** Runs ScaleCube's SWIM membership protocol over the control connections. */
+/** Runs ScaleCube's SWIM membership protocol over the links. */
 @NullMarked
 package io.patchbay.cluster.swim;
 

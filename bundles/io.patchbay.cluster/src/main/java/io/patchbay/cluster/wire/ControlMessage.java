@@ -14,9 +14,6 @@ import java.util.TreeMap;
  * compatibility.
  */
 public record ControlMessage(Map<String, String> entries) {
-    /** First byte of a SWIM message. A control message starts with its entry count instead. */
-    public static final byte SWIM_MARKER = -1;
-
     private static final int MAX_COUNT = 32;
 
     /** Creates a message with one entry. */
@@ -28,6 +25,13 @@ public record ControlMessage(Map<String, String> entries) {
     public ControlMessage with(String name, Object value) {
         var copy = new TreeMap<>(entries);
         copy.put(name, value.toString());
+        return new ControlMessage(copy);
+    }
+
+    /** Returns a copy with the entries of another message. */
+    public ControlMessage withAll(ControlMessage other) {
+        var copy = new TreeMap<>(entries);
+        copy.putAll(other.entries);
         return new ControlMessage(copy);
     }
 

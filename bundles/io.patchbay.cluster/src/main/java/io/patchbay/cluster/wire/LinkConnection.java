@@ -2,18 +2,21 @@ package io.patchbay.cluster.wire;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.EventExecutor;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.api.transport.EventLoopExecutor.Timer;
 import io.patchbay.cluster.config.LinkSettings;
 import io.patchbay.net.EventLoops;
 import io.patchbay.net.NettyConnection;
+import io.patchbay.net.NettyLoop;
 import io.patchbay.net.TrafficCounters;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
 /**
  * A connection between two nodes. Each message has a four-byte length prefix; two negative lengths
@@ -29,19 +32,71 @@ public final class LinkConnection extends NettyConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(LinkConnection.class);
     private static final byte[] EMPTY = {};
-    private static final byte[] SWIM_PREFIX = {ControlMessage.SWIM_MARKER};
 
+    /** Fits the largest membership message. Channels split their messages into segments. */
+    private static final int MAX_FRAME_BYTES = 2 << 20;
+
+    /** Far more than the windows of all channels allow, unless the peer has stopped reading. */
+    private static final int MAX_PENDING_BYTES = 32 << 20;
+
+    private final EventLoops loops;
     private final LinkSettings settings;
     private final LinkReader reader;
     private int receiveLimit = MAX_HANDSHAKE_BYTES;
     private TrafficCounters.@Nullable PerLoop traffic;
-    private @Nullable Timer keepAlive;
+    private @Nullable LinkHeartbeat heartbeat;
 
     public LinkConnection(
             Channel channel, EventLoops loops, ConnectionInfo info, LinkSettings settings) {
-        super(channel, loops.loop(channel.eventLoop()), info, settings.messageLimitBytes());
+        this(channel, loops, loops.loop(channel.eventLoop()), info, settings);
+    }
+
+    private LinkConnection(
+            Channel channel,
+            EventLoops loops,
+            NettyLoop loop,
+            ConnectionInfo info,
+            LinkSettings settings) {
+        super(channel, loop, info, MAX_FRAME_BYTES);
+        this.loops = loops;
         this.settings = settings;
         this.reader = new LinkReader(this);
+    }
+
+    /** Returns whether this node has opened the connection. Thread-safe. */
+    public boolean isOutbound() {
+        return channel().parent() == null;
+    }
+
+    /**
+     * Moves the socket to another event loop. No data may be in transit in either direction, and
+     * this object must not be used afterwards.
+     *
+     * @param onMoved receives the replacement on the target loop, unless the socket closes first
+     */
+    public void moveTo(NettyLoop target, Consumer<LinkConnection> onMoved) {
+        markAuthenticated(); // removes the memory meter, which is bound to this loop
+        var moved = new LinkConnection(channel(), loops, target, info(), settings);
+        channel().deregister().addListener(future -> moved.register(reader, onMoved));
+    }
+
+    private void register(LinkReader previous, Consumer<LinkConnection> onRegistered) {
+        if (!channel().isOpen()) {
+            return;
+        }
+        channel().pipeline().replace(previous, null, reader);
+        for (EventExecutor executor : loops.workers()) {
+            if (executor instanceof EventLoop eventLoop && loops.loop(eventLoop) == loop()) {
+                eventLoop
+                        .register(channel())
+                        .addListener(
+                                future -> {
+                                    if (future.isSuccess()) {
+                                        onRegistered.accept(this);
+                                    }
+                                });
+            }
+        }
     }
 
     LinkReader reader() {
@@ -51,38 +106,39 @@ public final class LinkConnection extends NettyConnection {
     /**
      * Lifts the handshake size limit and starts traffic counting and heartbeats.
      *
-     * @param heartbeatFactor the multiplier for the configured heartbeat times
+     * @param idleFactor supplies the multiplier of the heartbeat interval while the connection is
+     *     idle
      */
-    public void establish(TrafficCounters counters, int heartbeatFactor) {
-        Duration interval = settings.heartbeatInterval().multipliedBy(heartbeatFactor);
-        Duration timeout = settings.heartbeatTimeout().multipliedBy(heartbeatFactor);
+    public void establish(TrafficCounters counters, IntSupplier idleFactor) {
         markAuthenticated();
-        receiveLimit = settings.messageLimitBytes();
+        receiveLimit = MAX_FRAME_BYTES;
         traffic = counters.forLoop(loop());
         reader.countTrafficIn(traffic);
-        reader.startHeartbeat(
-                interval, timeout, () -> sendHeartbeat(PING), this::onHeartbeatTimeout);
-        scheduleKeepAlive(interval);
+        heartbeat = new LinkHeartbeat(this, settings, idleFactor);
+        heartbeat.start();
     }
 
-    /**
-     * Sends unsolicited PONGs. The other node's PING may be queued behind a large message, or
-     * reading may be paused; neither means that this node is dead.
-     */
-    private void scheduleKeepAlive(Duration interval) {
-        keepAlive = loop().schedule(() -> sendKeepAlive(interval), interval);
-    }
-
-    private void sendKeepAlive(Duration interval) {
-        if (!isClosing()) {
-            sendHeartbeat(PONG);
-            scheduleKeepAlive(interval);
+    /** Applies the configured heartbeat interval until the peer next sends data. */
+    public void expectReply() {
+        if (heartbeat != null) {
+            heartbeat.expectReply();
         }
     }
 
-    private void onHeartbeatTimeout() {
-        LOG.warn("Cluster: heartbeat timeout for {}; closing the connection", info().remote());
-        abort();
+    /** Checks at once whether an established connection still works. Thread-safe. */
+    public void ping() {
+        loop().execute(
+                        () -> {
+                            if (heartbeat != null) {
+                                heartbeat.ping();
+                            }
+                        });
+    }
+
+    void onDataReceived() {
+        if (heartbeat != null) {
+            heartbeat.onDataReceived();
+        }
     }
 
     public void send(ControlMessage message) {
@@ -90,15 +146,10 @@ public final class LinkConnection extends NettyConnection {
         send(bytes, bytes.length, EMPTY, 0, 0);
     }
 
-    /** Sends a SWIM message, prefixed to distinguish it from a control message. Thread-safe. */
-    public void sendSwim(byte[] message) {
-        loop().execute(() -> send(SWIM_PREFIX, SWIM_PREFIX.length, message, 0, message.length));
-    }
-
     /** Sends a message, or aborts the connection if the outbound queue exceeds its limit. */
     @Override
     public void send(byte[] head, int headLength, byte[] tail, int tailOffset, int tailLength) {
-        if (!isClosing() && pendingBytes() > settings.queueLimitBytes()) {
+        if (!isClosing() && pendingBytes() > MAX_PENDING_BYTES) {
             LOG.warn(
                     "Cluster: outbound queue limit exceeded for {} with {} bytes"
                             + " pending; closing the connection",
@@ -132,8 +183,8 @@ public final class LinkConnection extends NettyConnection {
     }
 
     void onChannelInactive() {
-        if (keepAlive != null) {
-            keepAlive.cancel();
+        if (heartbeat != null) {
+            heartbeat.stop();
         }
         onDisconnected();
     }

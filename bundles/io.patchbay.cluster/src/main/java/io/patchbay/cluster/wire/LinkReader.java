@@ -15,17 +15,17 @@ import java.io.IOException;
 final class LinkReader extends LengthPrefixedFrameHandler {
     private static final Logger LOG = LoggerFactory.getLogger(LinkReader.class);
 
-    /**
-     * Bytes that may be buffered beyond one message while reading is paused, before the connection
-     * is aborted.
-     */
-    private static final int MAX_BACKLOG_BYTES = 4 << 20;
-
     private final LinkConnection connection;
 
     LinkReader(LinkConnection connection) {
         super(connection);
         this.connection = connection;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        connection.onDataReceived();
+        super.channelRead(context, message);
     }
 
     @Override
@@ -89,6 +89,6 @@ final class LinkReader extends LengthPrefixedFrameHandler {
 
     @Override
     protected long maxBufferedBytes() {
-        return (long) connection.receiveLimit() + MAX_BACKLOG_BYTES;
+        return (long) connection.receiveLimit() + LinkConnection.HEADER_BYTES;
     }
 }

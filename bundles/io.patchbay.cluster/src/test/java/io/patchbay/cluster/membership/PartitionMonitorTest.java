@@ -57,12 +57,12 @@ class PartitionMonitorTest {
         advanceSeconds(60);
         assertThat(isIsolated()).isTrue();
 
-        monitor.onMembershipChanged(Set.of(A, B), 2);
+        monitor.onMembershipChanged(Set.of(A, B), 2, false);
         assertThat(isIsolated()).isFalse();
-        monitor.onMembershipChanged(Set.of(A), 2);
+        monitor.onMembershipChanged(Set.of(A), 2, false);
         advanceSeconds(3);
-        monitor.onMembershipChanged(Set.of(A, B), 2);
-        monitor.onMembershipChanged(Set.of(A), 2);
+        monitor.onMembershipChanged(Set.of(A, B), 2, false);
+        monitor.onMembershipChanged(Set.of(A), 2, false);
         advanceSeconds(4);
         assertThat(isIsolated()).isFalse();
         advanceSeconds(1);
@@ -85,16 +85,16 @@ class PartitionMonitorTest {
     @Test
     void reportsPartitionWithoutMajority() {
         monitor.start(A, true);
-        monitor.onMembershipChanged(Set.of(A, B, C), 3);
-        monitor.onMembershipChanged(Set.of(A, B), 3);
+        monitor.onMembershipChanged(Set.of(A, B, C), 3, false);
+        monitor.onMembershipChanged(Set.of(A, B), 3, false);
         advanceSeconds(60);
         assertThat(metric("patchbay_cluster_partitioned")).isZero();
 
-        monitor.onMembershipChanged(Set.of(A), 3);
+        monitor.onMembershipChanged(Set.of(A), 3, false);
         advanceSeconds(60);
         assertThat(metric("patchbay_cluster_partitioned")).isOne();
 
-        monitor.onMembershipChanged(Set.of(A, C), 3);
+        monitor.onMembershipChanged(Set.of(A, C), 3, false);
         advanceSeconds(60);
         assertThat(metric("patchbay_cluster_partitioned")).isZero();
     }

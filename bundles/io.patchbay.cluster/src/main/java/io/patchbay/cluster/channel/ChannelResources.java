@@ -1,0 +1,55 @@
+package io.patchbay.cluster.channel;
+
+import io.patchbay.api.metrics.MetricSource.Sink;
+import io.patchbay.cluster.config.LinkSettings;
+import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.MemoryBudget;
+import io.patchbay.support.memory.MemoryBudget.Use;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+
+/** The limits, memory account and counters that all channels of a node share. Thread-safe. */
+public final class ChannelResources {
+    final LinkSettings settings;
+    final LongAdder resumes = new LongAdder();
+    final LongAdder discardedMessages = new LongAdder();
+    private final MemoryAccount account;
+    private final AtomicLong chargedBytes = new AtomicLong();
+
+    public ChannelResources(LinkSettings settings, MemoryBudget budget) {
+        this.settings = settings;
+        this.account = budget.openUnsheddable("the channel buffers");
+    }
+
+    /** Charges or releases memory that flow control bounds. */
+    void adjust(long bytes) {
+        chargedBytes.addAndGet(bytes);
+        account.adjust(bytes);
+    }
+
+    /** Charges memory unless that exceeds the replay buffer limit or the memory budget. */
+    boolean tryCharge(long bytes) {
+        if (chargedBytes.addAndGet(bytes) <= settings.resumeBufferBytes()
+                && account.tryReserve(bytes, Use.TRAFFIC)) {
+            return true;
+        }
+        chargedBytes.addAndGet(-bytes);
+        return false;
+    }
+
+    public void collect(Sink sink) {
+        sink.gauge(
+                "patchbay_cluster_channel_buffer_bytes",
+                "Memory of the replay buffers and partial messages of all channels",
+                (double) chargedBytes.get());
+        sink.counter(
+                "patchbay_cluster_channel_resumes_total",
+                "Times that a channel continued on a new connection or relay",
+                resumes.doubleValue());
+        sink.counter(
+                "patchbay_cluster_messages_discarded_total",
+                "Messages that were unacknowledged when their channel closed",
+                discardedMessages.doubleValue());
+    }
+}

@@ -1,0 +1,154 @@
+package io.patchbay.cluster.link;
+
+import io.patchbay.api.cluster.Node;
+import io.patchbay.cluster.channel.ResumableChannel;
+import io.patchbay.cluster.config.LinkSettings;
+import io.patchbay.cluster.wire.NetworkPath;
+import io.patchbay.support.retry.Backoff;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.Objects;
+
+/**
+ * Reconciles a link with its membership and paths: dials, looks for a relay, and suspends, resumes
+ * or closes the channels. It runs after each event, and periodically until the link is healthy.
+ * Guarded by the {@link ClusterLinkManager} lock.
+ */
+final class LinkSupervisor {
+    private static final Logger LOG = LoggerFactory.getLogger(LinkSupervisor.class);
+    private static final Duration TICK = Duration.ofMillis(100);
+    private static final Backoff DIAL_BACKOFF =
+            new Backoff(Duration.ofMillis(100), Duration.ofMillis(500));
+
+    /** The time to reconnect or find a relay before a node counts as unreachable. */
+    private static final Duration PATH_GRACE = Duration.ofMillis(500);
+
+    /** Added to the resume timeout, for reconnecting after the network has recovered. */
+    private static final Duration RECONNECT_ALLOWANCE = Duration.ofSeconds(3);
+
+    /** Gives gossip time to introduce a node before this node asks for a synchronization. */
+    private static final Duration SYNC_DELAY = Duration.ofMillis(500);
+
+    /** Limits synchronizations with all nodes, because each transfers the membership table. */
+    private static final Duration SYNC_SPACING = Duration.ofMillis(50);
+
+    private final ClusterLinkManager links;
+    private final RelayRouter relays;
+    private final ProtocolChannels channels;
+    private final LinkSettings settings;
+    private final Deadline nextSync = new Deadline();
+
+    LinkSupervisor(
+            ClusterLinkManager links,
+            RelayRouter relays,
+            ProtocolChannels channels,
+            LinkSettings settings) {
+        this.links = links;
+        this.relays = relays;
+        this.channels = channels;
+        this.settings = settings;
+    }
+
+    void reconcile(NodeLink link) {
+        if (!links.isActive(link)) {
+            return;
+        }
+        boolean needsPath = link.hasMembers() || !link.demandEnd.hasPassed();
+        if (!link.isConnected()) {
+            relays.maintain(link, needsPath);
+            if (needsPath) {
+                dial(link);
+            }
+        } else if (links.takesPrecedence(link)) {
+            link.paths.closeReplacedConnections();
+        }
+        updatePath(link);
+        link.paths.sendQueued();
+        updateReachability(link);
+        synchronizeMembership(link);
+        boolean hasAllChannels = channels.openMissing(link);
+        if (link.activePath == null && !needsPath) {
+            links.onLinkIdle(link);
+        } else if (!link.isReconcileScheduled && !(hasAllChannels && isHealthy(link))) {
+            link.isReconcileScheduled = true;
+            links.schedule(() -> onTick(link), TICK);
+        }
+    }
+
+    private static boolean isHealthy(NodeLink link) {
+        return link.paths.connectionCount() == 1 && link.node() != null && !link.needsSync;
+    }
+
+    private void onTick(NodeLink link) {
+        link.isReconcileScheduled = false;
+        reconcile(link);
+    }
+
+    private void dial(NodeLink link) {
+        LinkPaths paths = link.paths;
+        if (paths.isDialing || !paths.nextDial.hasPassed()) {
+            return;
+        }
+        paths.isDialing = true;
+        paths.nextDial.set(Duration.ofNanos(DIAL_BACKOFF.delayNanos(++paths.dialFailures)));
+        links.dial(link, () -> paths.isDialing = false);
+    }
+
+    private void updatePath(NodeLink link) {
+        NetworkPath path = link.paths.current();
+        if (path == link.activePath) {
+            return;
+        }
+        if (path == null) {
+            link.graceEnd.set(PATH_GRACE);
+            link.resumeEnd.set(settings.resumeTimeout().plus(RECONNECT_ALLOWANCE));
+        } else {
+            link.nextSync.set(link.needsSync ? Duration.ZERO : SYNC_DELAY);
+            path.send(links.status());
+        }
+        link.activePath = path;
+        link.channels.forEach(channel -> channel.setPath(path));
+    }
+
+    private void updateReachability(NodeLink link) {
+        Node previous = link.node();
+        boolean isMember = link.member() != null;
+        boolean hasPath = link.activePath != null;
+        boolean isInGrace =
+                previous != null && previous.equals(link.peer) && !link.graceEnd.hasPassed();
+        Node reachable = isMember && (hasPath || isInGrace) ? link.peer : null;
+        if (!isMember) {
+            link.terminateChannels("the node is no longer a member");
+        } else if (!hasPath && link.resumeEnd.hasPassed()) {
+            link.terminateChannels("the node was unreachable for longer than resume.timeout.ms");
+        } else if (previous != null && reachable == null) {
+            LOG.warn("Cluster: node {} is unreachable, directly and through other nodes", previous);
+            link.needsSync = true;
+            link.channels.forEach(ResumableChannel::suspend);
+        } else if (previous == null && reachable != null) {
+            LOG.info("Cluster: node {} is reachable", reachable);
+        }
+        if (reachable == null && !hasPath) {
+            link.clearStatus();
+        }
+        link.setReachable(reachable);
+        if (!Objects.equals(previous, reachable)) {
+            links.publishMembership();
+        }
+    }
+
+    /** Introduces the two nodes to each other, or lets them refute suspicions after an outage. */
+    private void synchronizeMembership(NodeLink link) {
+        if (link.activePath != null
+                && (link.needsSync || link.member() == null)
+                && link.nextSync.hasPassed()
+                && nextSync.renewIfPassed(SYNC_SPACING)) {
+            link.needsSync = false;
+            link.nextSync.set(SYNC_DELAY);
+            links.swim().synchronize(link.name(), link.address());
+        }
+    }
+}
