@@ -37,6 +37,9 @@ public final class FakeRealm implements LocalSessions, EventTaps {
     /** The bridge's publications. The test completes their results. */
     public final BlockingQueue<Publication> publications = new LinkedBlockingQueue<>();
 
+    /** Set by a test to end the current session. */
+    public volatile boolean isSessionKilled;
+
     volatile Runnable afterTapClosed = () -> {};
 
     /** A publication or call. A test checks the condition when it routes the request. */
@@ -67,6 +70,7 @@ public final class FakeRealm implements LocalSessions, EventTaps {
 
     @Override
     public Optional<LocalSession> open(Uri realm, Identity identity) {
+        isSessionKilled = false;
         return Optional.of(
                 (LocalSession)
                         Proxy.newProxyInstance(
@@ -75,6 +79,7 @@ public final class FakeRealm implements LocalSessions, EventTaps {
                                 (session, method, arguments) ->
                                         switch (method.getName()) {
                                             case "close" -> null;
+                                            case "isOpen" -> !isSessionKilled;
                                             case "publish", "call" ->
                                                     publish((Payload) arguments[2]);
                                             case "publishIf" ->

@@ -121,8 +121,8 @@ public final class OutboundConverter {
 
     /** Converts an event, or returns {@code null} if the filter or loop detection discards it. */
     public @Nullable BridgeRecord convert(String id, QueuedEvent event) throws ConversionException {
-        Map<String, Object> scope = Map.of(EVENT, templateFields(event));
         try {
+            Map<String, Object> scope = Map.of(EVENT, templateFields(event));
             if (filter != null && !PayloadEncoding.isTruthy(filter.evaluate(scope))) {
                 context.stats().filtered.increment();
                 return null;

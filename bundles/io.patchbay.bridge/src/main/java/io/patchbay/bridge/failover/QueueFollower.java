@@ -187,6 +187,16 @@ record QueueFollower(
 
     private void acknowledge(QueueReplica replica, OutboxReplica.EventBatch batch)
             throws IOException {
+        if (batch.corruptBytes() > 0) {
+            LOG.error(
+                    "Mapping {}: skipped {} corrupt bytes in the replica of the queue of node {}; their events are lost",
+                    replica.queue.mapping(),
+                    batch.corruptBytes(),
+                    replica.queue.node());
+            failoverTargets
+                    .apply(replica.queue.mapping())
+                    .ifPresent(target -> target.onCorruption(batch.corruptBytes()));
+        }
         replica.hasTransferFailed = false;
         replica.outbox.acknowledge(batch.end());
         if (replica.isEmpty()) {

@@ -12,7 +12,7 @@ enum FailureKind {
     /** The record is invalid, and a retry would fail again. */
     PERMANENT,
 
-    /** The callee has failed, either because of the record or for a reason of its own. */
+    /** The callee or the routing code has failed, possibly because of the record. */
     APPLICATION,
 
     /** The router, the callee or a queue is currently unavailable. */
@@ -34,7 +34,7 @@ enum FailureKind {
             return SKIPPED;
         }
         if (!(cause instanceof WampException failure)) {
-            return TRANSIENT;
+            return cause instanceof RuntimeException ? APPLICATION : TRANSIENT;
         }
         if (PERMANENT_ERRORS.contains(failure.error())) {
             return PERMANENT;

@@ -14,6 +14,8 @@ import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.bridge.support.MemorySizes;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.format.ValueReader;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,6 +24,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -71,6 +74,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     /** With this many requests in flight, the thread lingers to handle results in batches. */
     private static final int LINGER_THRESHOLD = 100;
 
+    private static final String TOO_DEEP = "the record is nested too deeply";
     private static final long LINGER_NANOS = 500_000;
     private static final int MAX_BATCH_SIZE = 1000;
 
@@ -298,6 +302,9 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
 
     private void sendNext(KeyedQueue queue) {
         if (queue.canSend()) {
+            if (inFlight.isEmpty()) {
+                sessionTracker.reopenIfEnded(); // later, a record could overtake those that fail
+            }
             Optional<LocalSession> session = sessionTracker.session();
             if (!isRoutingReady.getAsBoolean()) {
                 pause("waiting for the router to start", POLL_NANOS);
@@ -323,8 +330,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
                 request = converter.convert(pending.record);
             }
         } catch (ConversionException | StackOverflowError e) {
-            deadLetter(
-                    pending, Objects.toString(e.getMessage(), "the record is nested too deeply"));
+            deadLetter(pending, Objects.toString(e.getMessage(), TOO_DEEP));
             return true;
         } catch (RuntimeException | LinkageError e) {
             pauseAfterFailure(ErrorMessages.describe(e));
@@ -332,12 +338,34 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         }
         if (request == null) {
             complete(pending);
+        } else if (isTooDeep(request.payload())) {
+            deadLetter(pending, TOO_DEEP);
         } else if (mayPublish()) {
             send(queue, pending, request, session);
         } else {
             return false; // the publisher was closed during a slow conversion
         }
         return true;
+    }
+
+    /** Returns whether a serializer would fail to encode the payload inside a message. */
+    private static boolean isTooDeep(Payload payload) {
+        int maxDepth = ValueReader.MAX_DEPTH - 1;
+        return payload.format() == null
+                && (isDeeper(payload.args(), maxDepth) || isDeeper(payload.kwargs(), maxDepth));
+    }
+
+    private static boolean isDeeper(@Nullable Object value, int maxDepth) {
+        Object items = value instanceof Map<?, ?> map ? map.values() : value;
+        if (!(items instanceof Collection<?> collection)) {
+            return false;
+        }
+        for (Object item : collection) {
+            if (maxDepth > 0 && isDeeper(item, maxDepth - 1)) {
+                return true;
+            }
+        }
+        return maxDepth == 0;
     }
 
     private void send(

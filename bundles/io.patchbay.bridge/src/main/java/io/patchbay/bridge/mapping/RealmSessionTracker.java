@@ -50,6 +50,15 @@ public final class RealmSessionTracker implements LocalSessions.RealmListener, A
         }
     }
 
+    /**
+     * Replaces the session if the router has ended it, for example because an operator killed it.
+     */
+    public synchronized void reopenIfEnded() {
+        if (session != null && !session.isOpen()) {
+            opened(realm);
+        }
+    }
+
     /** Returns the session, or empty if the realm does not exist. */
     public synchronized Optional<LocalSession> session() {
         return Optional.ofNullable(session);

@@ -3,6 +3,7 @@ package io.patchbay.bridge.outbound;
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.convert.OutboundConverter;
+import io.patchbay.bridge.failover.FailoverTarget;
 import io.patchbay.bridge.failover.QueueReplicator.ReplicationHandle;
 import io.patchbay.bridge.mapping.BridgeContext;
 import io.patchbay.bridge.mapping.ConnectionSupervisor;
@@ -121,7 +122,7 @@ public final class OutboundMapping extends RunningMapping {
     private @Nullable ReplicationHandle startReplication(Outbox currentOutbox) throws IOException {
         return currentOutbox instanceof DurableOutbox durable
                 ? context.replicator()
-                        .replicate(spec().name(), durable, queueDirectory(), this::takeOver)
+                        .replicate(spec().name(), durable, queueDirectory(), new Takeover())
                 : null;
     }
 
@@ -136,6 +137,18 @@ public final class OutboundMapping extends RunningMapping {
                     new IOException("the queue is not open or is more than half full"));
         }
         return enqueue(events).thenRun(() -> stats.takenOver.add(events.size()));
+    }
+
+    private final class Takeover implements FailoverTarget {
+        @Override
+        public CompletionStage<Void> takeOver(List<QueuedEvent> events) {
+            return OutboundMapping.this.takeOver(events);
+        }
+
+        @Override
+        public void onCorruption(long bytes) {
+            stats.corruptBytes.add(bytes);
+        }
     }
 
     private CompletableFuture<Void> enqueue(List<QueuedEvent> events) {

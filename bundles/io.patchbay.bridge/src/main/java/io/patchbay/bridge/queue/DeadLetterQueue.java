@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -177,8 +178,27 @@ public final class DeadLetterQueue implements AutoCloseable {
                 }
                 record = reader.next();
             }
+            if (reader.corruptBytes() > 0) {
+                forgetUnreadable(
+                        first,
+                        record == null
+                                ? reader.position()
+                                : list.isEmpty() ? first : list.getLast().id(),
+                        list);
+            }
         }
         return list;
+    }
+
+    /**
+     * Removes the entries of a range that were not found, because they were damaged after opening.
+     */
+    private void forgetUnreadable(long from, long to, List<DeadLetter> found) {
+        var lost = new HashSet<>(index.subMap(from, to).keySet());
+        found.forEach(deadLetter -> lost.remove(deadLetter.id()));
+        long bytesBefore = bytes;
+        lost.forEach(this::removeFromIndex);
+        countCorruption(bytesBefore - bytes);
     }
 
     private static DeadLetter decode(long id, ByteBuffer record) {
@@ -206,10 +226,14 @@ public final class DeadLetterQueue implements AutoCloseable {
             return 0;
         }
         reopenIfFailed();
-        var record = ByteBuffer.allocate(1 + existing.size() * Long.BYTES).put(TYPE_REMOVAL);
-        existing.forEach(record::putLong);
-        journal.append(record.array(), record.capacity());
-        commit();
+        if (existing.size() == index.size() && journal.isLowOnSpace()) {
+            journal.startSegment(); // frees the space without needing any for a removal record
+        } else {
+            var record = ByteBuffer.allocate(1 + existing.size() * Long.BYTES).put(TYPE_REMOVAL);
+            existing.forEach(record::putLong);
+            journal.append(record.array(), record.capacity());
+            commit();
+        }
         existing.forEach(this::removeFromIndex);
         deleteUnusedSegments();
         return existing.size();
@@ -223,7 +247,7 @@ public final class DeadLetterQueue implements AutoCloseable {
         return index.size();
     }
 
-    /** Returns the number of damaged bytes that were skipped on open. */
+    /** Returns the number of damaged bytes that were skipped. */
     public synchronized long corruptBytes() {
         return corruptBytes;
     }

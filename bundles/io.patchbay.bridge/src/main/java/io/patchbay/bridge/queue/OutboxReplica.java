@@ -22,8 +22,9 @@ public final class OutboxReplica implements AutoCloseable {
      * A batch of events.
      *
      * @param end the position at which the next batch starts
+     * @param corruptBytes the number of damaged bytes that were skipped
      */
-    public record EventBatch(List<QueuedEvent> events, long end) {}
+    public record EventBatch(List<QueuedEvent> events, long end, long corruptBytes) {}
 
     /**
      * Opens or creates a replica.
@@ -81,7 +82,7 @@ public final class OutboxReplica implements AutoCloseable {
                 codec.read(record).ifPresent(event -> events.add(event.withIdIfAbsent(id)));
                 record = reader.position() < limit ? reader.next() : null;
             }
-            return new EventBatch(events, reader.position());
+            return new EventBatch(events, reader.position(), reader.corruptBytes());
         }
     }
 

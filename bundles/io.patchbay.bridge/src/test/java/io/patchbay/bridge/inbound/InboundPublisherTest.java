@@ -28,6 +28,7 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.ValueReader;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -334,5 +335,29 @@ class InboundPublisherTest {
         assertThat(BridgeRecordCodec.hasContent(deadLetters.list(-1, 1).getFirst().content()))
                 .isFalse();
         assertThat(BridgeRecordCodec.hasContent(BridgeRecordCodec.write(record))).isTrue();
+    }
+
+    @Test
+    void deadLettersValueThatIsTooDeepForAMessage() throws Exception {
+        open(PUBLISH);
+        int maxDepth = ValueReader.MAX_DEPTH - 2; // within the message and its arguments
+
+        for (int depth = maxDepth + 3; depth >= maxDepth; depth--) {
+            accept("[".repeat(depth) + "]".repeat(depth));
+        }
+
+        new JsonSerializer().newWriter().write(List.of(List.of(route(null))));
+        await().atMost(TIMEOUT).until(() -> deadLetters.size() == 3);
+    }
+
+    @Test
+    void reopensSessionThatWasKilled() throws Exception {
+        open(PUBLISH);
+        realm.isSessionKilled = true;
+
+        accept("1");
+
+        assertThat(route(null)).isEqualTo(1L);
+        assertThat(realm.isSessionKilled).isFalse();
     }
 }

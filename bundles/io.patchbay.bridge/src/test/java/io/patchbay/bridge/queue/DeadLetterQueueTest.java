@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -97,6 +98,25 @@ class DeadLetterQueueTest {
                     .extracting(DeadLetter::cause)
                     .containsExactly("small", "large");
             assertThat(queue.dropped()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void countsEntryDamagedWhileOpen(@TempDir Path folder) throws IOException {
+        try (var queue = new DeadLetterQueue(folder, 1 << 20)) {
+            queue.add(
+                    List.of(
+                            DeadLetter.of("damaged", new byte[10]),
+                            DeadLetter.of("intact", new byte[10])));
+            try (var file =
+                    new RandomAccessFile(folder.resolve("0".repeat(16) + ".log").toFile(), "rw")) {
+                file.seek(Journal.HEADER_BYTES);
+                file.write(77);
+            }
+
+            assertThat(queue.list(-1, 10)).extracting(DeadLetter::cause).containsExactly("intact");
+            assertThat(queue.size()).isEqualTo(1);
+            assertThat(queue.corruptBytes()).isPositive();
         }
     }
 }
