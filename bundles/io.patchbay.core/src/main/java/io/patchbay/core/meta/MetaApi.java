@@ -67,6 +67,11 @@ public final class MetaApi implements RealmMetaApi {
         testaments.onNodeLost(node, unreachableFor);
     }
 
+    @Override
+    public void releaseMemory() {
+        testaments.releaseMemory();
+    }
+
     private void add(Feature feature, String prefix, Map<String, MetaProcedure> byName) {
         byName.forEach(
                 (name, handler) ->

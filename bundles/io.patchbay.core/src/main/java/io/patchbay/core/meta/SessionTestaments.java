@@ -87,7 +87,7 @@ final class SessionTestaments {
         return fits;
     }
 
-    /** A replica is not charged: the node of its session has admitted it. */
+    /** A replica is never refused, and {@link Testaments} charges it as a whole. */
     private boolean tryCharge(long bytes) {
         return session.output() instanceof SurrogateSession || session.tryChargeState(bytes);
     }
@@ -97,6 +97,10 @@ final class SessionTestaments {
         if (removed != null) {
             session.memory().release(removed.stream().mapToLong(Testament::heapBytes).sum());
         }
+    }
+
+    long heapBytes() {
+        return all().mapToLong(Testament::heapBytes).sum();
     }
 
     private Stream<Testament> all() {

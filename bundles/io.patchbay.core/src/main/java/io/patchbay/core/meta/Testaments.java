@@ -12,6 +12,7 @@ import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.IdentityCodec;
 import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.Publish;
@@ -40,6 +41,9 @@ final class Testaments {
     /** How long an unreachable node has to reconnect before its testaments are published. */
     private static final Duration RECONNECT_GRACE = Duration.ofSeconds(10);
 
+    /** The estimated size of a replica's surrogate session. */
+    private static final int REPLICA_BYTES = 2 * 1024;
+
     private final Realm realm;
 
     /** The testaments of local sessions. */
@@ -51,10 +55,24 @@ final class Testaments {
     /** The replicas whose node is unreachable. */
     private final Map<Long, Replica> orphaned = new ConcurrentHashMap<>();
 
-    private record Replica(Node node, SessionTestaments testaments) {}
+    /** Is charged for the replicas, which the node of their session has already admitted. */
+    private final MemoryAccount replicaMemory;
+
+    private record Replica(Node node, SessionTestaments testaments, long bytes) {}
 
     Testaments(Realm realm) {
         this.realm = realm;
+        this.replicaMemory = realm.policy().memory().openUnsheddable("testaments of other nodes");
+    }
+
+    void releaseMemory() {
+        replicaMemory.close();
+    }
+
+    private void release(@Nullable Replica removed) {
+        if (removed != null) {
+            replicaMemory.adjust(-removed.bytes);
+        }
     }
 
     Map<String, MetaProcedure> byName() {
@@ -170,17 +188,19 @@ final class Testaments {
     /** Stores the testaments of a remote session, replacing any earlier replica. */
     void storeReplica(MetaCall call) {
         RouterSession caller = call.caller();
-        orphaned.remove(caller.id());
+        release(orphaned.remove(caller.id()));
         Node node = realm.peers().node(call.string(0, "node"));
         List<Object> encoded = call.list(1, "testaments");
         if (node == null || encoded.isEmpty()) {
-            replicas.remove(caller.id());
+            release(replicas.remove(caller.id()));
         } else {
             Identity identity = IdentityCodec.decode(MetaCall.dict("identity", call.get(2)));
             RouterSession surrogate = SurrogateSession.open(caller, identity, response -> {});
             var testaments = new SessionTestaments(realm.broker(), surrogate);
             testaments.decode(encoded);
-            replicas.put(caller.id(), new Replica(node, testaments));
+            long bytes = REPLICA_BYTES + testaments.heapBytes();
+            replicaMemory.adjust(bytes);
+            release(replicas.put(caller.id(), new Replica(node, testaments, bytes)));
         }
         call.respond();
     }
@@ -194,7 +214,7 @@ final class Testaments {
         orphaned.forEach(
                 (id, entry) -> {
                     if (entry.node.equals(node)) {
-                        orphaned.remove(id, entry);
+                        release(orphaned.remove(id, entry) ? entry : null);
                     } else if (entry.node.name().equals(node.name())) {
                         publishOrphaned(id, entry);
                     }
@@ -209,7 +229,7 @@ final class Testaments {
         replicas.forEach(
                 (id, entry) -> {
                     if (entry.node.equals(node) && replicas.remove(id, entry)) {
-                        orphaned.put(id, entry);
+                        release(orphaned.put(id, entry));
                         EventLoopExecutor loop = entry.testaments.session.loop();
                         Runnable publish = () -> publishOrphaned(id, entry);
                         loop.execute(() -> loop.schedule(publish, grace));
@@ -223,6 +243,7 @@ final class Testaments {
      */
     private void publishOrphaned(long session, Replica entry) {
         if (orphaned.remove(session, entry)) {
+            release(entry);
             entry.testaments.session.loop().execute(entry.testaments::publishAll);
         }
     }

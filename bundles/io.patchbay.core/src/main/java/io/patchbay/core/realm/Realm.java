@@ -198,6 +198,7 @@ public final class Realm implements RealmPeers {
         closed = true;
         broker.releaseMemory();
         dealer.releaseMemory();
+        meta.releaseMemory();
         sessions.values().forEach(member -> member.session().memory().account().close());
         sessions.values()
                 .forEach(member -> member.session().shutDown(WampError.CLOSE_REALM, Dict.EMPTY));

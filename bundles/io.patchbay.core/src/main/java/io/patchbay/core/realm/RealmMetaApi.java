@@ -15,6 +15,9 @@ public interface RealmMetaApi extends BuiltInProcedures {
      */
     void handleNodeQuery(RouterSession surrogate, Message.Call message);
 
+    /** Stops charging the state held for other nodes, because the realm is closing. */
+    void releaseMemory();
+
     /** Called when all channels to a node are ready. */
     void onNodeReachable(Node node);
 

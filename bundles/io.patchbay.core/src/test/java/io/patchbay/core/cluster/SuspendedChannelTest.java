@@ -2,6 +2,7 @@ package io.patchbay.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.testkit.InMemoryChannel;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Message;
@@ -126,6 +127,19 @@ class SuspendedChannelTest {
         caller.next(Message.Result.class);
         nodes.get(0).advance(Duration.ofMinutes(2));
         assertThat(nodes.get(0).counters().routeResyncs.sum()).isZero();
+    }
+
+    @Test
+    void chargesTestamentReplicaUntilItIsPublished() {
+        MemoryBudget budget = nodes.get(1).memory().root();
+        near.call("wamp.session.add_testament", Payload.of(TOPIC, List.of("x".repeat(50_000))));
+        near.next(Message.Result.class);
+        assertThat(budget.used()).isGreaterThan(50_000);
+
+        nodes.disconnectAll();
+        nodes.get(1).advance(Duration.ofSeconds(11));
+
+        assertThat(budget.used()).isLessThan(50_000);
     }
 
     @Test
