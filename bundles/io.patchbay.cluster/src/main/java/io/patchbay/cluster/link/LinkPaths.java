@@ -32,7 +32,6 @@ final class LinkPaths {
     final Deadline nextRelayProbe = new Deadline();
     final Deadline relayTimeout = new Deadline();
     boolean isDialing;
-    int dialFailures;
 
     private final List<NetworkPath> connections = new ArrayList<>();
     private final ArrayDeque<byte[]> queuedMessages = new ArrayDeque<>(0);
@@ -70,7 +69,6 @@ final class LinkPaths {
         connections.add(NetworkPath.direct(connection));
         direct = connections.getLast();
         relay = null;
-        dialFailures = 0;
         lingerEnd.set(REPLACED_CONNECTION_LINGER);
     }
 

@@ -4,7 +4,6 @@ import io.patchbay.api.cluster.Node;
 import io.patchbay.cluster.channel.ResumableChannel;
 import io.patchbay.cluster.config.LinkSettings;
 import io.patchbay.cluster.wire.NetworkPath;
-import io.patchbay.support.retry.Backoff;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,11 +19,15 @@ import java.util.Objects;
 final class LinkSupervisor {
     private static final Logger LOG = LoggerFactory.getLogger(LinkSupervisor.class);
     private static final Duration TICK = Duration.ofMillis(100);
-    private static final Backoff DIAL_BACKOFF =
-            new Backoff(Duration.ofMillis(100), Duration.ofMillis(500));
+
+    /** Applies once the node is unreachable. Until then, it is dialed at every tick. */
+    private static final Duration DIAL_INTERVAL = Duration.ofMillis(500);
 
     /** The time to reconnect or find a relay before a node counts as unreachable. */
-    private static final Duration PATH_GRACE = Duration.ofMillis(500);
+    private static final Duration PATH_GRACE = Duration.ofSeconds(1);
+
+    /** Shorter, because the node has already been silent for the heartbeat timeout. */
+    private static final Duration PATH_GRACE_AFTER_TIMEOUT = Duration.ofMillis(500);
 
     /** Added to the resume timeout, for reconnecting after the network has recovered. */
     private static final Duration RECONNECT_ALLOWANCE = Duration.ofSeconds(3);
@@ -93,17 +96,19 @@ final class LinkSupervisor {
             return;
         }
         paths.isDialing = true;
-        paths.nextDial.set(Duration.ofNanos(DIAL_BACKOFF.delayNanos(++paths.dialFailures)));
+        paths.nextDial.set(link.node() == null ? DIAL_INTERVAL : TICK);
         links.dial(link, () -> paths.isDialing = false);
     }
 
     private void updatePath(NodeLink link) {
         NetworkPath path = link.paths.current();
-        if (path == link.activePath) {
+        NetworkPath previous = link.activePath;
+        if (path == previous) {
             return;
         }
         if (path == null) {
-            link.graceEnd.set(PATH_GRACE);
+            boolean hasTimedOut = previous != null && previous.connection().hasTimedOut();
+            link.graceEnd.set(hasTimedOut ? PATH_GRACE_AFTER_TIMEOUT : PATH_GRACE);
             link.resumeEnd.set(settings.resumeTimeout().plus(RECONNECT_ALLOWANCE));
         } else {
             link.nextSync.set(link.needsSync ? Duration.ZERO : SYNC_DELAY);

@@ -53,6 +53,7 @@ public final class SwimProtocol implements MembershipProtocol, ClusterMessageHan
 
     private final ClusterLinkManager links;
     private final SwimGossip gossip;
+    private final SwimInbox inbox;
     private final Duration resumeTimeout;
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile @Nullable SwimTransport transport;
@@ -66,6 +67,7 @@ public final class SwimProtocol implements MembershipProtocol, ClusterMessageHan
     public SwimProtocol(ClusterLinkManager links, SwimGossip gossip, Duration resumeTimeout) {
         this.links = links;
         this.gossip = gossip;
+        this.inbox = new SwimInbox(links::executeSerially);
         this.resumeTimeout = resumeTimeout;
     }
 
@@ -99,14 +101,9 @@ public final class SwimProtocol implements MembershipProtocol, ClusterMessageHan
 
     @Override
     public synchronized void start() {
-        if (transport == null && !isClosed()) {
-            var swimTransport = new SwimTransport(links);
-            transport = swimTransport;
-            starter =
-                    Thread.ofPlatform()
-                            .name("patchbay-cluster-swim")
-                            .daemon()
-                            .start(() -> run(swimTransport));
+        if (starter == null && !isClosed()) {
+            // Loading ScaleCube and Reactor takes too long for an event loop.
+            starter = Thread.ofPlatform().name("patchbay-cluster-swim").daemon().start(this::run);
         }
     }
 
@@ -114,12 +111,14 @@ public final class SwimProtocol implements MembershipProtocol, ClusterMessageHan
         return closed.getCount() == 0;
     }
 
-    private void run(SwimTransport swimTransport) {
+    private void run() {
         // ScaleCube loads services through the context class loader.
         Thread.currentThread().setContextClassLoader(SwimProtocol.class.getClassLoader());
         ReactorThreads.track();
         try {
             awaitLocalHost();
+            var swimTransport = new SwimTransport(links, inbox);
+            transport = swimTransport;
             String initial = currentProtocols();
             if (!isClosed()) {
                 createCluster(
@@ -181,10 +180,7 @@ public final class SwimProtocol implements MembershipProtocol, ClusterMessageHan
 
     @Override
     public void receive(byte[] data, int offset, int length) throws IOException {
-        SwimTransport swimTransport = transport;
-        if (swimTransport != null) {
-            swimTransport.receive(data, offset, length);
-        }
+        inbox.receive(data, offset, length);
     }
 
     @Override

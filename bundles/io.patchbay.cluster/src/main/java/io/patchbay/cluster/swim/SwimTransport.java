@@ -14,9 +14,6 @@ import reactor.core.publisher.Hooks;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 
 /**
@@ -38,41 +35,18 @@ final class SwimTransport implements Transport {
     }
 
     private final ClusterLinkManager links;
+    private final SwimInbox inbox;
     private final SwimCodec codec = new SwimCodec();
     private final Sinks.Many<Message> received = Sinks.many().multicast().directBestEffort();
-
-    /** The messages that arrived before ScaleCube listened. Accessed serially. */
-    private final List<Message> early = new ArrayList<>();
-
-    private boolean isListening;
 
     /** ScaleCube's first SYNC message, which lists only this member. */
     private volatile byte @Nullable [] introduction;
 
     private volatile boolean stopped;
 
-    SwimTransport(ClusterLinkManager links) {
+    SwimTransport(ClusterLinkManager links, SwimInbox inbox) {
         this.links = links;
-    }
-
-    /** Decodes and emits a message. Emissions from all links are serialized. */
-    void receive(byte[] data, int offset, int length) throws IOException {
-        Message message = codec.decode(data, offset, length);
-        links.executeSerially(() -> emit(message));
-    }
-
-    private void emit(Message message) {
-        if (isListening) {
-            received.tryEmitNext(message);
-        } else if (early.size() < MAX_BUFFERED_MESSAGES) {
-            early.add(message);
-        }
-    }
-
-    private void startEmitting() {
-        isListening = true;
-        early.forEach(this::emit);
-        early.clear();
+        this.inbox = inbox;
     }
 
     /**
@@ -126,7 +100,7 @@ final class SwimTransport implements Transport {
             if (introduction == null) {
                 // Without a correlation ID, ScaleCube treats it like a periodic SYNC.
                 introduction = codec.encode(Message.with(message).correlationId(null).build());
-                links.executeSerially(this::startEmitting);
+                inbox.open(received::tryEmitNext); // all parts of ScaleCube now listen
             }
             links.sendMembershipMessageToAny(codec.encode(message));
         } else if (name.isEmpty() || name.equals(links.self().node().name())) {

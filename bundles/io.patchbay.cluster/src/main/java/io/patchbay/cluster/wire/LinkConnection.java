@@ -45,6 +45,7 @@ public final class LinkConnection extends NettyConnection {
     private int receiveLimit = MAX_HANDSHAKE_BYTES;
     private TrafficCounters.@Nullable PerLoop traffic;
     private @Nullable LinkHeartbeat heartbeat;
+    private volatile boolean hasTimedOut;
 
     public LinkConnection(
             Channel channel, EventLoops loops, ConnectionInfo info, LinkSettings settings) {
@@ -133,6 +134,16 @@ public final class LinkConnection extends NettyConnection {
                                 heartbeat.ping();
                             }
                         });
+    }
+
+    void abortAfterTimeout() {
+        hasTimedOut = true;
+        abort();
+    }
+
+    /** Returns whether a missing heartbeat has closed the connection. Thread-safe. */
+    public boolean hasTimedOut() {
+        return hasTimedOut;
     }
 
     void onDataReceived() {

@@ -73,7 +73,7 @@ final class LinkHeartbeat {
             LOG.warn(
                     "Cluster: heartbeat timeout for {}; closing the connection",
                     connection.info().remote());
-            connection.abort();
+            connection.abortAfterTimeout();
             return;
         }
         if (++silentTicks > TICKS_PER_INTERVAL * (expectsReply ? 1L : idleFactor.getAsInt())) {
