@@ -32,14 +32,13 @@ public final class Json {
     /** The estimated heap size of the objects created for one token. */
     private static final int TOKEN_BYTES = 80;
 
+    private static final long MAX_TOKENS = Runtime.getRuntime().maxMemory() / 8 / TOKEN_BYTES;
+
     private static final JsonFactory LIMITED_JSON =
             JSON.rebuild()
                     .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
                     .streamReadConstraints(
-                            StreamReadConstraints.builder()
-                                    .maxTokenCount(
-                                            Runtime.getRuntime().maxMemory() / 8 / TOKEN_BYTES)
-                                    .build())
+                            StreamReadConstraints.builder().maxTokenCount(MAX_TOKENS).build())
                     .build();
 
     /** Matches a source location embedded in a Jackson error message. */
@@ -58,6 +57,17 @@ public final class Json {
     public static @Nullable Object readUntrusted(byte[] json) throws InvalidJsonException {
         // A factory retains thousands of member names of any length, so each document gets a copy.
         return read(LIMITED_JSON.copy(), json);
+    }
+
+    /** Returns an upper estimate of the heap size of a document's objects, without their text. */
+    public static long estimateStructureBytes(byte[] json) {
+        long tokens = 1;
+        for (byte b : json) {
+            if (b == ',' || b == ':' || b == '{' || b == '[') {
+                tokens++;
+            }
+        }
+        return Math.min(tokens, MAX_TOKENS) * TOKEN_BYTES;
     }
 
     /**

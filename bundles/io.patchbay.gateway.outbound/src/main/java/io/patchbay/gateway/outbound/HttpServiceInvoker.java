@@ -9,12 +9,16 @@ import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.support.http.BoundedHttpClient;
 import io.patchbay.support.http.ResponseTooLargeException;
+import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.MemoryBudget.Use;
+import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.support.retry.Backoff;
 import io.patchbay.support.secret.SecretReferences;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +62,11 @@ final class HttpServiceInvoker {
                     Pattern.CASE_INSENSITIVE);
 
     private static final int MAX_RESPONSE_BYTES = 25_000_000;
+
+    /** A body is held as bytes and as text, which can take two bytes per character. */
+    private static final int BODY_COPIES = 3;
+
+    private static final int EXCHANGE_BYTES = 32 * 1024;
     private static final Backoff BACKOFF =
             new Backoff(Duration.ofMillis(100), Duration.ofMinutes(1));
 
@@ -88,11 +97,13 @@ final class HttpServiceInvoker {
         }
         try {
             var request = new PendingRequest(procedure, new LinkedHashMap<>(payload.kwargs()));
+            request.reserveRequest();
             CompletableFuture<Payload> future = request.send().toCompletableFuture();
             future.whenComplete(
                     (done, failure) -> {
                         permits.release();
                         request.finished.complete(null);
+                        request.memory.close();
                     });
             return future;
         } catch (RuntimeException e) {
@@ -112,6 +123,8 @@ final class HttpServiceInvoker {
         private final byte[] body;
         private final CompletableFuture<?> finished = new CompletableFuture<>();
 
+        private final MemoryAccount memory;
+
         private int retryCount;
         private boolean mayRefreshToken = true;
 
@@ -122,6 +135,31 @@ final class HttpServiceInvoker {
             boolean hasBody = !METHODS_WITHOUT_BODY.contains(method);
             uri = hasBody ? path : withQuery(path, arguments);
             body = hasBody ? Json.write(arguments) : new byte[0];
+            memory =
+                    NodeMemory.SHARED
+                            .realm(procedure.realm())
+                            .input()
+                            .openUnsheddable("a call of " + procedure.uri());
+        }
+
+        /** Charges the request, and releases the response to the previous attempt. */
+        void reserveRequest() {
+            long bytes =
+                    EXCHANGE_BYTES
+                            + body.length
+                            + (long) BODY_COPIES * (uri.length() + DecodeBudget.sizeOf(headers));
+            memory.shrinkTo(bytes);
+            if (memory.bytes() < bytes) {
+                reserve(bytes);
+            }
+        }
+
+        private void reserve(long bytes) {
+            if (!memory.tryReserve(bytes, Use.TRAFFIC)) {
+                throw failure(
+                        WampError.UNAVAILABLE,
+                        "memory limit reached: the realm has no room for the request to the service or its response");
+            }
         }
 
         /** Makes one attempt, and further ones as needed. Attempts never overlap. */
@@ -145,7 +183,13 @@ final class HttpServiceInvoker {
                 throw failure(
                         WampError.INVALID_ARGUMENT, "invalid request header: " + e.getMessage());
             }
-            var response = client.send(request, service.timeout(), MAX_RESPONSE_BYTES);
+            reserveRequest();
+            var response =
+                    client.send(
+                            request,
+                            service.timeout(),
+                            MAX_RESPONSE_BYTES,
+                            bytes -> reserve(BODY_COPIES * bytes));
             finished.whenComplete((ignored, failure) -> response.cancel(true));
             return response;
         }
@@ -172,9 +216,13 @@ final class HttpServiceInvoker {
                 return CompletableFuture.supplyAsync(this::send, afterDelay)
                         .thenCompose(next -> next);
             }
-            return response == null
-                    ? CompletableFuture.failedStage(toWampException(cause))
-                    : toResult(response);
+            if (response == null) {
+                return CompletableFuture.failedStage(toWampException(cause));
+            }
+            if (isJson(response)) {
+                reserve(Json.estimateStructureBytes(response.body()));
+            }
+            return toResult(response);
         }
 
         private HttpRequest toHttpRequest(RequestCredential credential) {
@@ -262,12 +310,15 @@ final class HttpServiceInvoker {
         };
     }
 
+    private static boolean isJson(HttpResponse<?> response) {
+        return response.headers().firstValue("content-type").orElse("").contains("json");
+    }
+
     /** Parses a JSON body. Returns any other body, including malformed JSON, as a string. */
     private static Object decodeBody(HttpResponse<byte[]> response) {
-        String type = response.headers().firstValue("content-type").orElse("");
         Object json;
         try {
-            json = type.contains("json") ? Json.readUntrusted(response.body()) : null;
+            json = isJson(response) ? Json.readUntrusted(response.body()) : null;
         } catch (InvalidJsonException e) {
             json = null;
         }

@@ -2,6 +2,7 @@ package io.patchbay.gateway.outbound;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -9,6 +10,8 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.session.LocalSession.CallHandler;
 import io.patchbay.api.session.WampException;
 import io.patchbay.support.http.BoundedHttpClient;
+import io.patchbay.support.memory.NodeMemory;
+import io.patchbay.support.memory.RealmMemory;
 import io.patchbay.support.secret.SecretReferences;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 import io.patchbay.wamp.Dict;
@@ -186,6 +189,35 @@ class HttpServiceInvokerTest {
                 .containsExactly("the response body exceeds 25000000 bytes");
         assertThat(closedByClient.take()).isNotNull();
         assertThat(requestHeads).as("the request is not retried").hasSize(1);
+    }
+
+    @Test
+    void refusesResponseThatExceedsTheRealmsMemoryAndReleasesIt() {
+        long limit = NodeMemory.SHARED.limit();
+        RealmMemory realm = NodeMemory.SHARED.realm(Uri.of("com.acme"));
+        CallHandler procedure = procedure(Map.of());
+        NodeMemory.SHARED.setLimit(8 << 20);
+        try {
+            for (String body :
+                    List.of(
+                            "\"" + "x".repeat(2_000_000) + "\"",
+                            "[" + "{},".repeat(50_000) + "0]")) {
+                response =
+                        "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: "
+                                + body.length()
+                                + "\r\n\r\n"
+                                + body;
+                assertThat(callExpectingFailure(procedure, Map.of()).error())
+                        .isEqualTo(WampError.UNAVAILABLE);
+            }
+            assertThat(requestHeads).as("the requests are not retried").hasSize(2);
+
+            response = COMPLETE_RESPONSE;
+            assertThat(call(procedure, Map.of()).kwargs()).containsEntry("status", 200);
+            await().until(() -> realm.used() == 0);
+        } finally {
+            NodeMemory.SHARED.setLimit(limit);
+        }
     }
 
     @Test

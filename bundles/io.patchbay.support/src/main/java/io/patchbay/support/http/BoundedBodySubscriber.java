@@ -6,8 +6,10 @@ import java.net.http.HttpResponse.BodySubscriber;
 import java.net.http.HttpResponse.BodySubscribers;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
+import java.util.function.LongConsumer;
 
 /**
  * Aggregates a response body. If it exceeds the size limit, stops reading and fails with {@link
@@ -17,10 +19,13 @@ final class BoundedBodySubscriber implements BodySubscriber<byte[]> {
 
     private final BodySubscriber<byte[]> delegate = BodySubscribers.ofByteArray();
     private final int maxBytes;
+    private final LongConsumer onData;
     private long receivedBytes;
+    private boolean isAborted;
     private Flow.@Nullable Subscription upstream;
 
-    BoundedBodySubscriber(int maxBytes) {
+    BoundedBodySubscriber(int maxBytes, LongConsumer onData) {
+        this.onData = onData;
         this.maxBytes = maxBytes;
     }
 
@@ -37,12 +42,21 @@ final class BoundedBodySubscriber implements BodySubscriber<byte[]> {
 
     @Override
     public void onNext(List<ByteBuffer> buffers) {
-        receivedBytes += buffers.stream().mapToLong(ByteBuffer::remaining).sum();
-        if (receivedBytes <= maxBytes) {
+        if (isAborted) {
+            return;
+        }
+        long bytes = buffers.stream().mapToLong(ByteBuffer::remaining).sum();
+        receivedBytes += bytes;
+        try {
+            if (receivedBytes > maxBytes) {
+                throw new ResponseTooLargeException(maxBytes);
+            }
+            onData.accept(bytes);
             delegate.onNext(buffers);
-        } else if (upstream != null) {
-            delegate.onError(new ResponseTooLargeException(maxBytes));
-            upstream.cancel();
+        } catch (ResponseTooLargeException | RuntimeException e) {
+            isAborted = true;
+            delegate.onError(e);
+            Objects.requireNonNull(upstream).cancel();
         }
     }
 

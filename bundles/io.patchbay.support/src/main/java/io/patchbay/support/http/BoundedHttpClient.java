@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongConsumer;
 
 /**
  * The JDK HTTP client with a response size limit and a total deadline. Does not follow redirects.
@@ -31,7 +32,18 @@ public final class BoundedHttpClient implements AutoCloseable {
      */
     public CompletableFuture<HttpResponse<byte[]>> send(
             HttpRequest request, Duration timeout, int maxBytes) {
-        return exchange(request, timeout, info -> new BoundedBodySubscriber(maxBytes));
+        return send(request, timeout, maxBytes, bytes -> {});
+    }
+
+    /**
+     * Like {@link #send(HttpRequest, Duration, int)}, with a callback for memory accounting.
+     *
+     * @param onData called on a thread of the client with the size of each part of the body; an
+     *     exception aborts the exchange and fails the future
+     */
+    public CompletableFuture<HttpResponse<byte[]>> send(
+            HttpRequest request, Duration timeout, int maxBytes, LongConsumer onData) {
+        return exchange(request, timeout, info -> new BoundedBodySubscriber(maxBytes, onData));
     }
 
     /** Sends a request and discards the response body, regardless of its size. */
