@@ -4,6 +4,7 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.gateway.rest.traffic.BodySchema;
 import io.patchbay.gateway.rest.traffic.CacheScope;
 import io.patchbay.gateway.rest.traffic.CircuitBreakerRegistry;
+import io.patchbay.gateway.rest.traffic.RateLimitBuckets;
 import io.patchbay.gateway.rest.traffic.RateLimiter;
 import io.patchbay.gateway.rest.traffic.ResponseCache;
 
@@ -50,7 +51,7 @@ public record TrafficPolicy(
                         Duration.ofSeconds(node.getLong("window_s", 60, 1, Long.MAX_VALUE)),
                         candidate,
                         node.get("shared").asBoolean(false) ? nodeCount : () -> 1,
-                        System::nanoTime);
+                        RateLimitBuckets.SHARED);
             }
         }
         throw node.invalid("by", "address, user, key or route");

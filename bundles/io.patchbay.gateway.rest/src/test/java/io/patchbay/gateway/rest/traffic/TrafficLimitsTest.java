@@ -12,13 +12,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 class TrafficLimitsTest {
+    private static final int MAX_BUCKETS = 100_000;
     private static final long SECOND = 1_000_000_000;
 
     private long now = Long.MAX_VALUE - 5 * SECOND; // exercises clock overflow
 
+    private final RateLimitBuckets buckets = new RateLimitBuckets(MAX_BUCKETS, () -> now);
+
     @Test
     void rateLimiterAllowsBurstThenRefills() {
-        var limit = new RateLimiter(3, Duration.ofSeconds(30), Scope.ADDRESS, () -> 1, () -> now);
+        var limit = new RateLimiter(3, Duration.ofSeconds(30), Scope.ADDRESS, () -> 1, buckets);
 
         assertThat(limit.tryAcquire("joe")).isEqualTo(new Decision(true, 2, 10));
         assertThat(limit.tryAcquire("joe")).isEqualTo(new Decision(true, 1, 20));
@@ -32,17 +35,36 @@ class TrafficLimitsTest {
         assertThat(limit.policyHeader()).isEqualTo("\"default\";q=3;w=30");
     }
 
+    @Test
+    void limitsBucketsAcrossRoutesButGuaranteesSomeToEachRoute() {
+        var small = new RateLimitBuckets(1000, () -> now);
+        var first = new RateLimiter(1, Duration.ofSeconds(30), Scope.ADDRESS, () -> 1, small);
+        var second = new RateLimiter(1, Duration.ofSeconds(30), Scope.ADDRESS, () -> 1, small);
+
+        assertThat(allowedOf2000Clients(first)).isEqualTo(1000 + 1);
+        assertThat(allowedOf2000Clients(second)).isEqualTo(RateLimitBuckets.GUARANTEED_BUCKETS + 1);
+        now += 32 * SECOND;
+        assertThat(allowedOf2000Clients(first)).isEqualTo(1000 + 1);
+        assertThat(allowedOf2000Clients(second)).isEqualTo(RateLimitBuckets.GUARANTEED_BUCKETS + 1);
+    }
+
+    private static long allowedOf2000Clients(RateLimiter limit) {
+        return IntStream.range(0, 2000)
+                .filter(i -> limit.tryAcquire("client " + i).isAllowed())
+                .count();
+    }
+
     /** Scanning the full table for each new client would take ten billion steps here. */
     @Test
     void fullRateLimiterSharesOneBucketUntilEntriesExpire() {
-        var limit = new RateLimiter(1, Duration.ofSeconds(30), Scope.ADDRESS, () -> 1, () -> now);
+        var limit = new RateLimiter(1, Duration.ofSeconds(30), Scope.ADDRESS, () -> 1, buckets);
 
         long allowed =
-                IntStream.range(0, 2 * RateLimiter.MAX_BUCKETS)
+                IntStream.range(0, 2 * MAX_BUCKETS)
                         .filter(i -> limit.tryAcquire("client " + i).isAllowed())
                         .count();
 
-        assertThat(allowed).isEqualTo(RateLimiter.MAX_BUCKETS + 1);
+        assertThat(allowed).isEqualTo(MAX_BUCKETS + 1);
         assertThat(limit.tryAcquire("client 0").isAllowed()).isFalse();
         now += 32 * SECOND;
         assertThat(limit.tryAcquire("joe").isAllowed()).isTrue();
@@ -51,7 +73,7 @@ class TrafficLimitsTest {
 
     @Test
     void rateLimiterKeepsBucketUntilRefilled() {
-        var limit = new RateLimiter(10, Duration.ofSeconds(1), Scope.ADDRESS, () -> 1, () -> now);
+        var limit = new RateLimiter(10, Duration.ofSeconds(1), Scope.ADDRESS, () -> 1, buckets);
         IntStream.range(0, 10).forEach(i -> limit.tryAcquire("joe"));
 
         now += SECOND / 2;
@@ -62,8 +84,7 @@ class TrafficLimitsTest {
     @Test
     void rateLimiterDividesSharedQuotaBetweenNodes() {
         var nodes = new AtomicInteger(2);
-        var limit =
-                new RateLimiter(5, Duration.ofSeconds(30), Scope.ADDRESS, nodes::get, () -> now);
+        var limit = new RateLimiter(5, Duration.ofSeconds(30), Scope.ADDRESS, nodes::get, buckets);
 
         assertThat(limit.tryAcquire("joe")).isEqualTo(new Decision(true, 1, 15));
         assertThat(limit.tryAcquire("joe").isAllowed()).isTrue();
