@@ -370,8 +370,7 @@ public final class RouterSession implements Session, FlowControlled {
             return true;
         }
         boolean sent = output.send(message);
-        queueMemory.onQueued();
-        if (isCongested()) {
+        if (chargeQueue()) {
             slowConsumerHandler().queued(message);
         }
         return sent;
@@ -389,10 +388,22 @@ public final class RouterSession implements Session, FlowControlled {
             counters().eventsDropped.increment();
             return;
         }
-        queueMemory.onQueued();
-        if (isCongested()) {
+        if (chargeQueue()) {
             slowConsumerHandler().queued(bytes, publisher == this);
         }
+    }
+
+    /**
+     * Charges what was just queued and returns whether the queue is {@link #isCongested congested}.
+     */
+    private boolean chargeQueue() {
+        long pending = output.pendingBytes();
+        if (queueMemory == memory && open) {
+            memory.onQueued(pending);
+        } else {
+            queueMemory.onQueued();
+        }
+        return isCongested(pending);
     }
 
     /**
@@ -408,8 +419,7 @@ public final class RouterSession implements Session, FlowControlled {
 
     /** Accounts for a message that was written directly to this session's output. */
     public void queued(Payload payload) {
-        queueMemory.onQueued();
-        if (open && isCongested()) {
+        if (chargeQueue() && open) {
             slowConsumerHandler().queued(payload.length(), false);
         }
     }
@@ -478,7 +488,10 @@ public final class RouterSession implements Session, FlowControlled {
      * memory is short.
      */
     public boolean isCongested() {
-        long pending = output.pendingBytes();
+        return isCongested(output.pendingBytes());
+    }
+
+    private boolean isCongested(long pending) {
         return pending > context.limits().throttleBytes() || isShortOfMemory(pending);
     }
 

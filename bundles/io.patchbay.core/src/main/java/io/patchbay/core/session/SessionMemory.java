@@ -109,7 +109,12 @@ public final class SessionMemory {
 
     /** Charges the output that was queued without {@link #admits}, or that exceeds the estimate. */
     public void onQueued() {
-        long missing = needed() - reserved;
+        onQueued(pendingBytes.getAsLong());
+    }
+
+    /** Like {@link #onQueued()}, for a caller that has just read the size of the queue. */
+    void onQueued(long pending) {
+        long missing = needed(pending) - reserved;
         if (missing > 0) {
             long more = roundUp(missing);
             account.reserve(more);
@@ -156,7 +161,11 @@ public final class SessionMemory {
     }
 
     private long needed() {
-        return (isClosed ? -ALLOWANCE_BYTES : held) + pendingBytes.getAsLong();
+        return needed(pendingBytes.getAsLong());
+    }
+
+    private long needed(long pending) {
+        return (isClosed ? -ALLOWANCE_BYTES : held) + pending;
     }
 
     private static long roundUp(long bytes) {
@@ -172,7 +181,6 @@ public final class SessionMemory {
     }
 
     private void updateConstrained() {
-
         isConstrained = account.isNearThreshold(Use.TRAFFIC);
     }
 
