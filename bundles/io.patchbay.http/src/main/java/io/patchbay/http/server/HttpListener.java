@@ -73,7 +73,7 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
         String unix_permissions() default "rw-rw----";
 
         @AttributeDefinition(description = "Maximum length of the accept queue")
-        int backlog() default 1024;
+        int backlog() default 65535;
 
         @AttributeDefinition(description = "Maximum concurrent connections; 0 = no limit")
         int connections_max() default 100_000;

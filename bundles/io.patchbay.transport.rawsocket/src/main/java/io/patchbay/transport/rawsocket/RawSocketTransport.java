@@ -69,7 +69,7 @@ public final class RawSocketTransport implements Transport, MetricSource, ReadyC
         String unix_permissions() default "rw-rw----";
 
         @AttributeDefinition(description = "Maximum length of the accept queue")
-        int backlog() default 1024;
+        int backlog() default 65535;
 
         @AttributeDefinition(description = "Maximum concurrent connections; 0 = no limit")
         int connections_max() default 100_000;
