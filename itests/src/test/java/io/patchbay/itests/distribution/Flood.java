@@ -9,8 +9,10 @@ import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 
@@ -23,17 +25,20 @@ final class Flood implements AutoCloseable {
     }
 
     final String realm;
-    private final int rawSocketPort;
-    private final int httpPort;
+    private final List<Integer> rawSocketPorts;
+    private final List<Integer> httpPorts;
+    private final AtomicInteger connections = new AtomicInteger();
     private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
     private final AtomicLong sentBytes = new AtomicLong();
     private final AtomicLong ids = new AtomicLong();
     private volatile boolean closed;
 
-    Flood(RouterProcess router, String realm) {
+    /** The connections alternate between the routers. */
+    Flood(List<RouterProcess> routers, String realm) {
         this.realm = realm;
-        this.rawSocketPort = router.port("rawsocket-default");
-        this.httpPort = router.port("http-public");
+        this.rawSocketPorts =
+                routers.stream().map(router -> router.port("rawsocket-default")).toList();
+        this.httpPorts = routers.stream().map(router -> router.port("http-public")).toList();
     }
 
     long sentBytes() {
@@ -59,12 +64,12 @@ final class Flood implements AutoCloseable {
     }
 
     Peer http() throws IOException {
-        return new Peer(httpPort);
+        return new Peer(httpPorts);
     }
 
     /** Opens a RawSocket connection with the JSON serializer. */
     Peer rawSocket() throws IOException {
-        var peer = new Peer(rawSocketPort);
+        var peer = new Peer(rawSocketPorts);
         peer.write("\177\361\0\0");
         peer.in.readInt();
         return peer;
@@ -115,7 +120,8 @@ final class Flood implements AutoCloseable {
         private final Socket socket = new Socket();
         private final DataInputStream in;
 
-        private Peer(int port) throws IOException {
+        private Peer(List<Integer> ports) throws IOException {
+            int port = ports.get(connections.getAndIncrement() % ports.size());
             sockets.add(socket);
             if (closed) {
                 socket.close();

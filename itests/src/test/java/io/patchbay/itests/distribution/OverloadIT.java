@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+
 import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.PluginJar;
@@ -22,23 +25,31 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.Executors;
 
 /**
  * Overloads other realms of a router with a 256 MiB heap and default settings, while the clients of
  * {@code realm1}, the health check and the admin API must be served. The profile {@code overload}
  * adds a ten-minute mix of all scenarios.
+ *
+ * <p>{@code -Doverload.peer=cluster} or {@code relay} adds a second router and spreads the load
+ * over both, so that it crosses the link. The traffic of {@code realm1} crosses a cluster link too.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class OverloadIT {
 
     private static final String MIX_SECONDS = "overload.mix.seconds";
+    private static final String PEER = System.getProperty("overload.peer", "");
     private static final String USED = "patchbay_memory_bytes";
     private static final int CONCURRENT_FLOODS = 5;
     private static final long SLACK_BYTES = 300_000;
@@ -67,9 +78,28 @@ class OverloadIT {
                "response": {"on_result": {"body": "{{request.body}}"}}}}}}}}
             """;
 
+    private static final String RPC_GATEWAY =
+            """
+            rpc_gateway.services.files.base_url = http://127.0.0.1:%d
+            rpc_gateway.services.files.procedures.get.uri = download
+            rpc_gateway.services.files.procedures.get.realm = noisy
+            """;
+    private static final String RELAY =
+            """
+            bridge.core = on
+            bridge.core.endpoint = 127.0.0.1:%d
+            bridge.core.realm.noisy.uri = noisy
+            bridge.core.realm.noisy.procedure.slow = slow. prefix both
+            bridge.core.realm.noisy.procedure.pending = p. prefix both
+            bridge.core.realm.noisy.topic.slow = slow exact both
+            bridge.core.realm.noisy.topic.large = large exact both
+            """;
+    private static final List<RouterProcess> ROUTERS = new ArrayList<>();
+
     @TempDir private static Path folder;
 
     private static RouterProcess router;
+    private static HttpServer upstream;
     private static AdminClient admin;
     private static Client sender;
     private static Client receiver;
@@ -78,26 +108,80 @@ class OverloadIT {
 
     @BeforeAll
     static void start() throws Exception {
-        router =
-                RouterProcess.in(folder, "-Xmx256m")
-                        .withEnv("PATCHBAY_ADMIN_PASSWORD", AdminClient.PASSWORD)
-                        .start();
+        upstream = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        upstream.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
+        upstream.createContext("/", OverloadIT::sendLargeResponse);
+        upstream.start();
+        router = startRouter("n1", "");
         admin = AdminClient.of(router);
-        RouterProcess.eventually().until(() -> admin.send("GET", "/api_specs").statusCode() == 200);
-        createRealm("noisy", "");
-        createRealm("stored", HISTORY);
-        createRealm("authorized", "\"dynamic_authorizer\": \"authorize\",");
-        admin.sendOk("POST", "/services/load_api_spec", Json.read(ECHO_API.getBytes(UTF_8)));
-        sender = Client.overWebSocket(router.port("http-public"), Format.JSON);
+        createRealmsAndApi(admin);
+        switch (PEER) {
+            case "cluster" -> startRouter("n2", "127.0.0.1:" + router.port("cluster"));
+            case "relay" -> startRelay();
+            default -> assertThat(PEER).isEmpty();
+        }
+        RouterProcess origin = PEER.equals("cluster") ? ROUTERS.getLast() : router;
+        sender = Client.overWebSocket(origin.port("http-public"), Format.JSON);
         receiver = Client.overRawSocket(router.port("rawsocket-default"), Format.JSON);
         receiver.register("echo");
         receiver.subscribe("topic");
+        RouterProcess.eventually()
+                .until(
+                        () -> {
+                            sender.request(
+                                    Wamp.CALL,
+                                    Map.of(),
+                                    "wamp.subscription.lookup",
+                                    List.of("topic"));
+                            return sender.expect(Wamp.RESULT).toString().matches(".*\\[\\d+]]");
+                        });
         assertOthersAreServed(10);
         baseline = router.metric(USED);
         heapBaseline = liveHeapBytes();
     }
 
-    private static void createRealm(String uri, String settings) throws Exception {
+    private static RouterProcess startRouter(String name, String seeds) throws IOException {
+        RouterProcess started =
+                RouterProcess.in(folder.resolve(name), "-Xmx256m")
+                        .withEnv("PATCHBAY_NODE_NAME", name)
+                        .withEnv("PATCHBAY_CLUSTER_SEEDS", seeds)
+                        .withEnv("PATCHBAY_ADMIN_PASSWORD", AdminClient.PASSWORD);
+        Files.writeString(
+                started.etc("io.patchbay.gateway.outbound.cfg"),
+                RPC_GATEWAY.formatted(upstream.getAddress().getPort()));
+        ROUTERS.add(started);
+        return started.start();
+    }
+
+    private static void startRelay() throws Exception {
+        RouterProcess edge = startRouter("edge", "");
+        createRealmsAndApi(AdminClient.of(edge));
+        Files.writeString(
+                edge.etc("io.patchbay.relay.cfg"),
+                RELAY.formatted(router.port("rawsocket-default")));
+        edge.awaitLog("Relay core (noisy) is connected");
+    }
+
+    private static void sendLargeResponse(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            byte[] part = "x".repeat(100_000).getBytes(UTF_8);
+            exchange.sendResponseHeaders(200, 200L * part.length);
+            for (int i = 0; i < 200; i++) {
+                exchange.getResponseBody().write(part);
+            }
+        }
+    }
+
+    private static void createRealmsAndApi(AdminClient admin) throws Exception {
+        RouterProcess.eventually().until(() -> admin.send("GET", "/api_specs").statusCode() == 200);
+        createRealm(admin, "noisy", "");
+        createRealm(admin, "stored", HISTORY);
+        createRealm(admin, "authorized", "\"dynamic_authorizer\": \"authorize\",");
+        admin.sendOk("POST", "/services/load_api_spec", Json.read(ECHO_API.getBytes(UTF_8)));
+    }
+
+    private static void createRealm(AdminClient admin, String uri, String settings)
+            throws Exception {
         String realm =
                 REALM.formatted(uri, settings, OverloadScenario.USER, OverloadScenario.PASSWORD);
         admin.sendOk("POST", "/realms", Json.read(realm.getBytes(UTF_8)));
@@ -105,7 +189,8 @@ class OverloadIT {
 
     @AfterAll
     static void stop() {
-        router.close();
+        ROUTERS.forEach(RouterProcess::close);
+        upstream.stop(0);
     }
 
     @Order(1)
@@ -113,7 +198,7 @@ class OverloadIT {
     @EnumSource
     void servesOtherRealmsAndReleasesTheMemory(OverloadScenario scenario) throws Exception {
         double before = refusalsAndDisconnects();
-        try (Flood flood = scenario.start(router)) {
+        try (Flood flood = scenario.start(ROUTERS)) {
             // The history evicts instead of refusing; it must absorb more than the heap holds.
             RouterProcess.eventually()
                     .until(
@@ -138,7 +223,7 @@ class OverloadIT {
         OverloadScenario[] scenarios = OverloadScenario.values();
         try {
             while (System.nanoTime() - end < 0) {
-                floods.add(scenarios[random.nextInt(scenarios.length)].start(router));
+                floods.add(scenarios[random.nextInt(scenarios.length)].start(ROUTERS));
                 if (floods.size() > CONCURRENT_FLOODS) {
                     floods.remove().close();
                 }
@@ -157,9 +242,13 @@ class OverloadIT {
     @Order(3)
     @Test
     void logsTheActionsAndReturnsToTheHeapBaseline() throws Exception {
-        assertThat(router.log())
-                .containsPattern("Memory budget of realm noisy .* of session \\d+")
-                .doesNotContain("OutOfMemoryError", "OutOfDirectMemoryError");
+        assertThat(router.log()).containsPattern("Memory budget of realm noisy .* of session \\d+");
+        assertThat(ROUTERS)
+                .allSatisfy(
+                        each ->
+                                assertThat(each.log())
+                                        .doesNotContain(
+                                                "OutOfMemoryError", "OutOfDirectMemoryError"));
         long stored = (long) storedBytes();
         RouterProcess.eventually()
                 .until(() -> liveHeapBytes() < heapBaseline + stored + HEAP_SLACK_BYTES);
@@ -168,7 +257,7 @@ class OverloadIT {
     @Order(4)
     @Test
     void replacingTheCoreReleasesItsCharges() throws Exception {
-        try (var flood = new Flood(router, "stored")) {
+        try (var flood = new Flood(List.of(router), "stored")) {
             Flood.Peer peer = flood.join();
             peer.discardInput().send(10_000, id -> "[32," + id + ",{},\"s." + id + "\"]");
             peer.send(100, id -> "[16," + id + ",{},\"h0.t\",[\"" + "x".repeat(60_000) + "\"]]");
@@ -202,7 +291,9 @@ class OverloadIT {
                 Client.overRawSocket(router.port("rawsocket-default"), Format.JSON)) {
             newcomer.subscribe("other");
         }
-        assertThat(router.get("/ready").statusCode()).isEqualTo(204);
+        for (RouterProcess each : ROUTERS) {
+            assertThat(each.get("/ready").statusCode()).isEqualTo(204);
+        }
         assertThat(admin.send("GET", "/realms/realm1").statusCode()).isEqualTo(200);
     }
 
@@ -217,7 +308,11 @@ class OverloadIT {
     }
 
     private static double refusalsAndDisconnects() throws Exception {
-        return router.metric("patchbay_memory_actions_total\\{action=\"(refuse|disconnect)\"}");
+        double sum = 0;
+        for (RouterProcess each : ROUTERS) {
+            sum += each.metric("patchbay_memory_actions_total\\{action=\"(refuse|disconnect)\"}");
+        }
+        return sum;
     }
 
     /** Returns the size of the objects that survive a full collection. */

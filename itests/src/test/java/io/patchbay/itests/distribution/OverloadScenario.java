@@ -5,6 +5,7 @@ import io.patchbay.itests.distribution.Flood.Peer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import java.util.function.LongFunction;
 
 /** Ways to make a router hold unlimited memory while staying within all per-session limits. */
@@ -66,6 +67,8 @@ enum OverloadScenario {
                                             + "}]]")),
     AUTHORIZATION_BACKLOG("authorized", OverloadScenario::stallAuthorizer),
     LONG_POLL_QUEUES(OverloadScenario::publishToLongPollClients),
+    SSE_QUEUES(OverloadScenario::publishToSseClients),
+    RPC_GATEWAY_RESPONSES(flood -> send(flood, 25, id -> "[48," + id + ",{},\"download\"]")),
     HTTP_BODIES(
             flood ->
                     flood.repeat(
@@ -137,8 +140,8 @@ enum OverloadScenario {
         this.load = load;
     }
 
-    Flood start(RouterProcess router) {
-        var flood = new Flood(router, realm);
+    Flood start(List<RouterProcess> routers) {
+        var flood = new Flood(routers, realm);
         try {
             load.start(flood);
         } catch (IOException refused) {
@@ -246,8 +249,7 @@ enum OverloadScenario {
     private static void publishToLongPollClients(Flood flood) throws IOException {
         for (int i = 0; i < 40; i++) {
             Peer peer = flood.http();
-            post(peer, "open", "{\"protocols\":[\"wamp.2.json\"]}");
-            String id = peer.readUntil("}").replaceAll("(?s).*\"transport\":\"([^\"]*).*", "$1");
+            String id = openTransport(peer, "longpoll", "wamp.2.json");
             post(peer, id + "/send", flood.hello());
             post(peer, id + "/receive", "");
             post(peer, id + "/send", "[32,1,{},\"polled\"]");
@@ -255,8 +257,29 @@ enum OverloadScenario {
         publish(flood, "polled", 500_000);
     }
 
+    private static void publishToSseClients(Flood flood) throws IOException {
+        for (int i = 0; i < 40; i++) {
+            Peer peer = flood.http();
+            String id = openTransport(peer, "sse", "wamp.2.json.sse");
+            post(peer, id + "/send", flood.hello());
+            // The stream is opened on this connection, so the subscription must be sent first.
+            post(peer, id + "/send", "[32,1,{},\"streamed\"]");
+            peer.write(request("GET /wamp/" + id + "/receive", 0));
+        }
+        publish(flood, "streamed", 500_000);
+    }
+
+    /** Returns the path of a new HTTP transport, relative to {@code /wamp/}. */
+    private static String openTransport(Peer peer, String type, String protocol)
+            throws IOException {
+        post(peer, type + "/open", "{\"protocols\":[\"" + protocol + "\"]}");
+        return type
+                + "/"
+                + peer.readUntil("}").replaceAll("(?s).*\"transport(?:_id)?\":\"([^\"]*).*", "$1");
+    }
+
     private static void post(Peer peer, String operation, String body) throws IOException {
-        peer.write(request("POST /wamp/longpoll/" + operation, body.length()) + body);
+        peer.write(request("POST /wamp/" + operation, body.length()) + body);
         peer.readUntil("\r\n\r\n");
     }
 
