@@ -44,6 +44,10 @@ public interface LocalSession extends Session, AutoCloseable {
      * earlier requests have been routed or refused. A publisher that does not wait for each
      * acknowledgement can thus keep an event from overtaking one that was refused.
      *
+     * <p>These publications are subject to back-pressure like those of a network client: they wait,
+     * in order among themselves, while a subscriber is congested. The caller must limit how many
+     * are pending.
+     *
      * @param condition must not block; if it is false, nothing is published and the stage fails
      *     with {@link CancellationException}
      */

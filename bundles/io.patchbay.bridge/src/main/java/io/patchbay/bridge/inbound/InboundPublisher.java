@@ -91,6 +91,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     private final Queue<Completion> completions = new ConcurrentLinkedQueue<>();
     private volatile boolean isParked;
     private volatile boolean hasFailed;
+    private volatile boolean hasEnded;
     private volatile long closedAtNanos;
     private volatile String pauseCause = "";
     private volatile long lastResultNanos;
@@ -229,6 +230,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
             pauseCause = "the publisher failed: " + e;
             hasFailed = true;
         } finally {
+            hasEnded = true;
             close();
             returnAll();
         }
@@ -385,7 +387,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
                 request.isCall()
                         ? request.send(session)
                         : session.publishIf(
-                                () -> !queue.isBlocked,
+                                () -> !queue.isBlocked && !hasEnded,
                                 request.target(),
                                 request.options(),
                                 request.payload());
@@ -583,7 +585,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         if (pauseCause.isEmpty()
                 && isAwaitingResults
                 && System.nanoTime() - lastResultNanos > STALL_NANOS) {
-            return "waiting for the callee, or for the queue of an outbound mapping";
+            return "waiting for the callee, a subscriber or the queue of an outbound mapping";
         }
         return pauseCause;
     }

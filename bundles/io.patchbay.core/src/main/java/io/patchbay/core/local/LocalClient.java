@@ -19,11 +19,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -44,6 +46,13 @@ final class LocalClient extends InProcessSession implements LocalSession {
     private final Map<Long, List<Listener>> subscriptions = new HashMap<>();
     private final Map<Long, CallHandler> registrations = new HashMap<>();
     private final Map<Long, CompletionStage<Payload>> invocations = new HashMap<>();
+
+    /**
+     * The conditional publications that wait because of back-pressure. Their caller bounds them.
+     */
+    private final Queue<Runnable> deferred = new ArrayDeque<>(0);
+
+    private int pauses;
     private long lastRequest;
     private volatile boolean hasEnded;
 
@@ -119,21 +128,43 @@ final class LocalClient extends InProcessSession implements LocalSession {
 
     @Override
     public CompletionStage<Long> publish(Uri topic, Dict options, Payload payload) {
-        return publishIf(() -> true, topic, options, payload);
+        Dict acknowledged = options.with("acknowledge", true);
+        return request(
+                id -> new Message.Publish(id, acknowledged, topic, payload),
+                LocalClient::publicationId);
     }
 
     @Override
     public CompletionStage<Long> publishIf(
             BooleanSupplier condition, Uri topic, Dict options, Payload payload) {
         Dict acknowledged = options.with("acknowledge", true);
-        return request(
+        LongFunction<Message> message =
                 id -> {
                     if (!condition.getAsBoolean()) {
                         throw new CancellationException();
                     }
                     return new Message.Publish(id, acknowledged, topic, payload);
-                },
-                response -> ((Message.Published) response).publication());
+                };
+        var response = new CompletableFuture<Message>();
+        CompletionStage<Long> result = response.thenApply(LocalClient::publicationId);
+        session.loop()
+                .execute(
+                        () -> {
+                            deferred.add(() -> send(message, response));
+                            sendDeferred();
+                        });
+        return result;
+    }
+
+    private static long publicationId(Message response) {
+        return ((Message.Published) response).publication();
+    }
+
+    /** Sends the deferred publications until the session is paused. They fail once it has ended. */
+    private void sendDeferred() {
+        while ((pauses <= 0 || hasEnded) && !deferred.isEmpty()) {
+            deferred.remove().run();
+        }
     }
 
     @Override
@@ -402,12 +433,18 @@ final class LocalClient extends InProcessSession implements LocalSession {
         return call == null ? Optional.empty() : call.progressHandler.backPressure();
     }
 
-    /** Does nothing, because an in-process client has no input stream to pause. */
+    /** Defers only conditional publications, because nothing bounds the other requests. */
     @Override
-    public void pause() {}
+    public void pause() {
+        pauses++;
+    }
 
     @Override
-    public void resume() {}
+    public void resume() {
+        if (--pauses <= 0 && !deferred.isEmpty()) {
+            session.loop().execute(this::sendDeferred);
+        }
+    }
 
     @Override
     public void shutDown(Uri reason, Dict details) {
@@ -448,6 +485,7 @@ final class LocalClient extends InProcessSession implements LocalSession {
         member.end();
         requests.values().forEach(future -> future.completeExceptionally(sessionClosed()));
         requests.clear();
+        sendDeferred();
         subscriptions.clear();
         registrations.clear();
         releaseLoop();

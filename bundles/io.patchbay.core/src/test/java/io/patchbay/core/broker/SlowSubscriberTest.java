@@ -2,6 +2,7 @@ package io.patchbay.core.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.core.RouterKit;
 import io.patchbay.core.runtime.SessionLimits;
@@ -21,6 +22,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /**
  * Tests back-pressure with the publisher on the slow subscriber's event loop and on another one.
@@ -209,6 +214,29 @@ class SlowSubscriberTest {
         kit.settle();
 
         assertThat(client.connection().isReading()).isTrue();
+    }
+
+    @Test
+    void defersConditionalLocalPublicationsUntilSubscriberDrains() {
+        LocalSession publisher = kit.local("bridge");
+        var isAllowed = new AtomicBoolean(true);
+        var results = new ArrayList<CompletableFuture<Long>>();
+        for (int i = 0; i < 200; i++) {
+            BooleanSupplier condition = i == 199 ? isAllowed::get : () -> true;
+            results.add(
+                    publisher
+                            .publishIf(condition, Uri.of(TOPIC), Dict.EMPTY, Payload.of(KILOBYTE))
+                            .toCompletableFuture());
+            kit.settle();
+        }
+        assertThat(results.get(198)).isNotDone();
+
+        isAllowed.set(false);
+        slow.connection().drain();
+        kit.settle();
+
+        assertThat(slow.received(Message.Event.class)).hasSize(199);
+        assertThat(results.getLast()).isCompletedExceptionally();
     }
 
     private void publish(TestClient publisher, int events) {
