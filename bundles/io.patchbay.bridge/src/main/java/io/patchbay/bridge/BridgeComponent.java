@@ -1,6 +1,7 @@
 package io.patchbay.bridge;
 
 import io.patchbay.api.bridge.BridgeConnector;
+import io.patchbay.api.bridge.ConverterFactory;
 import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.cluster.Cluster;
 import io.patchbay.api.cluster.ClusterProtocol;
@@ -31,6 +32,7 @@ import io.patchbay.bridge.convert.LoopDetector;
 import io.patchbay.bridge.convert.TemplateContext;
 import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.bridge.mapping.BridgeContext;
+import io.patchbay.bridge.mapping.ConverterRegistry;
 import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.bridge.mapping.ShardAssignment;
 import io.patchbay.bridge.queue.FormatLookup;
@@ -131,7 +133,7 @@ public final class BridgeComponent
     private volatile FileReloader reloader;
     private volatile BridgeSpecFile file = BridgeSpecFile.EMPTY;
 
-    /** An error in the configuration in force that a connector found when it was installed. */
+    /** An error in the configuration in force that a plug-in found when it was installed. */
     private volatile Optional<String> connectorError = Optional.empty();
 
     private volatile boolean isRoutingReady;
@@ -178,7 +180,11 @@ public final class BridgeComponent
                         specs::origin,
                         Map.of("node", "patchbay", "agent", agent),
                         shardAssignment,
-                        replicator);
+                        replicator,
+                        new ConverterRegistry(
+                                base,
+                                new LinkSecretResolver(secrets),
+                                () -> settings.connectorTimeout()));
         secrets.add(new FileSecretProvider(base.resolve("etc/secrets")), Providers.BUILT_IN);
         this.bridges =
                 new LinkAndMappingManager(
@@ -431,6 +437,17 @@ public final class BridgeComponent
         }
     }
 
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addConverter(ConverterFactory factory, Map<String, Object> properties) {
+        bridges.context().converters().add(factory, properties);
+        bridges.mappings().forEach(RunningMapping::onConverterAdded);
+        updateConnectorError();
+    }
+
+    void removeConverter(ConverterFactory factory) {
+        bridges.context().converters().remove(factory);
+    }
+
     private static String connectorName(Map<String, Object> properties) {
         return SpecNames.normalize(String.valueOf(properties.get(BridgeConnector.NAME)));
     }
@@ -552,7 +569,9 @@ public final class BridgeComponent
         var loopDetector = new LoopDetector(specs::origin, spec.link());
         FormatLookup formats = bridges.context().formats();
         return new MappingDryRun(
-                spec, new ConversionContext(templates, loopDetector, formats, new MappingStats()));
+                spec,
+                new ConversionContext(templates, loopDetector, formats, new MappingStats()),
+                bridges.context().converters());
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.support.secret.SecretReferences;
@@ -88,17 +89,20 @@ final class BridgeProcedures {
                 onMaster("bridge.link.remove", call -> remove(call, links), NAME),
                 onMaster("bridge.link.get", call -> result(describeLink(requireLink(call))), NAME),
                 onMaster("bridge.link.list", this::listLinks),
-                onMaster("bridge.add", this::add, MAPPING),
-                onMaster("bridge.update", this::update, NAME, MAPPING),
+                onMaster("bridge.add", onWorker(this::add), MAPPING),
+                onMaster("bridge.update", onWorker(this::update), NAME, MAPPING),
                 onMaster("bridge.remove", call -> remove(call, mappings, PAUSED), NAME),
-                onMaster("bridge.get", call -> result(requireMappingSpec(call).json()), NAME),
+                onMaster(
+                        "bridge.get",
+                        call -> result(describeMapping(requireMappingSpec(call))),
+                        NAME),
                 onMaster("bridge.list", this::list),
                 onMaster("bridge.pause", call -> pause(call, true), NAME),
                 onMaster("bridge.resume", call -> pause(call, false), NAME),
                 onMaster("bridge.restart", this::restart, NAME),
                 onMaster("bridge.offsets.reset", onWorker(this::resetOffsets), NAME, POSITION),
                 onMaster("bridge.status", this::status).withOptionalArgs(NAME),
-                onMaster("bridge.check", this::check, MAPPING).withOptionalArgs("sample"),
+                onMaster("bridge.check", onWorker(this::check), MAPPING).withOptionalArgs("sample"),
                 onMaster("bridge.dead_letter.list", this::listDeadLetters, NAME),
                 onMaster("bridge.dead_letter.replay", this::replay, NAME).withOptionalArgs("ids"),
                 onMaster("bridge.dead_letter.purge", this::purge, NAME).withOptionalArgs("ids"));
@@ -108,14 +112,14 @@ final class BridgeProcedures {
         return CompletableFuture.completedStage(Payload.of(result));
     }
 
-    /** Leaves the caller's thread, because validating a link reads secret and certificate files. */
+    /** Leaves the caller's thread, because validation calls plug-ins and reads files. */
     private ManagementProcedure.Handler onWorker(ManagementProcedure.Handler handler) {
         return call ->
                 CompletableFuture.completedFuture(call).thenComposeAsync(handler::handle, worker);
     }
 
     private CompletionStage<Payload> addLink(ManagementCall call) {
-        LinkSpec spec = readLink(call.dictArg(LINK));
+        LinkSpec spec = readLink(SecretReferences.restoreRedacted(call.dictArg(LINK), Map.of()));
         var stored = links.add(control.store(), spec.name(), spec.toJson());
         return apply(stored, Payload.of(describeLink(spec)));
     }
@@ -143,23 +147,30 @@ final class BridgeProcedures {
     }
 
     private Map<String, Object> describeLink(LinkSpec spec) {
-        Map<String, Object> view = SecretReferences.redact(spec.toJson());
+        Map<String, Object> view = new SpecRedactor(control.bridges()).redact(spec);
         view.put(ERROR, Objects.toString(control.bridges().linkError(spec.name()), ""));
         return view;
     }
 
+    private Map<String, Object> describeMapping(MappingSpec spec) {
+        return new SpecRedactor(control.bridges()).redact(spec, links.all().get(spec.link()));
+    }
+
     private CompletionStage<Payload> add(ManagementCall call) {
-        MappingSpec spec = readAndValidate(call.dictArg(MAPPING));
+        MappingSpec spec = readAndValidate(SpecRedactor.restore(call.dictArg(MAPPING), Map.of()));
         return apply(
-                mappings.add(control.store(), spec.name(), spec.json()), Payload.of(spec.json()));
+                mappings.add(control.store(), spec.name(), spec.json()),
+                Payload.of(describeMapping(spec)));
     }
 
     private CompletionStage<Payload> update(ManagementCall call) {
         MappingSpec previous = requireMappingSpec(call);
-        var json = call.dictArg(MAPPING);
+        var json = SpecRedactor.restore(call.dictArg(MAPPING), previous.json());
         json.put(NAME, previous.name());
         MappingSpec spec = readAndValidate(json);
-        return apply(mappings.put(control.store(), spec.name(), json), Payload.of(json));
+        return apply(
+                mappings.put(control.store(), spec.name(), json),
+                Payload.of(describeMapping(spec)));
     }
 
     private MappingSpec readAndValidate(Map<String, Object> json) {
@@ -174,7 +185,7 @@ final class BridgeProcedures {
     }
 
     private CompletionStage<Payload> list(ManagementCall call) {
-        return result(control.specs().mappings().stream().map(MappingSpec::json).toList());
+        return result(control.specs().mappings().stream().map(this::describeMapping).toList());
     }
 
     private CompletionStage<Payload> pause(ManagementCall call, boolean isPaused) {
@@ -239,7 +250,10 @@ final class BridgeProcedures {
         Map<String, Object> sample = call.has("sample") ? call.dictArg("sample") : Map.of();
         try {
             return result(control.preview(spec, sample));
-        } catch (ConfigException | InvalidExpressionException | ConversionException e) {
+        } catch (ConfigException
+                | ConnectorException
+                | InvalidExpressionException
+                | ConversionException e) {
             String argument = e instanceof ConversionException ? "sample" : MAPPING;
             throw ManagementError.exception(
                     ManagementError.INVALID_VALUE, String.valueOf(e.getMessage()), argument);

@@ -14,6 +14,7 @@ import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.bridge.support.SecretFilter;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.support.plugin.Providers;
 
@@ -67,6 +68,7 @@ final class LinkAndMappingManager implements AutoCloseable {
     private final Providers<BridgeConnector> connectors = new Providers<>(BridgeConnector.class);
 
     private final Map<BridgeConnector, ConnectorExecutor> validators = new ConcurrentHashMap<>();
+    private final Map<BridgeConnector, Set<String>> secretSettings = new ConcurrentHashMap<>();
     private final Map<String, ConnectionSupervisor> links = new ConcurrentSkipListMap<>();
     private final Map<String, RunningMapping> mappings = new ConcurrentSkipListMap<>();
 
@@ -93,9 +95,12 @@ final class LinkAndMappingManager implements AutoCloseable {
     }
 
     void addConnector(String name, BridgeConnector connector, Map<String, ?> properties) {
-        validators.put(
-                PluginGuard.guard(BridgeConnector.class, connector),
-                new ConnectorExecutor(name, connector, connectorTimeout.get()));
+        BridgeConnector guarded = PluginGuard.guard(BridgeConnector.class, connector);
+        var validator = new ConnectorExecutor(name, connector, connectorTimeout.get());
+        validators.put(guarded, validator);
+        validator
+                .querySecretSettings(guarded::secretSettings)
+                .ifPresent(names -> secretSettings.put(guarded, names));
         synchronized (connectors) {
             connectors.add(connector, properties, added -> name);
             links.values().forEach(this::updateConnector);
@@ -105,7 +110,7 @@ final class LinkAndMappingManager implements AutoCloseable {
     /** Removes a connector and waits up to five seconds until its connections have closed. */
     void removeConnector(BridgeConnector connector) throws InterruptedException {
         synchronized (connectors) {
-            connectors.remove(connector);
+            connectors.remove(connector).forEach(secretSettings::remove);
             links.values().forEach(this::updateConnector);
         }
         Optional.ofNullable(validators.remove(PluginGuard.guard(BridgeConnector.class, connector)))
@@ -401,14 +406,23 @@ final class LinkAndMappingManager implements AutoCloseable {
                 supervisor == null ? null : supervisor.connection(), context.broker());
     }
 
+    /** Returns the secret settings of a connector, or empty if it is not installed. */
+    Optional<Set<String>> secretSettings(String connector) {
+        return Optional.ofNullable(connectors.get(connector)).map(secretSettings::get);
+    }
+
     /** Runs a validation, unless the connector is absent, hangs or fails unexpectedly. */
-    void validate(String name, Consumer<BridgeConnector> validation) {
+    void validate(String name, SecretFilter secrets, Consumer<BridgeConnector> validation) {
         BridgeConnector connector = connectors.get(name);
         ConnectorExecutor executor = connector == null ? null : validators.get(connector);
         if (connector != null && executor != null) {
             try {
-                executor.query(
-                        "validation", Executors.callable(() -> validation.accept(connector)));
+                Runnable task =
+                        () -> {
+                            executor.setSecrets(secrets);
+                            validation.accept(connector);
+                        };
+                executor.query("validation", Executors.callable(task));
             } catch (ConnectorException e) {
                 LOG.warn("Skipping a validation by connector {}: {}", name, e.getMessage());
             }

@@ -5,16 +5,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.bridge.convert.ConversionContext;
 import io.patchbay.bridge.convert.ConversionException;
+import io.patchbay.bridge.convert.ConverterLookup;
 import io.patchbay.bridge.convert.InboundConverter;
 import io.patchbay.bridge.convert.OutboundConverter;
+import io.patchbay.bridge.convert.PayloadEncoding;
 import io.patchbay.bridge.convert.RecordFields;
+import io.patchbay.bridge.mapping.ConverterRegistry;
 import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.JsonValues;
 import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +29,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Previews how a mapping converts an event or record, without sending anything. */
-record MappingDryRun(MappingSpec spec, ConversionContext context) {
+record MappingDryRun(MappingSpec spec, ConversionContext context, ConverterRegistry converters) {
     private static final Logger LOG = LoggerFactory.getLogger(MappingDryRun.class);
 
     /**
@@ -38,7 +43,7 @@ record MappingDryRun(MappingSpec spec, ConversionContext context) {
             } else {
                 new OutboundConverter(spec, context);
             }
-        } catch (IllegalStateException e) {
+        } catch (IllegalStateException | ConnectorException e) {
             LOG.debug(
                     "Mapping {}: skipping validation because a dependency is unavailable",
                     spec.name(),
@@ -53,14 +58,55 @@ record MappingDryRun(MappingSpec spec, ConversionContext context) {
      */
     Map<String, Object> preview(Map<String, Object> sample)
             throws InvalidExpressionException, ConversionException {
-        return spec.match() == null
-                ? previewInbound(sample)
-                : previewOutbound(spec.match(), sample);
+        try (ConverterRegistry.Scope scope = converters.newScope(() -> true)) {
+            return spec.match() == null
+                    ? previewInbound(sample, with(it -> new SampleEncoding(scope.open(it))))
+                    : previewOutbound(spec.match(), sample, with(scope));
+        }
     }
 
-    private Map<String, Object> previewOutbound(MappingSpec.Match match, Map<String, Object> sample)
+    private ConversionContext with(ConverterLookup lookup) {
+        return new ConversionContext(
+                context.templates(),
+                context.loopDetector(),
+                context.formats(),
+                context.stats(),
+                lookup);
+    }
+
+    /**
+     * Decodes a binary sample with the converter, and takes any other sample as already decoded,
+     * because the converter of an inbound mapping may not know which schema to encode with.
+     */
+    private static final class SampleEncoding implements PayloadEncoding {
+        private final PayloadEncoding converter;
+        private @Nullable Object sample;
+
+        SampleEncoding(PayloadEncoding converter) {
+            this.converter = converter;
+        }
+
+        @Override
+        public String contentType() {
+            return converter.contentType();
+        }
+
+        @Override
+        public byte[] write(String topic, @Nullable Object value) {
+            sample = value;
+            return new byte[0];
+        }
+
+        @Override
+        public @Nullable Object read(String topic, byte[] ignored) throws ConversionException {
+            return sample instanceof byte[] data ? converter.read(topic, data) : sample;
+        }
+    }
+
+    private Map<String, Object> previewOutbound(
+            MappingSpec.Match match, Map<String, Object> sample, ConversionContext conversion)
             throws InvalidExpressionException, ConversionException {
-        var converter = new OutboundConverter(spec, context);
+        var converter = new OutboundConverter(spec, conversion);
         String topic = String.valueOf(sample.getOrDefault("topic", match.topic()));
         List<Object> args =
                 sample.get("args") instanceof List<?> list ? List.copyOf(list) : List.of();
@@ -99,17 +145,20 @@ record MappingDryRun(MappingSpec spec, ConversionContext context) {
                 : Base64.getEncoder().encodeToString(record.payloadOrEmpty());
     }
 
-    private Map<String, Object> previewInbound(Map<String, Object> sample)
+    private Map<String, Object> previewInbound(
+            Map<String, Object> sample, ConversionContext conversion)
             throws InvalidExpressionException, ConversionException {
-        var converter = new InboundConverter(spec, context);
+        var converter = new InboundConverter(spec, conversion);
+        String topic = String.valueOf(sample.getOrDefault("topic", "topic"));
+        Object key = sample.get("key");
         Object value = sample.get("value");
         var record =
                 new BridgeRecord(
                         "dry-run",
-                        String.valueOf(sample.getOrDefault("topic", "topic")),
-                        RecordFields.toBytes(sample.get("key")),
+                        topic,
+                        key == null ? null : converter.keyEncoding().write(topic, key),
                         RecordFields.toHeaders(sample.get("headers")),
-                        value == null ? null : converter.encoding().write(value),
+                        value == null ? null : converter.encoding().write(topic, value),
                         null,
                         System.currentTimeMillis(),
                         Dict.of(JsonValues.toMap(sample.get("details"))));

@@ -7,6 +7,9 @@ import io.patchbay.api.bridge.BridgeConnector;
 import io.patchbay.api.bridge.BrokerConnection;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.mapping.RunningMapping;
+import io.patchbay.bridge.spec.LinkSpec;
+import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.support.spec.UnknownKeyPolicy;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,7 +23,9 @@ import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 class BridgeComponentTest {
     @TempDir Path base;
@@ -46,6 +51,11 @@ class BridgeComponentTest {
 
     private static final class UrlConnector implements BridgeConnector {
         @Override
+        public Set<String> secretSettings() {
+            return Set.of("pin");
+        }
+
+        @Override
         public void validateSettings(ConfigReader settings) {
             settings.findString("url");
         }
@@ -66,6 +76,8 @@ class BridgeComponentTest {
     @ValueSource(
             strings = {
                 "{`links`: [],}",
+                "{`subscriptions`: [{`bridge`: `erp`, `from`: {}, `action`: {`realm`: `a`, `topic`: `{{a |> hed}}`}}]}",
+                "{`subscriptions`: [{`bridge`: `erp`, `from`: {`encoding`: `jsno`}, `action`: {`realm`: `a`}}]}",
                 "{`links`: [{`name`: `erp`, `ulr`: `a`}]}",
                 "{`subscriptions`: [{`bridge`: `erp`, `from`: {}, `action`: {`relm`: `a`}}]}"
             })
@@ -85,6 +97,56 @@ class BridgeComponentTest {
             assertThat(component.unmetCondition()).isEmpty();
             assertThat(component.specs().linkRepository().require("erp").settings())
                     .isEqualTo(Map.of("url", "valid"));
+        } finally {
+            component.deactivate();
+        }
+    }
+
+    @Test
+    void redactsAndRestoresSecretsOfLinksAndMappings() {
+        var realm = new FakeRealm();
+        var component = new BridgeComponent(context(), Map.of(), realm, realm);
+        var redactor = new SpecRedactor(component.bridges());
+        var link =
+                new LinkSpec(
+                        "erp",
+                        "erp",
+                        Map.of("url", "a", "pin", "hunter2"),
+                        UnknownKeyPolicy.REJECT);
+        var headers =
+                List.of(
+                        Map.of("name", "X-Api-Key", "value", "hunter2"),
+                        Map.of("name", "a", "value", "b"));
+        var options =
+                Map.of(
+                        "pin",
+                        "hunter2",
+                        "key_encoding",
+                        Map.of("type", "absent", "code", "hunter2"));
+        Map<String, Object> mapping =
+                Map.of(
+                        "name",
+                        "m",
+                        "bridge",
+                        "erp",
+                        "match",
+                        Map.of("realm", "r"),
+                        "action",
+                        Map.of("headers", headers, "options", options));
+        try {
+            assertThat(redactor.redact(link))
+                    .containsEntry("url", "***")
+                    .containsEntry("pin", "***");
+
+            component.addConnector(new UrlConnector(), Map.of(BridgeConnector.NAME, "erp"));
+            Map<String, Object> shown = redactor.redact(MappingSpec.read(mapping), link);
+
+            assertThat(redactor.redact(link)).containsEntry("url", "a").containsEntry("pin", "***");
+            assertThat(shown)
+                    .asString()
+                    .contains("value=b", "type=absent")
+                    .doesNotContain("hunter2");
+            assertThat(SpecRedactor.restore(shown, mapping)).isEqualTo(mapping);
         } finally {
             component.deactivate();
         }

@@ -15,11 +15,13 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.convert.LoopDetector;
 import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.bridge.mapping.BridgeContext;
+import io.patchbay.bridge.mapping.ConverterRegistry;
 import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.bridge.mapping.ShardAssignment;
 import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.bridge.support.SecretFilter;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 import io.patchbay.wamp.Dict;
@@ -91,7 +93,8 @@ class LinkAndMappingManagerTest {
                         () -> origin,
                         Map.of(),
                         new ShardAssignment(),
-                        new QueueReplicator(replicas, NO_FORMATS, Duration.ofSeconds(5), diskLoop));
+                        new QueueReplicator(replicas, NO_FORMATS, Duration.ofSeconds(5), diskLoop),
+                        new ConverterRegistry(directory, settings -> settings, () -> timeout));
         bridges = new LinkAndMappingManager(context, settings -> settings, () -> timeout);
         bridges.addConnector("list", new ListConnector(), Map.of());
     }
@@ -430,7 +433,9 @@ class LinkAndMappingManagerTest {
 
         for (int i = 0; i < 3; i++) {
             bridges.validate(
-                    "other", connector -> connector.validateSettings(ConfigReader.of(Map.of())));
+                    "other",
+                    SecretFilter.NONE,
+                    connector -> connector.validateSettings(ConfigReader.of(Map.of())));
         }
 
         faultEntered.acquire();

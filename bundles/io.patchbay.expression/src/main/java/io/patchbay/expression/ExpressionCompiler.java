@@ -38,6 +38,7 @@ public final class ExpressionCompiler {
     private final Map<String, ExpressionNode> resolved = new HashMap<>();
     private final Set<String> resolving = new LinkedHashSet<>();
     private final Set<String> runtimePaths = new HashSet<>();
+    private boolean acceptsAnyVariable;
 
     /**
      * @param constants the compile-time variables by top-level name; must not be modified
@@ -60,6 +61,14 @@ public final class ExpressionCompiler {
     public Template compile(@Nullable Object document, String pointer)
             throws InvalidExpressionException {
         return new Template(compileValue(document, pointer));
+    }
+
+    /** Like {@link #compile}, but only checks a document whose variables are not known yet. */
+    public static void checkSyntax(@Nullable Object document, String pointer)
+            throws InvalidExpressionException {
+        var compiler = new ExpressionCompiler(Map.of(), Set.of());
+        compiler.acceptsAnyVariable = true;
+        compiler.compileValue(document, pointer);
     }
 
     /**
@@ -127,7 +136,7 @@ public final class ExpressionCompiler {
             throw new CompileException("path '" + path + "' has an empty segment");
         }
         String first = names.getFirst();
-        if (runtimeNames.contains(first)) {
+        if (acceptsAnyVariable || runtimeNames.contains(first)) {
             runtimePaths.add(path);
             return new ExpressionNode.ContextLookup(path, first, names.subList(1, names.size()));
         }

@@ -5,6 +5,8 @@ import io.patchbay.api.config.ConfigReader;
 
 import org.osgi.annotation.versioning.ConsumerType;
 
+import java.util.Set;
+
 /**
  * A connector for one type of external broker, registered as an OSGi service with the {@link #NAME}
  * property. It can be registered and unregistered at any time without losing accepted events.
@@ -69,6 +71,16 @@ public interface BridgeConnector {
      * @throws Exception on a transient failure; the bridge retries with backoff
      */
     BrokerConnection open(String name, ConfigReader settings) throws Exception;
+
+    /**
+     * Returns the names of the settings whose values are secret. A name matches a key at any depth,
+     * and covers everything under that key. The bridge redacts these values in listings and removes
+     * them from the errors that the connector reports. It does the same for passwords in URLs and
+     * for keys that look sensitive, such as {@code password}. The result must be constant.
+     */
+    default Set<String> secretSettings() {
+        return Set.of();
+    }
 
     /**
      * Reads link settings as {@link #open} does, without connecting, so that an invalid change is

@@ -4,16 +4,29 @@ import io.patchbay.api.bridge.BridgeConnector;
 import io.patchbay.api.bridge.BrokerConnection;
 import io.patchbay.api.config.ConfigReader;
 
+import org.apache.kafka.common.config.ConfigDef;
 import org.osgi.service.component.annotations.Component;
 
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Bridge connector for Apache Kafka, based on the official Java client. */
 @Component(property = BridgeConnector.NAME + "=kafka")
 public final class KafkaConnector implements BridgeConnector {
     private static final String CLIENTS = "clients";
+
+    @Override
+    public Set<String> secretSettings() {
+        var names = new HashSet<>(Set.of("password"));
+        new ConfigDef()
+                .withClientSslSupport().withClientSaslSupport().configKeys().values().stream()
+                        .filter(key -> key.type == ConfigDef.Type.PASSWORD)
+                        .forEach(key -> names.add(key.name));
+        return names;
+    }
 
     @Override
     public void validateSettings(ConfigReader settings) {

@@ -9,10 +9,17 @@ import io.patchbay.api.config.ConfigReader;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
 
+import java.util.Set;
+
 /** Bridge connector for MQTT 5 and MQTT 3.1.1. */
 @Component(property = BridgeConnector.NAME + "=mqtt")
 public final class MqttConnector implements BridgeConnector {
     private final TopicFilterTracker subscriptions = new TopicFilterTracker();
+
+    @Override
+    public Set<String> secretSettings() {
+        return Set.of("password");
+    }
 
     @Override
     public void validateSettings(ConfigReader settings) {

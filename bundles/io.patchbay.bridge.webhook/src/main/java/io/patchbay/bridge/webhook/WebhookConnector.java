@@ -23,6 +23,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
@@ -42,8 +43,23 @@ public final class WebhookConnector implements BridgeConnector {
     private static final SendResult TIMED_OUT = SendResult.retry("the webhook request timed out");
 
     @Override
+    public Set<String> secretSettings() {
+        return Set.of("secret");
+    }
+
+    @Override
     public void validateSettings(ConfigReader settings) {
         settings.requireDurationUnit("timeout");
+        try {
+            URI url = URI.create(settings.getString("url"));
+            HttpRequest.newBuilder(url);
+        } catch (IllegalArgumentException e) {
+            throw settings.invalid(
+                    "url", "a URL that starts with http:// or https:// and has a host");
+        }
+        if (settings.getDuration("timeout", Duration.ofSeconds(1)).isZero()) {
+            throw settings.invalid("timeout", "a positive duration");
+        }
         open("", settings).close(); // does not connect
     }
 

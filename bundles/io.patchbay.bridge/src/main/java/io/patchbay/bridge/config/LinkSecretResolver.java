@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-/** Resolves secret references in link settings, so that specifications need not contain secrets. */
+/**
+ * Resolves secret references in link and converter settings, so that specifications need not
+ * contain secrets.
+ */
 public record LinkSecretResolver(SecretReferences secrets)
         implements UnaryOperator<Map<String, Object>> {
     /**
@@ -18,16 +21,27 @@ public record LinkSecretResolver(SecretReferences secrets)
      */
     @Override
     public Map<String, Object> apply(Map<String, Object> settings) {
+        return resolveAll(settings, true);
+    }
+
+    /** Like {@link #apply}, but leaves a string unchanged if one of its secrets is not found. */
+    public Map<String, Object> resolveAvailable(Map<String, Object> settings) {
+        return resolveAll(settings, false);
+    }
+
+    private Map<String, Object> resolveAll(Map<String, Object> settings, boolean isRequired) {
         var resolved = new LinkedHashMap<String, Object>();
-        settings.forEach((key, value) -> resolved.put(key, resolve(key, value)));
+        settings.forEach((key, value) -> resolved.put(key, resolve(key, value, isRequired)));
         return resolved;
     }
 
-    private Object resolve(String key, Object value) {
+    private Object resolve(String key, Object value, boolean isRequired) {
         return switch (value) {
-            case String text -> secrets.resolve(text).orElseThrow(() -> notFound(key));
-            case List<?> list -> list.stream().map(item -> resolve(key, item)).toList();
-            case Map<?, ?> map -> apply(JsonValues.toMap(map));
+            case String text when isRequired ->
+                    secrets.resolve(text).orElseThrow(() -> notFound(key));
+            case String text -> secrets.resolve(text).orElse(text);
+            case List<?> list -> list.stream().map(item -> resolve(key, item, isRequired)).toList();
+            case Map<?, ?> map -> resolveAll(JsonValues.toMap(map), isRequired);
             case null, default -> value;
         };
     }

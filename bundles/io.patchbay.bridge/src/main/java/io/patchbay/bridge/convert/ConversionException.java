@@ -7,7 +7,7 @@ package io.patchbay.bridge.convert;
 public final class ConversionException extends Exception {
     private static final long serialVersionUID = 1;
 
-    ConversionException(String message) {
+    public ConversionException(String message) {
         super(message, null, false, false);
     }
 }

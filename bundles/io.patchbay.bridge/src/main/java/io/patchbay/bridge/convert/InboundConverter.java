@@ -3,7 +3,9 @@ package io.patchbay.bridge.convert;
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.session.LocalSession;
+import io.patchbay.bridge.spec.EncodingSpec;
 import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.JsonValues;
 import io.patchbay.expression.EvaluationException;
@@ -31,6 +33,7 @@ public final class InboundConverter {
 
     private final ConversionContext context;
     private final PayloadEncoding encoding;
+    private final PayloadEncoding keyEncoding;
     private final boolean isCall;
     private final String realm;
     private final @Nullable Template filter;
@@ -59,8 +62,6 @@ public final class InboundConverter {
     public InboundConverter(MappingSpec spec, ConversionContext context)
             throws InvalidExpressionException {
         this.context = context;
-        ConfigReader from = spec.reader("/from", JsonValues.toMap(spec.from()));
-        String encodingName = from.getChoice("encoding", PayloadEncoding.NAMES);
         ConfigReader action = spec.reader("/action", spec.action());
         isCall = action.getChoice("type", "wamp_publish", CALL).equals(CALL);
         String targetKey = isCall ? "procedure" : "topic";
@@ -83,11 +84,16 @@ public final class InboundConverter {
         if (args.isConstant() && !(args.evaluate(Map.of()) instanceof List)) {
             throw action.invalid("args", "an array");
         }
-        this.encoding = PayloadEncoding.forName(encodingName, context.formats());
+        encoding = context.open(EncodingSpec.ofValues(spec));
+        keyEncoding = context.openKeyEncoding(spec);
     }
 
     public PayloadEncoding encoding() {
         return encoding;
+    }
+
+    public PayloadEncoding keyEncoding() {
+        return keyEncoding;
     }
 
     public String realm() {
@@ -109,6 +115,8 @@ public final class InboundConverter {
             return toRequest(record, scope);
         } catch (EvaluationException e) {
             throw new ConversionException(e.pointer() + ": " + e.getMessage());
+        } catch (ConnectorException e) {
+            throw e; // the record is not at fault and is retried
         } catch (RuntimeException e) {
             throw new ConversionException(
                     "failed to decode the record: " + ErrorMessages.describe(e));
@@ -137,14 +145,20 @@ public final class InboundConverter {
     }
 
     /** Returns the value of the {@code record} template variable. */
-    private Map<String, Object> templateFields(BridgeRecord record) {
+    private Map<String, Object> templateFields(BridgeRecord record) throws ConversionException {
         var fields = LinkedHashMap.<String, Object>newLinkedHashMap(8);
         fields.put("id", record.id());
         fields.put("topic", record.topic());
-        put(fields, "key", RecordFields.toValue(record.key()));
+        put(
+                fields,
+                "key",
+                record.key() == null ? null : keyEncoding.read(record.topic(), record.key()));
         fields.put("headers", RecordFields.toMap(record.headers()));
         fields.put("header_list", RecordFields.toList(record.headers()));
-        put(fields, "value", record.payload() == null ? null : encoding.read(record.payload()));
+        put(
+                fields,
+                "value",
+                record.payload() == null ? null : encoding.read(record.topic(), record.payload()));
         fields.put("timestamp", record.timestamp());
         fields.put("details", record.options().asMap());
         return fields;

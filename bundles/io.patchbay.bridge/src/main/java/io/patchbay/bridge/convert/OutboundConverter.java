@@ -4,6 +4,7 @@ import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.RecordHeader;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.queue.QueuedEvent;
+import io.patchbay.bridge.spec.EncodingSpec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.ErrorMessages;
@@ -29,12 +30,12 @@ import java.util.Set;
 public final class OutboundConverter {
     private static final String EVENT = "event";
     private static final String OPTIONS = "options";
-    private static final String ENCODING = "encoding";
     private static final String TOMBSTONES = "tombstones";
 
     private final String realm;
     private final ConversionContext context;
     private final PayloadEncoding encoding;
+    private final PayloadEncoding keyEncoding;
     private final boolean writesTombstones;
     private final @Nullable Template filter;
     private final @Nullable Template topic;
@@ -82,10 +83,10 @@ public final class OutboundConverter {
             }
         }
         ConfigReader options = action.getSection(OPTIONS);
-        String encodingName = options.getChoice(ENCODING, PayloadEncoding.NAMES);
-        encoding = PayloadEncoding.forName(encodingName, context.formats());
         writesTombstones = options.getBoolean(TOMBSTONES, true);
         dynamicOptions = splitOptions(options.asMap(), expressions);
+        encoding = context.open(EncodingSpec.ofValues(spec));
+        keyEncoding = context.openKeyEncoding(spec);
     }
 
     /**
@@ -94,6 +95,7 @@ public final class OutboundConverter {
      */
     private Template splitOptions(Map<String, Object> options, ExpressionCompiler expressions)
             throws InvalidExpressionException {
+        EncodingSpec.KEYS.forEach(options::remove);
         var dynamic = new LinkedHashMap<String, Object>();
         for (Map.Entry<String, Object> option : options.entrySet()) {
             String name = option.getKey();
@@ -104,7 +106,6 @@ public final class OutboundConverter {
                 dynamic.put(name, option.getValue());
             }
         }
-        constantOptions.remove(ENCODING);
         constantOptions.remove(TOMBSTONES);
         return expressions.compile(dynamic, "/action/options");
     }
@@ -142,10 +143,10 @@ public final class OutboundConverter {
             return new BridgeRecord(
                     id,
                     targetTopic,
-                    RecordFields.toBytes(keyValue),
+                    keyValue == null ? null : keyEncoding.write(targetTopic, keyValue),
                     context.loopDetector()
                             .outboundHeaders(event.details(), headerValues, targetTopic),
-                    isTombstone ? null : encoding.write(content),
+                    isTombstone ? null : encoding.write(targetTopic, content),
                     isTombstone ? null : encoding.contentType(),
                     event.timestamp(),
                     toDict(dynamicOptions.evaluate(scope)));

@@ -15,25 +15,26 @@ import java.nio.charset.CharacterCodingException;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Objects;
 
-/** Encodes and decodes the payloads of broker records. Not thread-safe. */
+/**
+ * Encodes and decodes the keys or values of broker records. Methods may block, and throw {@link
+ * ConnectorException} if the environment is at fault. Not thread-safe.
+ */
 public interface PayloadEncoding {
-    /** The valid values of the {@code encoding} option. */
-    String[] NAMES = {"json", "msgpack", "cbor", "string", "raw"};
-
     String contentType();
 
-    byte[] write(@Nullable Object value) throws ConversionException;
+    byte[] write(String topic, @Nullable Object value) throws ConversionException;
 
     /**
      * Decodes a payload.
      *
-     * @throws RuntimeException if the payload is malformed
+     * @throws RuntimeException if the payload of a built-in encoding is malformed
      */
-    @Nullable Object read(byte[] bytes);
+    @Nullable Object read(String topic, byte[] bytes) throws ConversionException;
 
     /**
-     * Returns the encoding with the given name.
+     * Returns the built-in encoding with the given name.
      *
      * @throws IllegalStateException if its serializer is currently unavailable
      */
@@ -71,14 +72,14 @@ public interface PayloadEncoding {
         }
 
         @Override
-        public byte[] write(@Nullable Object value) {
+        public byte[] write(String topic, @Nullable Object value) {
             writer.reset();
             writer.write(value);
             return Arrays.copyOf(writer.buffer(), writer.length());
         }
 
         @Override
-        public @Nullable Object read(byte[] bytes) {
+        public @Nullable Object read(String topic, byte[] bytes) {
             if (bytes.length == 0) {
                 return null; // an empty payload is a tombstone
             }
@@ -97,7 +98,7 @@ public interface PayloadEncoding {
         }
 
         @Override
-        public byte[] write(@Nullable Object value) {
+        public byte[] write(String topic, @Nullable Object value) {
             return stringify(value).getBytes(UTF_8);
         }
 
@@ -112,12 +113,30 @@ public interface PayloadEncoding {
         }
 
         @Override
-        public Object read(byte[] bytes) {
+        public Object read(String topic, byte[] bytes) {
             try {
                 return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
             } catch (CharacterCodingException e) {
                 throw new IllegalArgumentException("the payload is not valid UTF-8", e);
             }
+        }
+    }
+
+    /** The default for keys; see {@link RecordFields#toValue}. */
+    final class TextOrBinary implements PayloadEncoding {
+        @Override
+        public String contentType() {
+            return "application/octet-stream";
+        }
+
+        @Override
+        public byte[] write(String topic, @Nullable Object value) {
+            return Objects.requireNonNullElse(RecordFields.toBytes(value), new byte[0]);
+        }
+
+        @Override
+        public @Nullable Object read(String topic, byte[] bytes) {
+            return RecordFields.toValue(bytes);
         }
     }
 
@@ -129,7 +148,7 @@ public interface PayloadEncoding {
         }
 
         @Override
-        public byte[] write(@Nullable Object value) throws ConversionException {
+        public byte[] write(String topic, @Nullable Object value) throws ConversionException {
             return switch (value) {
                 case null -> new byte[0];
                 case byte[] bytes -> bytes;
@@ -141,7 +160,7 @@ public interface PayloadEncoding {
         }
 
         @Override
-        public Object read(byte[] bytes) {
+        public Object read(String topic, byte[] bytes) {
             return bytes;
         }
     }

@@ -29,4 +29,5 @@ public record BridgeContext(
         Supplier<String> origin,
         Map<String, Object> broker,
         ShardAssignment shardAssignment,
-        QueueReplicator replicator) {}
+        QueueReplicator replicator,
+        ConverterRegistry converters) {}

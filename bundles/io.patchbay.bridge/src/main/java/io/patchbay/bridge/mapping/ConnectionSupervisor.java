@@ -6,6 +6,7 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.support.ErrorMessages;
+import io.patchbay.bridge.support.SecretFilter;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.support.retry.Backoff;
 
@@ -16,6 +17,7 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -173,13 +175,17 @@ public final class ConnectionSupervisor implements AutoCloseable {
             int expectedVersion)
             throws InterruptedException {
         try {
-            ConfigReader settings =
-                    ConfigReader.of("link " + name, secretResolver.apply(currentSpec.settings()));
+            Map<String, Object> resolved = secretResolver.apply(currentSpec.settings());
+            ConfigReader settings = ConfigReader.of("link " + name, resolved);
             SupervisedConnection current =
                     currentExecutor.call(
                             "open",
                             () -> isClosed || version != expectedVersion,
                             () -> {
+                                Set<String> declared = currentConnector.secretSettings();
+                                currentExecutor.setSecrets(
+                                        new SecretFilter(
+                                                currentSpec.settings(), resolved, declared));
                                 BrokerConnection opened = currentConnector.open(name, settings);
                                 try {
                                     currentSpec.unknownKeys().check(settings);

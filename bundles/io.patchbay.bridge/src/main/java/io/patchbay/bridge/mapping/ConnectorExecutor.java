@@ -3,6 +3,7 @@ package io.patchbay.bridge.mapping;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.ErrorMessages;
+import io.patchbay.bridge.support.SecretFilter;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.plugin.PluginException;
 import io.patchbay.support.plugin.PluginGuard;
@@ -13,6 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -21,6 +24,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Runs calls to a connector sequentially on a separate thread, so that the caller can abandon one
@@ -40,6 +44,7 @@ public final class ConnectorExecutor {
 
     private final ThreadPoolExecutor executor;
     private volatile @Nullable Call running;
+    private volatile SecretFilter secrets = SecretFilter.NONE;
 
     private record Call(
             String method, Thread thread, long startNanos, CompletableFuture<?> result) {}
@@ -56,6 +61,25 @@ public final class ConnectorExecutor {
                         TimeUnit.SECONDS,
                         new LinkedBlockingQueue<>(),
                         DedicatedEventLoop.daemonThreads("bridge-connector-" + name));
+    }
+
+    /** Sets the secrets to remove from the failures of later calls. */
+    public void setSecrets(SecretFilter filter) {
+        secrets = filter;
+    }
+
+    SecretFilter secrets() {
+        return secrets;
+    }
+
+    /** Asks the plug-in for the names of its secret settings. Returns empty if it fails. */
+    public Optional<Set<String>> querySecretSettings(Supplier<Set<String>> names) {
+        try {
+            return Optional.of(query("secretSettings", () -> Set.copyOf(names.get())));
+        } catch (RuntimeException e) {
+            LOG.warn("{}; treating all its settings as secret", ErrorMessages.describe(e));
+            return Optional.empty();
+        }
     }
 
     /**
@@ -174,14 +198,18 @@ public final class ConnectorExecutor {
     Throwable attribute(String method, Throwable failure) {
         Throwable cause = ErrorMessages.unwrap(failure);
         if (cause instanceof PluginException) {
-            PluginGuard.logFailure(LOG, "Connector failed in " + method, connector, cause);
-            return new ConnectorException(String.valueOf(cause.getMessage()), cause);
+            Throwable filtered = secrets.apply(cause);
+            PluginGuard.logFailure(LOG, "Connector failed in " + method, connector, filtered);
+            return new ConnectorException(String.valueOf(filtered.getMessage()), filtered);
         }
-        if (cause instanceof ConfigException
-                || cause instanceof InvalidOptionException
+        if (cause instanceof ConfigException invalid) {
+            return secrets.apply(invalid);
+        }
+        if (cause instanceof InvalidOptionException
                 || cause instanceof UnsupportedOperationException) {
             return cause;
         }
+        cause = secrets.apply(cause);
         String description = ErrorMessages.describe(cause);
         return new ConnectorException(
                 PluginGuard.describe(connector) + " failed in " + method + ": " + description,

@@ -44,6 +44,7 @@ public abstract class RunningMapping implements AutoCloseable {
     public final MappingStats stats;
     public final DeadLetterQueue deadLetters;
     private final Thread thread;
+    private final ConverterRegistry.Scope converters;
     private volatile MappingSpec spec;
     private volatile boolean isClosed;
     private volatile @Nullable DeadLetterForwarder activeForwarder;
@@ -62,6 +63,7 @@ public abstract class RunningMapping implements AutoCloseable {
         this.link = link;
         this.context = context;
         this.stats = stats;
+        this.converters = context.converters().newScope(() -> !canUseLink());
         this.deadLetters =
                 new DeadLetterQueue(
                         directory().resolve("dead-letters"), spec.deadLetters().maxBytes());
@@ -148,6 +150,7 @@ public abstract class RunningMapping implements AutoCloseable {
                 }
             } finally {
                 activeForwarder = null;
+                converters.close();
                 link.release();
             }
         }
@@ -197,8 +200,9 @@ public abstract class RunningMapping implements AutoCloseable {
     final void recordFailure(String cause, Throwable e) {
         LOG.debug("Mapping {} failed", spec.name(), e);
         if (e instanceof SerializerUnavailableException
-                || e.getCause() instanceof SerializerUnavailableException) {
-            // Mappings start in the component's constructor, before serializers are bound.
+                || e.getCause() instanceof SerializerUnavailableException
+                || converters.currentError().isPresent()) {
+            // Mappings start in the component's constructor, before plug-ins are bound.
             currentError = "waiting because " + e.getMessage();
             return;
         }
@@ -209,7 +213,12 @@ public abstract class RunningMapping implements AutoCloseable {
     protected final ConversionContext conversionContext(SupervisedConnection connection) {
         var templates = TemplateContext.of(connection, context.broker());
         var loopDetector = new LoopDetector(context.origin(), spec.link());
-        return new ConversionContext(templates, loopDetector, context.formats(), stats);
+        return new ConversionContext(templates, loopDetector, context.formats(), stats, converters);
+    }
+
+    /** Ends the current backoff delay, because a missing converter may have been installed. */
+    public final void onConverterAdded() {
+        wake();
     }
 
     /** Wakes the mapping thread after a state change. */
@@ -231,6 +240,7 @@ public abstract class RunningMapping implements AutoCloseable {
                 ? ongoing.cause()
                 : Optional.ofNullable(link.connection())
                         .flatMap(connection -> connection.overdueCall(spec.name()))
+                        .or(converters::currentError)
                         .orElseGet(this::inputError);
     }
 

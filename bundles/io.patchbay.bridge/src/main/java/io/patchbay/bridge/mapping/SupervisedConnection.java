@@ -51,7 +51,13 @@ public final class SupervisedConnection implements BrokerConnection {
     private ConnectorExecutor executor(String name) {
         return executors.computeIfAbsent(
                 name,
-                key -> new ConnectorExecutor(name, linkExecutor.connector, linkExecutor.timeout));
+                key -> {
+                    var executor =
+                            new ConnectorExecutor(
+                                    name, linkExecutor.connector, linkExecutor.timeout);
+                    executor.setSecrets(linkExecutor.secrets());
+                    return executor;
+                });
     }
 
     /** Describes a call to a sink or source of the mapping that hangs, if there is one. */
@@ -105,7 +111,9 @@ public final class SupervisedConnection implements BrokerConnection {
 
     private Optional<String> errorOf(Callable<Optional<String>> currentError) {
         try {
-            return statusExecutor.query("currentError", currentError);
+            return statusExecutor
+                    .query("currentError", currentError)
+                    .map(linkExecutor.secrets()::apply);
         } catch (RuntimeException e) {
             return Optional.of(ErrorMessages.describe(e));
         }

@@ -5,6 +5,7 @@ import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.bridge.Sink;
 import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.ErrorMessages;
+import io.patchbay.bridge.support.SecretFilter;
 import io.patchbay.support.plugin.PluginGuard;
 
 import org.jspecify.annotations.Nullable;
@@ -109,7 +110,15 @@ public final class SupervisedSink implements Sink {
             @Nullable SendResult result,
             @Nullable Throwable e) {
         if (e == null) {
-            target.complete(result);
+            SecretFilter secrets = executor.secrets();
+            target.complete(
+                    switch (result) {
+                        case SendResult.Retry(String cause) ->
+                                SendResult.retry(secrets.apply(String.valueOf(cause)));
+                        case SendResult.Rejected(String cause) ->
+                                SendResult.rejected(secrets.apply(String.valueOf(cause)));
+                        case null, default -> result;
+                    });
         } else {
             target.completeExceptionally(executor.attribute("send", e));
         }

@@ -178,7 +178,7 @@ public record MappingSpec(
     /** Returns a reader for the connector's options in {@code from}. */
     public ConfigReader sourceOptions() {
         Map<String, Object> options = JsonValues.toMap(from);
-        options.remove("encoding");
+        EncodingSpec.KEYS.forEach(options::remove);
         return reader("/from", options);
     }
 

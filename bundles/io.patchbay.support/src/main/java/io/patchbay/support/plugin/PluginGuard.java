@@ -2,6 +2,7 @@ package io.patchbay.support.plugin;
 
 import io.patchbay.api.auth.AuthExchange;
 import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.bridge.Converter;
 import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.bridge.Source;
 import io.patchbay.api.serializer.Serializer;
@@ -35,6 +36,7 @@ public final class PluginGuard {
             Set.of(
                     AuthExchange.class,
                     BrokerConnection.class,
+                    Converter.class,
                     Sink.class,
                     Source.class,
                     ValueReader.class,
@@ -72,6 +74,11 @@ public final class PluginGuard {
     /** Returns whether the service comes from a bundle that is not named {@code io.patchbay.*}. */
     public static boolean isThirdParty(Object service) {
         return bundleOf(service).filter(PluginGuard::isThirdPartyBundle).isPresent();
+    }
+
+    /** Returns whether the service comes from a bundle of the distribution. */
+    public static boolean isShipped(Object service) {
+        return bundleOf(service).filter(bundle -> !isThirdPartyBundle(bundle)).isPresent();
     }
 
     private static boolean isThirdPartyBundle(Bundle bundle) {
@@ -211,11 +218,17 @@ public final class PluginGuard {
                         ? new Guard(result, service, setsLoader).proxy(type)
                         : result;
             }
-            if (type != void.class && method.getDeclaringClass() != ValueReader.class) {
+            if (type != void.class && !mayReturnNull(method)) {
                 throw new PluginException(
                         describe(service) + " returned null from " + method.getName(), null);
             }
             return null;
+        }
+
+        private static boolean mayReturnNull(Method method) {
+            Class<?> type = method.getDeclaringClass();
+            return type == ValueReader.class
+                    || (type == Converter.class && method.getName().equals("decode"));
         }
 
         private boolean isDefaultCodec(Method method) throws NoSuchMethodException {

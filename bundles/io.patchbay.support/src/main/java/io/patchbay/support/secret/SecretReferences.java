@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -37,6 +38,13 @@ public final class SecretReferences {
             Pattern.compile(
                     "(?i)passw|secret|token(?!_path)|credential|jaas|private|authorization|^vars$"
                             + "|^privkey$");
+
+    /** Matches the password or sole token before the host of a URL, or a sensitive parameter. */
+    private static final Pattern URL_CREDENTIAL =
+            Pattern.compile(
+                    "(?i)(?<prefix>://(?:(?!\\$\\[)[^/\\s:@]*:)?(?=[^/\\s]*@)"
+                            + "|[?&][\\w.-]*(?:passw\\w*|secret|token|key|sig|signature)=)"
+                            + "(?<secret>(?<!=)[^/\\s]+(?=@)|(?<==)[^&#\\s]+)");
 
     private final Providers<SecretProvider> providers = new Providers<>(SecretProvider.class);
 
@@ -79,31 +87,57 @@ public final class SecretReferences {
 
     /**
      * Returns a copy of the settings for display. A value is replaced by {@code ***} if its key, or
-     * the key of an enclosing object, looks sensitive. Secret references stay visible.
+     * the key of an enclosing object, looks sensitive. So are the credentials in URLs. Secret
+     * references stay visible.
      */
     public static Map<String, Object> redact(Map<?, ?> settings) {
-        return redact(settings, false);
+        return redact(settings, key -> false);
     }
 
-    private static Map<String, Object> redact(Map<?, ?> settings, boolean isSecret) {
+    /** Like {@link #redact(Map)}, but also redacts the keys that the predicate selects. */
+    public static Map<String, Object> redact(Map<?, ?> settings, Predicate<String> isSecretKey) {
         var redacted = new LinkedHashMap<String, Object>();
         settings.forEach(
                 (name, value) -> {
                     String key = String.valueOf(name);
-                    redacted.put(key, redact(value, isSecret || isSensitive(key)));
+                    boolean isSecret = isSensitive(key) || isSecretKey.test(key);
+                    redacted.put(
+                            key, isSecret ? redactSecret(value) : redactParts(value, isSecretKey));
                 });
         return redacted;
     }
 
-    private static Object redact(Object value, boolean isSecret) {
-        if (value instanceof Map<?, ?> map) {
-            return redact(map, isSecret);
-        }
-        if (value instanceof List<?> list && !isSecret) {
-            return list.stream().map(item -> redact(item, false)).toList();
-        }
-        boolean isReference = value instanceof String text && isReference(text);
-        return isSecret && !isReference ? REDACTED : value;
+    private static Object redactSecret(Object value) {
+        return switch (value) {
+            case Map<?, ?> map -> redact(map, key -> true);
+            case String text when isReference(text) -> text;
+            case null, default -> REDACTED;
+        };
+    }
+
+    private static Object redactParts(Object value, Predicate<String> isSecretKey) {
+        return switch (value) {
+            case Map<?, ?> map -> redact(map, isSecretKey);
+            case List<?> list -> list.stream().map(item -> redactParts(item, isSecretKey)).toList();
+            case String text -> redactUrls(text);
+            case null, default -> value;
+        };
+    }
+
+    private static String redactUrls(String text) {
+        return URL_CREDENTIAL
+                .matcher(text)
+                .replaceAll(
+                        match -> isLiteral(match.group("secret")) ? "${prefix}" + REDACTED : "$0");
+    }
+
+    private static boolean isLiteral(String credential) {
+        return !isReference(credential) && !credential.startsWith("{{");
+    }
+
+    /** Returns the passwords and the sensitive query parameters of the URLs in a text. */
+    public static List<String> credentialsInUrls(String text) {
+        return URL_CREDENTIAL.matcher(text).results().map(match -> match.group("secret")).toList();
     }
 
     /**
@@ -124,7 +158,16 @@ public final class SecretReferences {
                                 "'" + key + "' is redacted and has no previous value",
                                 key);
                     }
-                    restored.put(key, restore(value, previous.get(key)));
+                    Object result = restore(value, previous.get(key));
+                    if (result instanceof String url && credentialsInUrls(url).contains(REDACTED)) {
+                        throw ManagementError.exception(
+                                ManagementError.INVALID_VALUE,
+                                "'"
+                                        + key
+                                        + "' has changed, so its redacted credentials must be given again",
+                                key);
+                    }
+                    restored.put(key, result);
                 });
         return restored;
     }
@@ -135,6 +178,8 @@ public final class SecretReferences {
                     restoreRedacted(map, previous instanceof Map<?, ?> old ? old : Map.of());
             case List<?> list ->
                     restoreItems(list, previous instanceof List<?> old ? old : List.of());
+            case String text when previous instanceof String old && text.equals(redactUrls(old)) ->
+                    old;
             case null, default -> REDACTED.equals(value) && previous != null ? previous : value;
         };
     }
@@ -158,7 +203,7 @@ public final class SecretReferences {
                 item instanceof Map<?, ?> map
                         ? map.get(map.containsKey("uri") ? "uri" : "name")
                         : null;
-        return new String(Json.canonical(id == null ? redact(item, false) : id), UTF_8);
+        return new String(Json.canonical(id == null ? redactParts(item, key -> false) : id), UTF_8);
     }
 
     private Optional<String> lookUp(String providerName, String key) {

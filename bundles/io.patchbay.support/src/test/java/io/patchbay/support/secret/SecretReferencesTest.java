@@ -8,6 +8,8 @@ import io.patchbay.api.session.WampException;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -149,5 +151,31 @@ class SecretReferencesTest {
                                 Map.of("key", "***", "other", "$[env:KEY]"),
                                 "fetch",
                                 Map.of("token_path", "access_token")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "https://joe:p@ss@host/a?b=c, https://joe:***@host/a?b=c",
+        "wss://t0ken@host, wss://***@host",
+        "https://host/a?access_token=x&b=c&sig=y, https://host/a?access_token=***&b=c&sig=***",
+        "https://joe:$[env:P]@host/a@b, https://joe:$[env:P]@host/a@b",
+        "https://host:8080/a@b, https://host:8080/a@b"
+    })
+    void redactsAndRestoresCredentialsInUrls(String url, String shown) {
+        Map<String, Object> redacted = SecretReferences.redact(Map.of("url", url));
+
+        assertThat(redacted).containsEntry("url", shown);
+        assertThat(SecretReferences.restoreRedacted(redacted, Map.of("url", url)))
+                .containsEntry("url", url);
+    }
+
+    @Test
+    void rejectsChangedUrlWithRedactedCredentials() {
+        assertThatThrownBy(
+                        () ->
+                                SecretReferences.restoreRedacted(
+                                        Map.of("url", "http://a:***@new"),
+                                        Map.of("url", "http://a:b@old")))
+                .isInstanceOf(WampException.class);
     }
 }
