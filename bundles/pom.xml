@@ -61,6 +61,8 @@
     <module>io.patchbay.bridge.webhook</module>
     <module>io.patchbay.bridge.kafka</module>
     <module>io.patchbay.bridge.mqtt</module>
+    <module>io.patchbay.bridge.avro</module>
+    <module>io.patchbay.bridge.protobuf</module>
     <module>io.patchbay.store.replication</module>
     <module>io.patchbay.relay</module>
     <module>io.patchbay.deployer</module>

@@ -103,6 +103,8 @@
     <!-- connectors/: optional plug-ins -->
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.bridge.kafka</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.bridge.mqtt</artifactId></dependency>
+    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.bridge.avro</artifactId></dependency>
+    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.bridge.protobuf</artifactId></dependency>
 
     <!-- sdk/: copied from that module's target directory -->
     <dependency><groupId>io.patchbay</groupId><artifactId>sdk</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>

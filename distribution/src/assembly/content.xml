@@ -94,6 +94,8 @@
       <includes>
         <include>io.patchbay:io.patchbay.bridge.kafka</include>
         <include>io.patchbay:io.patchbay.bridge.mqtt</include>
+        <include>io.patchbay:io.patchbay.bridge.avro</include>
+        <include>io.patchbay:io.patchbay.bridge.protobuf</include>
       </includes>
     </dependencySet>
     <dependencySet>
@@ -109,6 +111,8 @@
         <exclude>org.osgi:org.osgi.service.log</exclude>
         <exclude>io.patchbay:io.patchbay.bridge.kafka</exclude>
         <exclude>io.patchbay:io.patchbay.bridge.mqtt</exclude>
+        <exclude>io.patchbay:io.patchbay.bridge.avro</exclude>
+        <exclude>io.patchbay:io.patchbay.bridge.protobuf</exclude>
       </excludes>
     </dependencySet>
   </dependencySets>

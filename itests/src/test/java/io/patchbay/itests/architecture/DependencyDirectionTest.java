@@ -92,6 +92,8 @@ class DependencyDirectionTest {
                     "io.patchbay.bridge.webhook",
                     "io.patchbay.bridge.kafka",
                     "io.patchbay.bridge.mqtt",
+                    "io.patchbay.bridge.avro",
+                    "io.patchbay.bridge.protobuf",
                     "io.patchbay.store.replication",
                     DEPLOYER,
                     LAUNCHER,

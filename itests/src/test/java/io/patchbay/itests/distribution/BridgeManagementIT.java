@@ -15,7 +15,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
@@ -242,6 +244,84 @@ class BridgeManagementIT {
             admin.result("bondy.bridge.remove", "needed");
             assertThat(router.process().get("/ready").statusCode()).isEqualTo(204);
         }
+    }
+
+    private static Map<String, Object> encodedWith(Map<String, Object> encoding) {
+        var options = Map.of("encoding", encoding);
+        var action = Map.of("topic", "t", "value", "{{event.args |> last}}", "options", options);
+        return with(mapping("encoded", "hooks", ""), "action", action);
+    }
+
+    @Test
+    void validatesAndRedactsSettingsOfHotDeployedConverters() throws Exception {
+        var registry =
+                Map.of("url", "http://localhost:1", "username", "joe", "password", "hunter2");
+        var mapping = encodedWith(Map.of("type", "avro", "registry", registry));
+        String url = server.url().replace("//", "//joe:hunter2@");
+        try (Caller admin = router.admin()) {
+            assertThat(admin.result("bondy.bridge.link.add", with(link("hooks"), "url", url)))
+                    .asString()
+                    .contains("joe:***@")
+                    .doesNotContain("hunter2");
+            assertThat(admin.result("bondy.bridge.add", mapping))
+                    .asString()
+                    .contains("type=avro", "url=***")
+                    .doesNotContain("hunter2");
+            eventually()
+                    .until(
+                            () ->
+                                    status(admin, "encoded")
+                                            .toString()
+                                            .contains("converter avro is not installed"));
+
+            router.process().deploy("io.patchbay.bridge.avro");
+            eventually().until(() -> status(admin, "encoded").get("state").equals("running"));
+            Object shown = admin.result("bondy.bridge.get", "encoded");
+            assertThat(shown).asString().contains("username=joe", "password=***");
+            admin.result("bondy.bridge.update", "encoded", shown);
+            for (Map<String, Object> invalid :
+                    List.<Map<String, Object>>of(
+                            Map.of("type", "avro", "schema_file", "missing.avsc"),
+                            Map.of("type", "avro", "registry", with(link(""), "url", url)),
+                            Map.of("type", "avro", "registry", registry, "subjcet", "s"),
+                            Map.of("type", "json", "registry", registry))) {
+                assertRejected(
+                        admin,
+                        "bondy.error.invalid_value",
+                        "mapping",
+                        "bondy.bridge.update",
+                        "encoded",
+                        encodedWith(invalid));
+            }
+
+            router.process().deploy("io.patchbay.bridge.protobuf");
+            router.process().awaitLog("Installed bundle io.patchbay.bridge.protobuf");
+            assertEncodesExample(admin, "avro", "order.avsc", "020407cfd00f00");
+            assertEncodesExample(admin, "protobuf", "order.proto", "0801120531392e39391a020801");
+
+            assertThat(router.process().log()).doesNotContain("hunter2");
+            admin.result("bondy.bridge.remove", "encoded");
+            admin.result("bondy.bridge.link.remove", "hooks");
+        }
+    }
+
+    /** Converts the order of the documentation, which loads the bundle's embedded libraries. */
+    private static void assertEncodesExample(Caller admin, String type, String file, String hex) {
+        Path schema = Path.of("../distribution/docs/examples/schemas", file).toAbsolutePath();
+        var mapping = encodedWith(Map.of("type", type, "schema_file", schema.toString()));
+        var order = Map.of("id", 1, "total", "19.99", "placed", "1970-01-01T00:00:01Z");
+        var sample = Map.of("args", List.of(order));
+        String expected = Base64.getEncoder().encodeToString(HexFormat.of().parseHex(hex));
+        eventually()
+                .untilAsserted(
+                        () ->
+                                assertThat(
+                                                Caller.dict(
+                                                        admin.result(
+                                                                "bondy.bridge.check",
+                                                                mapping,
+                                                                sample)))
+                                        .containsEntry("value", expected));
     }
 
     private static Map<String, Object> without(Map<String, Object> map, String key) {

@@ -6,10 +6,13 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongConsumer;
+
+import javax.net.ssl.SSLContext;
 
 /**
  * The JDK HTTP client with a response size limit and a total deadline. Does not follow redirects.
@@ -23,7 +26,14 @@ public final class BoundedHttpClient implements AutoCloseable {
     private final HttpClient http;
 
     public BoundedHttpClient(Duration connectTimeout) {
-        http = HttpClient.newBuilder().connectTimeout(connectTimeout).build();
+        this(connectTimeout, Optional.empty());
+    }
+
+    /** Creates a client with its own TLS context, or with the JVM's default if it is empty. */
+    public BoundedHttpClient(Duration connectTimeout, Optional<SSLContext> tls) {
+        HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(connectTimeout);
+        tls.ifPresent(builder::sslContext);
+        http = builder.build();
     }
 
     /**

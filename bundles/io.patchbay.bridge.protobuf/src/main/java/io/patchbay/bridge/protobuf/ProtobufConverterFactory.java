@@ -1,0 +1,34 @@
+package io.patchbay.bridge.protobuf;
+
+import io.patchbay.api.bridge.Converter;
+import io.patchbay.api.bridge.ConverterFactory;
+import io.patchbay.api.config.ConfigReader;
+import io.patchbay.support.schema.ScalarMapping;
+import io.patchbay.support.schema.SchemaConverters;
+
+import org.osgi.service.component.annotations.Component;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+
+/** Provides the {@code protobuf} encoding: one binary message per key or value. */
+@Component(property = ConverterFactory.NAME + "=protobuf")
+public final class ProtobufConverterFactory implements ConverterFactory {
+    @Override
+    public Converter create(ConfigReader settings, Usage usage) {
+        Optional<String> message = settings.findString("message");
+        if (message.isPresent() && settings.has("registry") && !usage.isOutbound()) {
+            throw settings.invalid("message", "no value, because each record names its type");
+        }
+        Optional<Path> importPath =
+                settings.getPath("import_path").map(usage.baseDirectory()::resolve);
+        var format = new ProtobufFormat(message, importPath, ScalarMapping.of(settings));
+        return SchemaConverters.create(format, settings, usage);
+    }
+
+    @Override
+    public Set<String> secretSettings() {
+        return SchemaConverters.SECRET_SETTINGS;
+    }
+}

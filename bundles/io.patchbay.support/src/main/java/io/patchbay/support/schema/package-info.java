@@ -1,0 +1,13 @@
+/**
+ * Schemas from files or from a Confluent-compatible Schema Registry. For bridge converters, which
+ * implement {@link io.patchbay.support.schema.SchemaFormat} and call {@link
+ * io.patchbay.support.schema.SchemaConverters#create}.
+ */
+@NullMarked
+@Export
+@Version("1.0.0")
+package io.patchbay.support.schema;
+
+import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;
