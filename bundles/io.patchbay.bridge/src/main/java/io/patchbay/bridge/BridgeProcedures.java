@@ -159,7 +159,7 @@ final class BridgeProcedures {
     private CompletionStage<Payload> add(ManagementCall call) {
         MappingSpec spec = readAndValidate(SpecRedactor.restore(call.dictArg(MAPPING), Map.of()));
         return apply(
-                mappings.add(control.store(), spec.name(), spec.json()),
+                mappings.add(control.store(), spec.name(), spec.json(), PAUSED),
                 Payload.of(describeMapping(spec)));
     }
 

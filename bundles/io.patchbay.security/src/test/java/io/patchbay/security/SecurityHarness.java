@@ -54,6 +54,7 @@ final class SecurityHarness implements SessionTerminator, AutoCloseable {
 
     private final LoginFixture fixture = new LoginFixture(LoginService.ThrottleSettings.DEFAULT);
     private final OperationExecutor executor;
+    private final SessionCloser closer;
     private final LoginService logins;
     private final Map<String, ManagementProcedure> procedures = new HashMap<>();
     private long lastSessionId;
@@ -99,7 +100,7 @@ final class SecurityHarness implements SessionTerminator, AutoCloseable {
                         tickets,
                         tokens)
                 .forEach(procedure -> procedures.put(procedure.name(), procedure));
-        var closer = new SessionCloser(directory, realms.repository());
+        closer = new SessionCloser(directory, realms.repository());
         executor.addListener(closer);
         closer.setTerminator(this);
         tokenCloser = new TokenSessionCloser(directory, realms.repository(), () -> now);
@@ -199,6 +200,7 @@ final class SecurityHarness implements SessionTerminator, AutoCloseable {
     void settle() {
         done(executor.execute((transaction, events) -> {}));
         tokenCloser.sweep();
+        closer.sweep();
     }
 
     @Override

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /** Tests the outcome of conflicting security operations on the two sides of a partition. */
 class PartitionMergeTest {
@@ -485,6 +486,46 @@ class PartitionMergeTest {
 
         assertThat(a.users.list(OTHER, "", 10)).isEmpty();
         assertThat(a.users.get(REALM, "member")).containsEntry("groups", List.of());
+    }
+
+    @Test
+    void keepsRestoredChildrenThatArriveBeforeTheirRealm() {
+        IntStream.range(0, 30).forEach(i -> addUser(a, "user" + i, Map.of()));
+        var backup = new ArrayList<Change>();
+        for (String map : List.of(RecordId.USERS, RecordId.GROUPS, RecordId.REALMS)) {
+            a.disk.map(map).forEach("", (key, value) -> backup.add(Change.put(map, key, value)));
+        }
+        a.await(a.realms.delete(REALM, true));
+        synchronizeAndPartition();
+        a.records.store().commit(backup);
+        cluster.connect(a, b);
+        while (cluster.deliverOne()) {
+            b.records.removeOrphans();
+        }
+        heal();
+
+        assertThat(a.users.list(REALM, "", 100)).hasSize(31);
+    }
+
+    @Test
+    void dropsAuthenticatorWhoseRealmWasReplaced() {
+        a.await(a.realms.create(Map.of("uri", "other")));
+        synchronizeAndPartition();
+        a.await(a.realms.delete(OTHER, true));
+        a.await(a.realms.create(Map.of("uri", "other")));
+        updateRealm(
+                b,
+                Map.of(
+                        "dynamic_authenticators",
+                        Map.of(
+                                "ticket",
+                                Map.of("procedure", "app.login", "realm", "other"),
+                                "password",
+                                "app.login")));
+        heal();
+
+        assertThat(b.directory.find(REALM).orElseThrow().policy().dynamicAuth().authenticators())
+                .containsOnlyKeys("password");
     }
 
     @Test

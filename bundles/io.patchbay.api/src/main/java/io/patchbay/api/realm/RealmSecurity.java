@@ -14,6 +14,14 @@ public interface RealmSecurity {
     /** Returns the realm URI. */
     Uri uri();
 
+    /**
+     * Returns a number that distinguishes this realm from deleted realms with the same URI. It is
+     * constant, and equal on all nodes that know this realm.
+     */
+    default long generation() {
+        return 0;
+    }
+
     /** Returns the current routing rules. */
     RealmRules rules();
 

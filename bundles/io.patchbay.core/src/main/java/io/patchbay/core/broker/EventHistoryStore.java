@@ -26,6 +26,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
@@ -41,24 +42,37 @@ public final class EventHistoryStore {
     private static final int REMOVAL_BATCH_SIZE = 10_000;
 
     private final Supplier<? extends Collection<? extends Format>> formats;
-    private volatile @Nullable Store store;
+    private final AtomicReference<@Nullable Store> store;
+    private final long generation;
 
     /**
      * @param formats supplies the currently available serializers
      */
     public EventHistoryStore(Supplier<? extends Collection<? extends Format>> formats) {
-        this.formats = formats;
+        this(formats, new AtomicReference<>(), 0);
     }
 
-    public synchronized void setStore(Store newStore) {
-        store = newStore;
+    private EventHistoryStore(
+            Supplier<? extends Collection<? extends Format>> formats,
+            AtomicReference<@Nullable Store> store,
+            long generation) {
+        this.formats = formats;
+        this.store = store;
+        this.generation = generation;
+    }
+
+    /** Returns a view of the same store that discards the events of a realm's other generations. */
+    public EventHistoryStore forGeneration(long realmGeneration) {
+        return new EventHistoryStore(formats, store, realmGeneration);
+    }
+
+    public void setStore(Store newStore) {
+        store.set(newStore);
     }
 
     /** Unsets the store unless it has already been replaced. */
-    public synchronized void unsetStore(Store oldStore) {
-        if (store == oldStore) {
-            store = null;
-        }
+    public void unsetStore(Store oldStore) {
+        store.compareAndSet(oldStore, null);
     }
 
     /**
@@ -76,20 +90,23 @@ public final class EventHistoryStore {
     }
 
     void remove(Uri realm, List<HistoryEvent> evicted) {
-        List<Change> changes = removals(realm, evicted);
+        commitInBatches(removals(realm, evicted));
+    }
+
+    private void commitInBatches(List<Change> changes) {
         for (int i = 0; i < changes.size(); i += REMOVAL_BATCH_SIZE) {
             commit(changes.subList(i, Math.min(i + REMOVAL_BATCH_SIZE, changes.size())));
         }
     }
 
-    private static List<Change> removals(Uri realm, List<HistoryEvent> evicted) {
+    private List<Change> removals(Uri realm, List<HistoryEvent> evicted) {
         var changes = new ArrayList<Change>();
         evicted.forEach(event -> changes.add(Change.remove(MAP, key(realm, event))));
         return changes;
     }
 
     private CompletableFuture<Void> commit(List<Change> changes) {
-        Store current = store;
+        Store current = store.get();
         if (current == null) {
             return CompletableFuture.failedFuture(
                     new StoreException(Reason.STOPPED, "the store is not available", null));
@@ -98,13 +115,16 @@ public final class EventHistoryStore {
     }
 
     /** Returns a key that sorts in publication order within the realm. */
-    private static String key(Uri realm, HistoryEvent event) {
+    private String key(Uri realm, HistoryEvent event) {
         HexFormat hex = HexFormat.of();
         EventPosition at = event.position();
-        return realm
-                + " "
+        return prefix(realm)
                 + hex.toHexDigits(at.timestampMicros())
                 + hex.toHexDigits(at.publication());
+    }
+
+    private String prefix(Uri realm) {
+        return generation == 0 ? realm + " " : realm + " " + generation + " ";
     }
 
     private static byte[] encode(HistoryEvent event, MessageCodec codec) {
@@ -126,13 +146,21 @@ public final class EventHistoryStore {
      * @param isLoaded selects the publication IDs to skip
      */
     void read(Uri realm, LongPredicate isLoaded, Consumer<HistoryEvent> consumer) {
-        Store current = store;
+        Store current = store.get();
         if (current == null) {
             return;
         }
         var codecs = new CodecCache();
+        String prefix = prefix(realm);
+        var obsolete = new ArrayList<Change>();
         RecordMap.Visitor visitor =
                 (key, value) -> {
+                    if (!key.startsWith(prefix) || key.indexOf(' ', prefix.length()) >= 0) {
+                        obsolete.add(
+                                Change.remove(
+                                        MAP, key)); // the realm was replaced while it was closed
+                        return;
+                    }
                     long id = HexFormat.fromHexDigitsToLong(key, key.length() - 16, key.length());
                     HistoryEvent event = isLoaded.test(id) ? null : read(key, value, codecs);
                     if (event != null) {
@@ -140,6 +168,7 @@ public final class EventHistoryStore {
                     }
                 };
         current.map(MAP).forEach(realm + " ", visitor);
+        commitInBatches(obsolete);
     }
 
     private @Nullable HistoryEvent read(String key, byte[] value, CodecCache codecs) {

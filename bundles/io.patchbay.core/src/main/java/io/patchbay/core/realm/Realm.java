@@ -47,6 +47,7 @@ public final class Realm implements RealmPeers {
     private final AtomicInteger trustedSessionCount = new AtomicInteger();
     private final Set<String> changedUsers = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean reauthorizationScheduled = new AtomicBoolean();
+    private final long generation;
     private volatile boolean closed;
 
     Realm(
@@ -57,6 +58,7 @@ public final class Realm implements RealmPeers {
             Function<Realm, RealmEventListener> listenerFactory,
             Function<Realm, RealmMetaApi> metaFactory) {
         this.peers = peers;
+        this.generation = security.generation();
         this.policy = new RealmPolicy(security, memory);
         this.quotas = new QuotaTracker(security.uri());
         quotas.update(security.rules().quotas());
@@ -83,6 +85,11 @@ public final class Realm implements RealmPeers {
 
     public Uri uri() {
         return policy.uri();
+    }
+
+    /** See {@link RealmSecurity#generation}. */
+    long generation() {
+        return generation;
     }
 
     /** Returns the authentication and authorization policy. */

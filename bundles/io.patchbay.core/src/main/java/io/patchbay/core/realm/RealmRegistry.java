@@ -51,7 +51,7 @@ public final class RealmRegistry implements SessionTerminator {
                                 security,
                                 memory.realm(security.uri()),
                                 peers,
-                                historyStore,
+                                historyStore.forGeneration(security.generation()),
                                 listenerFactory,
                                 metaFactory);
     }
@@ -96,6 +96,10 @@ public final class RealmRegistry implements SessionTerminator {
 
     private synchronized void createOrUpdate(RealmSecurity security) {
         Realm existing = realms.get(security.uri());
+        if (existing != null && existing.generation() != security.generation()) {
+            remove(security); // the realm was replaced while no directory was available
+            existing = null;
+        }
         if (existing == null) {
             Realm realm = realmFactory.apply(security);
             taps.addRealm(realm);

@@ -85,6 +85,26 @@ class EventHistoryStoreTest {
     }
 
     @Test
+    void discardsEventsOfRealmThatWasReplacedWhileNodeWasStopped() {
+        RouterKit before = start("");
+        publish(before, RouterKit.JSON, Dict.EMPTY, "old tenant");
+        stop(before);
+
+        var after = new RouterKit();
+        setHistoryRules(after, "");
+        after.realms("[]");
+        setHistoryRules(after, RULE.formatted(""));
+        after.store(store);
+
+        assertThat(events(after.join())).isEmpty();
+        assertThat(recordCount()).isZero();
+        publish(after, RouterKit.JSON, Dict.EMPTY, "new tenant");
+        after.store(store);
+        assertThat(recordCount()).isOne();
+        stop(after);
+    }
+
+    @Test
     void deletesEvictedEventsFromStore() {
         RouterKit before = start(", \"events_max\": 3");
         for (long i = 1; i <= 5; i++) {

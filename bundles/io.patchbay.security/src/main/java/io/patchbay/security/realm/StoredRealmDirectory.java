@@ -196,6 +196,7 @@ public final class StoredRealmDirectory implements RealmDirectory, AutoCloseable
         if (existing == null) {
             StoredRealmSecurity created =
                     new StoredRealmSecurity(
+                            repository.generation(state.realm().uri()),
                             state,
                             prototype,
                             repository,

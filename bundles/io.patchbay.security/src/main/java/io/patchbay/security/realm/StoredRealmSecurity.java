@@ -33,6 +33,7 @@ import java.util.function.Predicate;
 /** The authentication and authorization of a realm, based on its stored records. Thread-safe. */
 public final class StoredRealmSecurity implements RealmSecurity {
     private final Uri uri;
+    private final long generation;
     private final UserLookup users;
     private final Predicate<TokenRecord> isRevoked;
     private final LoginAttemptFactory loginFactory;
@@ -45,6 +46,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
     private volatile EffectiveRealmPolicy currentPolicy;
 
     StoredRealmSecurity(
+            long generation,
             RealmSnapshot state,
             @Nullable RealmSnapshot prototype,
             UserLookup users,
@@ -53,6 +55,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
             DynamicAuthorizer authorizer,
             Function<Uri, Optional<StoredRealmSecurity>> realms) {
         this.uri = state.realm().uri();
+        this.generation = generation;
         this.users = users;
         this.isRevoked = isRevoked;
         this.loginFactory = loginFactory;
@@ -146,6 +149,11 @@ public final class StoredRealmSecurity implements RealmSecurity {
     @Override
     public Uri uri() {
         return uri;
+    }
+
+    @Override
+    public long generation() {
+        return generation;
     }
 
     @Override

@@ -42,7 +42,7 @@ final class ChangeFeed {
     /**
      * The parts of a realm's record that affect the visibility of records.
      *
-     * @param referenced the prototype and SSO realm, as stored
+     * @param referenced the prototype, the SSO realm and the realms of authenticators, as stored
      * @param broken those of them that were deleted
      */
     private record RealmLinks(Incarnation incarnation, Set<Uri> referenced, Set<Uri> broken) {

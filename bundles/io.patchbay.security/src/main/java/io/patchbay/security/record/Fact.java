@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -26,6 +27,7 @@ record Fact(String field, @Nullable String member, @Nullable Object value, long 
     static final String ENABLED = "enabled";
     static final String ALLOW_CONNECTIONS = "allow_connections";
     static final String PROTOTYPE = "prototype_uri";
+    static final String AUTHENTICATORS = "dynamic_authenticators";
     static final String SSO = "sso_realm_uri";
     static final Set<String> REALM_KEYS = Set.of("private_keys", "encryption_keys");
 
@@ -37,7 +39,7 @@ record Fact(String field, @Nullable String member, @Nullable Object value, long 
                     "info",
                     "retention",
                     RealmQuotasCodec.FIELD,
-                    "dynamic_authenticators",
+                    AUTHENTICATORS,
                     "shared_authenticators",
                     "role_authorizers");
 
@@ -72,6 +74,11 @@ record Fact(String field, @Nullable String member, @Nullable Object value, long 
 
     /** Returns the realm that this fact refers to, if any. */
     Optional<Uri> referencedRealm() {
+        if (field.equals(AUTHENTICATORS)
+                && value instanceof Map<?, ?> authenticator
+                && authenticator.get("realm") instanceof String uri) {
+            return Optional.of(Uri.of(uri));
+        }
         return (field.equals(PROTOTYPE) || field.equals(SSO)) && value instanceof String uri
                 ? Optional.of(Uri.of(uri))
                 : Optional.empty();

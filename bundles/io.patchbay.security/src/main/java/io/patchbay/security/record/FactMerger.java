@@ -88,7 +88,7 @@ final class FactMerger {
                     "disabled_features",
                     RealmQuotasCodec.FIELD ->
                     fact == null ? -1 : fact.target();
-            case "dynamic_authenticators", SHARED_AUTHENTICATORS, TrustRule.FIELD ->
+            case Fact.AUTHENTICATORS, SHARED_AUTHENTICATORS, TrustRule.FIELD ->
                     fact == null ? 1 : 0;
             default -> 0;
         };

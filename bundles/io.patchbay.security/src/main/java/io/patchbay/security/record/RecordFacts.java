@@ -22,7 +22,7 @@ final class RecordFacts {
             Set.of(RecordId.REALMS, RecordId.USERS, RecordId.GROUPS);
 
     private static final List<String> REFERENCE_FIELDS =
-            List.of(Fact.GROUPS, Fact.ALIASES, Fact.PROTOTYPE, Fact.SSO);
+            List.of(Fact.GROUPS, Fact.ALIASES, Fact.PROTOTYPE, Fact.SSO, Fact.AUTHENTICATORS);
 
     private final RecordId id;
     private final Map<String, Fact> byName = new TreeMap<>();

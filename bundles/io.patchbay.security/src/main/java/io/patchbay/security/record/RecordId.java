@@ -162,7 +162,7 @@ public record RecordId(String map, String key) {
         if (map.equals(ALIASES)) {
             return Optional.of(user(realm(), new String(value, StandardCharsets.UTF_8)));
         }
-        String name = tokenHolder();
+        String name = firstName();
         if (map.equals(GRANTS) && RoleNameFormat.isQualified(name)) {
             String ownerMap = name.startsWith(RoleNameFormat.USER_PREFIX) ? USERS : GROUPS;
             return Optional.of(inRealm(ownerMap, realm(), name.substring(name.indexOf('/') + 1)));
@@ -213,6 +213,10 @@ public record RecordId(String map, String key) {
 
     /** Returns the user of a ticket or OAuth 2 grant. */
     public String tokenHolder() {
+        return firstName();
+    }
+
+    private String firstName() {
         return name().split(String.valueOf(SEPARATOR), 2)[0];
     }
 

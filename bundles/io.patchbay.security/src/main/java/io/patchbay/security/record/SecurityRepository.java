@@ -177,6 +177,11 @@ public final class SecurityRepository implements RecordView {
         new CurrentRecords(stored).forEach(map, prefix, visitor);
     }
 
+    /** Returns the number that distinguishes a realm from deleted realms with the same URI. */
+    public long generation(Uri realm) {
+        return new CurrentRecords(stored).incarnation(RecordId.realm(realm)).generation();
+    }
+
     /** Returns the IDs of a map's corrupt records. */
     public Set<RecordId> corruptIds(String map) {
         return stored.corruptIds(map);

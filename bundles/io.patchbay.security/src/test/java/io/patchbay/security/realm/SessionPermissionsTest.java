@@ -281,6 +281,7 @@ class SessionPermissionsTest {
                         groups(model.ownGroups),
                         rules(model, false));
         return new StoredRealmSecurity(
+                0,
                 state,
                 prototype,
                 users(client),

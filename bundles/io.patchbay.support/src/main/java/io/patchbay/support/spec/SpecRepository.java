@@ -15,6 +15,7 @@ import io.patchbay.wamp.Uri;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -197,12 +198,17 @@ public final class SpecRepository<T> implements ReadyCheck {
         }
     }
 
-    /** Stores a specification whose name must be new. */
-    public CompletionStage<Void> add(Store store, String name, Object json) {
+    /**
+     * Stores a specification whose name must be new, and removes the records that an earlier one of
+     * that name has left in the related maps.
+     */
+    public CompletionStage<Void> add(Store store, String name, Object json, String... relatedMaps) {
         if (all().containsKey(name)) {
             throw error(ManagementError.ALREADY_EXISTS, name, "already exists");
         }
-        return put(store, name, json);
+        var changes = new ArrayList<>(List.of(Change.put(map, name, Json.write(json))));
+        Stream.of(relatedMaps).forEach(each -> changes.add(Change.remove(each, name)));
+        return store.commit(changes);
     }
 
     /** Stores or replaces a specification. */
