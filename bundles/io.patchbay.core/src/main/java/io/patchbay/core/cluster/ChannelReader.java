@@ -197,7 +197,8 @@ final class ChannelReader {
     private void handleQuery(Realm realm, long session, Message.Call query) {
         Consumer<Message.ToClient> reply =
                 response ->
-                        channel.writer.send(FrameType.QUERY_RESULT, realm.uri(), session, response);
+                        channel.writer.send(
+                                FrameType.QUERY_RESULT, realm.clusterName(), session, response);
         var client = ClientInfo.inProcess(session, NODE_IDENTITY, channel.connection.info());
         SessionContext context = channel.protocol.context;
         var output = new SurrogateSession(reply);

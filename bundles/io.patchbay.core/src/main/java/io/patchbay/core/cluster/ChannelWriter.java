@@ -125,7 +125,7 @@ final class ChannelWriter {
     }
 
     private void beginFrame(int frameType, Realm realm) {
-        int realmId = symbolId(realm.uri().toString());
+        int realmId = symbolId(realm.clusterName().toString());
         sink.reset();
         sink.put(frameType);
         sink.putInt(realmId);

@@ -60,12 +60,12 @@ final class EventGaps {
                 discarded.values().stream().mapToLong(Long::longValue).sum(),
                 TOPIC);
         for (Realm realm : control.protocol.realms.all()) {
-            long count = discarded.getOrDefault(realm.uri().toString(), 0L);
+            long count = discarded.getOrDefault(realm.clusterName().toString(), 0L);
             Map<String, Object> details = Map.of("node", peer.localNodeName(), "discarded", count);
             var event =
                     new Message.Publish(
                             Ids.random(), Dict.EMPTY, TOPIC, Payload.of(List.of(), details));
-            control.writer.send(realm.uri(), 0, event);
+            control.writer.send(realm.clusterName(), 0, event);
         }
     }
 }

@@ -137,7 +137,8 @@ final class PeerChannel implements ResumableChannelHandler {
         }
         Runnable closeListener = () -> loop().execute(() -> onCallerClosed(realm, caller));
         announcedCallers.put(caller.id(), new AnnouncedCaller(caller, closeListener));
-        writer.sendCallerOpen(realm.uri(), caller.id(), RemoteCallerSession.callerDetails(caller));
+        writer.sendCallerOpen(
+                realm.clusterName(), caller.id(), RemoteCallerSession.callerDetails(caller));
         caller.loop().execute(() -> caller.addCloseListener(closeListener));
     }
 

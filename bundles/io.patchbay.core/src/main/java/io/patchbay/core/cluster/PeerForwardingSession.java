@@ -46,7 +46,7 @@ final class PeerForwardingSession extends ChannelSession implements RemoteDealer
     @Override
     public boolean forward(RouterSession caller, Call call) {
         channel.announceCaller(realm, caller);
-        boolean sent = channel.writer.send(realm.uri(), caller.id(), call);
+        boolean sent = channel.writer.send(realm.clusterName(), caller.id(), call);
         session.queued(call.payload());
         if (channel.isSuspended()) {
             channel.loop().execute(this::abortInvocations); // was routed just before the outage
@@ -61,7 +61,7 @@ final class PeerForwardingSession extends ChannelSession implements RemoteDealer
 
     @Override
     public void cancel(RouterSession caller, long request, Dict options) {
-        channel.writer.send(realm.uri(), caller.id(), new Cancel(request, options));
+        channel.writer.send(realm.clusterName(), caller.id(), new Cancel(request, options));
     }
 
     /**
@@ -71,7 +71,8 @@ final class PeerForwardingSession extends ChannelSession implements RemoteDealer
     void publish(RouterSession publisher, Publish event) {
         if (channel.peerNode.isClosed()
                 || !session.tryAdmit(publisher, event.payload())
-                || !channel.writer.send(FrameType.EVENT, realm.uri(), publisher.id(), event)) {
+                || !channel.writer.send(
+                        FrameType.EVENT, realm.clusterName(), publisher.id(), event)) {
             channel.counters().nodeEventsDropped.increment();
         } else {
             session.queued(event.payload());

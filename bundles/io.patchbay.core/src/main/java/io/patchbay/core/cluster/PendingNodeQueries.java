@@ -40,7 +40,7 @@ final class PendingNodeQueries {
     void send(Realm realm, long session, Message.Call query, Consumer<@Nullable Message> callback) {
         long id = ++lastRequestId;
         var request = new Message.Call(id, Dict.EMPTY, query.procedure(), query.payload());
-        if (writer.send(FrameType.QUERY, realm.uri(), session, request)) {
+        if (writer.send(FrameType.QUERY, realm.clusterName(), session, request)) {
             queries.put(id, new Query(callback, loop.schedule(() -> complete(id, null), TIMEOUT)));
         } else {
             callback.accept(null);

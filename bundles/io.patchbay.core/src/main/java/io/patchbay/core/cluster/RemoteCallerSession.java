@@ -114,7 +114,7 @@ final class RemoteCallerSession extends ChannelSession implements RemoteCallerNo
     /** Sends a RESULT or ERROR, the only messages that a caller receives. */
     @Override
     public boolean send(ToClient message) {
-        return channel.writer.send(realm.uri(), session.id(), message);
+        return channel.writer.send(realm.clusterName(), session.id(), message);
     }
 
     @Override
@@ -122,7 +122,8 @@ final class RemoteCallerSession extends ChannelSession implements RemoteCallerNo
         var rejection =
                 new Message.Error(Message.CALL, request, Dict.of("message", text), error, payload);
         boolean sent =
-                channel.writer.send(FrameType.CALL_REJECTED, realm.uri(), session.id(), rejection);
+                channel.writer.send(
+                        FrameType.CALL_REJECTED, realm.clusterName(), session.id(), rejection);
         session.queued(payload);
         return sent;
     }

@@ -181,7 +181,7 @@ final class RouteAdvertiser {
         for (int i = 0; i < BATCH_SIZE && topics.hasNext() && !channel.flow.isCongested(); i++) {
             realm.broker()
                     .retained(topics.next(), channel.loop().nanoTime())
-                    .forEach(event -> channel.writer.send(realm.uri(), 0, event));
+                    .forEach(event -> channel.writer.send(realm.clusterName(), 0, event));
         }
         return topics.hasNext();
     }

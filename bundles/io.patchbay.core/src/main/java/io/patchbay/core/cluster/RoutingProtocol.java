@@ -93,9 +93,9 @@ public final class RoutingProtocol implements ClusterProtocol {
         host.releaseLoop(loop);
     }
 
-    /** Returns the realm with the given URI, or {@code null}. */
+    /** Returns the realm with the given {@link Realm#clusterName}, or {@code null}. */
     @Nullable Realm realm(Uri name) {
-        return realms.find(name).orElse(null);
+        return realms.findByClusterName(name);
     }
 
     /**

@@ -48,6 +48,7 @@ public final class Realm implements RealmPeers {
     private final Set<String> changedUsers = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean reauthorizationScheduled = new AtomicBoolean();
     private final long generation;
+    private final Uri clusterName;
     private volatile boolean closed;
 
     Realm(
@@ -59,6 +60,8 @@ public final class Realm implements RealmPeers {
             Function<Realm, RealmMetaApi> metaFactory) {
         this.peers = peers;
         this.generation = security.generation();
+        this.clusterName =
+                generation == 0 ? security.uri() : Uri.of(security.uri() + "#" + generation);
         this.policy = new RealmPolicy(security, memory);
         this.quotas = new QuotaTracker(security.uri());
         quotas.update(security.rules().quotas());
@@ -85,6 +88,14 @@ public final class Realm implements RealmPeers {
 
     public Uri uri() {
         return policy.uri();
+    }
+
+    /**
+     * Returns the name of this realm in the inter-node protocol. It includes the generation, so
+     * that a node that still has a deleted realm cannot exchange messages with its successor.
+     */
+    public Uri clusterName() {
+        return clusterName;
     }
 
     /** See {@link RealmSecurity#generation}. */

@@ -11,6 +11,8 @@ import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -26,6 +28,7 @@ import java.util.stream.Collectors;
 /** The realms of this router. Thread-safe. */
 public final class RealmRegistry implements SessionTerminator {
     private final Map<Uri, Realm> realms = new ConcurrentHashMap<>();
+    private final Map<Uri, Realm> byClusterName = new ConcurrentHashMap<>();
     private final ClusterPeerView peers;
     private final Set<Runnable> loadCallbacks = ConcurrentHashMap.newKeySet();
     private final List<RealmListener> listeners = new CopyOnWriteArrayList<>();
@@ -67,6 +70,11 @@ public final class RealmRegistry implements SessionTerminator {
         return Optional.ofNullable(found == null ? realms.get(lowerCase(uri)) : found);
     }
 
+    /** Returns the realm with the given {@link Realm#clusterName}, or {@code null}. */
+    public @Nullable Realm findByClusterName(Uri name) {
+        return byClusterName.get(name);
+    }
+
     private static Uri lowerCase(Uri uri) {
         return Uri.of(uri.toString().toLowerCase(Locale.ROOT));
     }
@@ -104,6 +112,7 @@ public final class RealmRegistry implements SessionTerminator {
             Realm realm = realmFactory.apply(security);
             taps.addRealm(realm);
             realms.put(security.uri(), realm);
+            byClusterName.put(realm.clusterName(), realm);
             peers.onRealmOpened(realm);
             listeners.forEach(listener -> listener.opened(security.uri()));
         } else {
@@ -114,6 +123,7 @@ public final class RealmRegistry implements SessionTerminator {
     private synchronized void remove(RealmSecurity security) {
         Realm removed = realms.remove(security.uri());
         if (removed != null) {
+            byClusterName.remove(removed.clusterName());
             removed.close();
             taps.removeRealm(removed);
             peers.onRealmClosed(removed);

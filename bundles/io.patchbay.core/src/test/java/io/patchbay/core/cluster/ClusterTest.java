@@ -357,8 +357,25 @@ class ClusterTest {
     }
 
     @Test
-    void syncsRoutesForRealmCreatedLater() {
+    void doesNotRouteBetweenGenerationsOfRealm() {
+        nodes.disconnectAll();
+        nodes.client(0).publish(TOPIC, Dict.of("retain", true), Payload.of("old tenant"));
         nodes.get(1).realms("[]");
+        nodes.get(1).realms(RouterKit.OPEN_REALM);
+        nodes.connectAll();
+        TestClient subscriber = nodes.client(1);
+
+        subscriber.subscribe(TOPIC, Dict.of("get_retained", true));
+        nodes.client(0).publish(TOPIC, "old session");
+
+        assertThat(subscriber.received(Message.Event.class)).isEmpty();
+    }
+
+    @Test
+    void syncsRoutesForRealmCreatedLater() {
+        nodes.get(0).realms("[]");
+        nodes.get(1).realms("[]");
+        nodes.get(0).realms(RouterKit.OPEN_REALM);
         nodes.client(0).register(PROCEDURE);
 
         nodes.get(1).realms(RouterKit.OPEN_REALM);
