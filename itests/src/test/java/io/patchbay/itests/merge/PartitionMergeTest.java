@@ -360,6 +360,33 @@ class PartitionMergeTest {
     }
 
     @Test
+    void keepsMembershipsThatAreDeclaredBeforeTheirGroup() {
+        List<?> groups =
+                List.of(Map.of("name", "ops", "groups", List.of("staff")), Map.of("name", "staff"));
+        List<?> users = List.of(Map.of("username", "bob", "groups", List.of("ops")));
+        a.await(a.realms.create(Map.of("uri", "other", "groups", groups, "users", users)));
+        heal();
+
+        assertThat(b.users.get(OTHER, "bob")).containsEntry("groups", List.of("ops"));
+        assertThat(b.groups.get(OTHER, "ops")).containsEntry("groups", List.of("staff"));
+    }
+
+    @Test
+    void keepsChildrenThatArriveWhileTheirRealmIsCreatedAgain() {
+        List<?> groups = IntStream.range(0, 30).mapToObj(i -> Map.of("name", "g" + i)).toList();
+        a.await(a.realms.create(Map.of("uri", "other", "groups", groups)));
+        a.await(a.realms.update(OTHER, Map.of("description", "transferred last")));
+        cluster.connect(a, b);
+        while (b.disk.map(RecordId.GROUPS).size() < 5) {
+            assertThat(cluster.deliverOne()).isTrue();
+        }
+        b.await(b.realms.create(Map.of("uri", "other")));
+        heal();
+
+        assertThat(a.groups.list(OTHER)).hasSize(30);
+    }
+
+    @Test
     void keepsMembersOfGroupThatBothNodesAdd() {
         for (SimulatedNode node : cluster.nodes()) {
             node.await(node.groups.add(REALM, Map.of("name", "new")));

@@ -126,11 +126,6 @@ final class CurrentRecords implements RecordView {
         return prototypes.computeIfAbsent(realm, uri -> realm(uri).map(RealmRecord::prototypeUri));
     }
 
-    /** Returns the fact with the current generation of the group or realm that it refers to. */
-    Fact bind(RecordId id, Fact fact) {
-        return target(id, fact).map(target -> fact.withTarget(target.generation())).orElse(fact);
-    }
-
     private Optional<Incarnation> target(RecordId id, Fact fact) {
         return fact.isMembership()
                 ? Optional.of(

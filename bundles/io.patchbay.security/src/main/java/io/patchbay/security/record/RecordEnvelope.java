@@ -11,7 +11,7 @@ import java.util.Map;
 
 /**
  * A record with its merge metadata. The encoding is the byte 1, a JSON header, a line feed and the
- * payload. A record without metadata, such as one from an earlier version, is just its payload.
+ * payload. A record from an earlier version is just its payload.
  *
  * @param lineage the incarnations of the record and its parents
  * @param targets the generation of the group or realm that each fact refers to, unless it is 0
@@ -69,7 +69,7 @@ record RecordEnvelope(
         return hasHeader(payload);
     }
 
-    private static boolean hasHeader(byte[] stored) {
+    static boolean hasHeader(byte[] stored) {
         return stored.length > 0 && stored[0] == HEADER_START;
     }
 
@@ -128,7 +128,7 @@ record RecordEnvelope(
             header.put("targets", targets);
         }
         history.write(header);
-        if (header.isEmpty()) {
+        if (isMalformed()) {
             return payload;
         }
         byte[] json = RecordJsonCodec.write(header);

@@ -50,7 +50,7 @@ record RecordWriter(
         if (next == null) {
             return plain.encode();
         }
-        next.all().forEach(fact -> next.put(current.bind(id, fact)));
+        next.all().forEach(fact -> next.put(bind(current, id, fact)));
         RecordFacts facts = previous == null ? null : RecordFacts.of(id, previous).orElse(null);
         if (previous == null || facts == null) {
             return create(id, lineage, next).encode();
@@ -58,6 +58,33 @@ record RecordWriter(
         Set<String> changed = update(current, id, facts, next, reasserted);
         return facts.toEnvelope(lineage, record(previous.history(), changed, isSelfService))
                 .encode();
+    }
+
+    /**
+     * Binds a reference. A group that is declared together with its members may be written later.
+     */
+    private Fact bind(CurrentRecords current, RecordId id, Fact fact) {
+        String member = fact.member();
+        if (member != null && fact.isMembership()) {
+            return fact.withTarget(groupGeneration(current, RecordId.group(id.realm(), member)));
+        }
+        return fact.referencedRealm()
+                .map(
+                        realm ->
+                                fact.withTarget(
+                                        current.incarnation(RecordId.realm(realm)).generation()))
+                .orElse(fact);
+    }
+
+    /**
+     * Returns the generation that a group has or will be created with. Earlier versions kept the
+     * memberships of deleted groups, so the API skips their generation.
+     */
+    private long groupGeneration(CurrentRecords current, RecordId group) {
+        Incarnation name = current.incarnation(group);
+        boolean mayHaveOldMembers =
+                name.equals(Incarnation.UNKNOWN) && realmGeneration(current, group) == 0;
+        return origin == WriteOrigin.USER && mayHaveOldMembers ? 1 : name.generation();
     }
 
     private Optional<RecordEnvelope> live(CurrentRecords current, RecordId id) {
@@ -177,14 +204,23 @@ record RecordWriter(
         if (isUnreadable(id)) {
             return Math.max(name.generation(), highestChildGeneration(id).orElse(0));
         }
-        if (origin != WriteOrigin.USER || !name.equals(Incarnation.UNKNOWN)) {
-            return name.generation();
+        if (id.map().equals(RecordId.GROUPS)) {
+            return groupGeneration(current, id);
         }
-        // Skip the generation of the orphans and memberships that earlier versions left behind.
-        if (id.map().equals(RecordId.REALMS)) {
-            return highestChildGeneration(id).orElse(-1) + 1;
-        }
-        return realmGeneration(current, id) == 0 ? 1 : 0;
+        boolean isUnknownToApi = origin == WriteOrigin.USER && name.equals(Incarnation.UNKNOWN);
+        return isUnknownToApi && hasOnlyLegacyChildren(id) ? 1 : name.generation();
+    }
+
+    /**
+     * Returns whether an earlier version has left orphans of a realm. Children with a header have
+     * instead arrived before a realm that another node has created.
+     */
+    private boolean hasOnlyLegacyChildren(RecordId realm) {
+        List<RecordId> children = children(stored, realm);
+        return !children.isEmpty()
+                && children.stream()
+                        .flatMap(child -> stored.read(child).stream())
+                        .noneMatch(RecordEnvelope::hasHeader);
     }
 
     private boolean isUnreadable(RecordId id) {

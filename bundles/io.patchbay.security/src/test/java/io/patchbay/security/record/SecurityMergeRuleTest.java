@@ -131,7 +131,9 @@ class SecurityMergeRuleTest {
                         .map(json -> json == null ? null : RecordJsonCodec.write(json))
                         .toList();
         byte[] merged = rule.merge(id.map(), id.key(), values);
-        return merged == null ? null : new String(merged, StandardCharsets.UTF_8);
+        return merged == null
+                ? null
+                : new String(RecordEnvelope.decode(merged).payload(), StandardCharsets.UTF_8);
     }
 
     private static String text(Map<String, Object> json) {
