@@ -78,7 +78,8 @@ final class ReplicationChannels {
             if (channel != null) {
                 byte[] bytes =
                         encoded.computeIfAbsent(outbound.message(), ReplicationCodec::encode);
-                channel.connection.loop().execute(() -> channel.send(bytes));
+                boolean isPage = outbound.message() instanceof ReplicationMessage.Page;
+                channel.connection.loop().execute(() -> channel.send(bytes, isPage));
             }
         }
     }
@@ -97,6 +98,9 @@ final class ReplicationChannels {
         private final AtomicLong inboundBytes = new AtomicLong();
         private volatile boolean isPaused;
 
+        /** Exempt from the outbound limit, so that one large page does not block other messages. */
+        private int lastPageBytes;
+
         ReplicaChannel(Connection connection, String node, Replicator replicator) {
             this.connection = connection;
             this.maxMessageBytes = connection.maxMessageBytes();
@@ -108,7 +112,7 @@ final class ReplicationChannels {
             replica.onChannelOpened(node, maxMessageBytes);
         }
 
-        void send(byte[] message) {
+        void send(byte[] message, boolean isPage) {
             if (message.length > maxMessageBytes) {
                 dropped.increment();
                 LOG.error(
@@ -116,9 +120,11 @@ final class ReplicationChannels {
                                 + " node {}; dropping it",
                         message.length,
                         node);
-            } else if (connection.pendingBytes() > shareOf(ReplicationLimits.OUTBOUND_BYTES)) {
+            } else if (connection.pendingBytes() - lastPageBytes
+                    > shareOf(ReplicationLimits.OUTBOUND_BYTES)) {
                 dropped.increment();
             } else {
+                lastPageBytes = isPage ? message.length : lastPageBytes;
                 connection.send(message, message.length, message, 0, 0);
             }
         }

@@ -294,8 +294,7 @@ final class Replicator implements AutoCloseable {
     private void run() {
         var batch = new ArrayList<Task>();
         try {
-            // Awaits earlier commits.
-            store.commitOrRetain(List.of()).toCompletableFuture().join();
+            persist(List.of(), false); // awaits earlier commits
             replica = createReplica(isInUse);
             while (!isClosed || !tasks.isEmpty()) {
                 runIteration(replica, batch);
@@ -432,7 +431,9 @@ final class Replicator implements AutoCloseable {
             throws InterruptedException {
         observer.beforeCommit(replica);
         ReplicaEffects effects = replica.drainEffects();
-        persist(effects.changes(), requiresDurability);
+        if (!effects.changes().isEmpty()) {
+            persist(effects.changes(), requiresDurability);
+        }
         onCommitted.run();
         channels.send(effects.messages());
         effects.announcement().ifPresent(announcement -> announce(replica, announcement));
@@ -450,7 +451,7 @@ final class Replicator implements AutoCloseable {
     /** Blocks until the changes are committed, retrying while the store is overloaded. */
     private void persist(List<Change> changes, boolean requiresDurability)
             throws InterruptedException {
-        while (!changes.isEmpty()) {
+        while (true) {
             try {
                 awaitCommit(
                         requiresDurability

@@ -185,7 +185,7 @@ final class AntiEntropyProtocol {
     void onChannelOpened(String node, int maxMessageBytes) {
         replica.allocator.abandonRange();
         peers.put(node, new PeerState(maxMessageBytes));
-        send(node, localStatus(true));
+        send(node, localStatus(node, true));
         abortPullFrom(node); // the channel may replace one that was not reported as closed
     }
 
@@ -206,13 +206,14 @@ final class AntiEntropyProtocol {
         outbound.add(new OutboundMessage(node, message));
     }
 
-    private Status localStatus(boolean replyRequested) {
+    private Status localStatus(String node, boolean replyRequested) {
         return new Status(
                 replica.actor(),
                 replica.isBootstrapped(),
                 store.size(),
                 store.context(),
                 store.purgeHorizon(),
+                store.latestVersionsOf(node),
                 store.digest().total(),
                 replyRequested);
     }
@@ -258,7 +259,7 @@ final class AntiEntropyProtocol {
         PeerState peer = peers.get(node);
         if (peer != null) {
             boolean isRoutine = replica.isBootstrapped() && peer.isBootstrapped();
-            send(node, isRoutine ? localProbe(true) : localStatus(true));
+            send(node, isRoutine ? localProbe(true) : localStatus(node, true));
         }
     }
 
@@ -266,7 +267,7 @@ final class AntiEntropyProtocol {
         if (!replica.isBootstrapped()
                 || probe.contextFingerprint() != store.context().fingerprint()
                 || probe.digest() != store.digest().total()) {
-            send(node, localStatus(true));
+            send(node, localStatus(node, true));
             return;
         }
         if (probe.replyRequested()) {
@@ -279,6 +280,7 @@ final class AntiEntropyProtocol {
                         store.size(),
                         store.context(),
                         CausalContext.EMPTY,
+                        List.of(),
                         probe.digest(),
                         false);
         onStatus(node, peer, status);
@@ -323,14 +325,14 @@ final class AntiEntropyProtocol {
         }
         peer.status = status;
         if (replica.isBootstrapped() && status.isBootstrapped()) {
-            rollbackGuard.check(status.context(), reported.purgeHorizon());
+            rollbackGuard.check(reported);
             peer.isSynced |= !isAhead(peer);
             if (peer.isSynced) {
                 rollbackGuard.confirm(status.context());
             }
         }
         if (status.replyRequested()) {
-            send(node, localStatus(false));
+            send(node, localStatus(node, false));
         }
         if (!replica.isBootstrapped()) {
             replica.bootstrapSources.update(node, status.isBootstrapped());
@@ -405,8 +407,7 @@ final class AntiEntropyProtocol {
     }
 
     private void pollAllPeers() {
-        ReplicationMessage request = localStatus(true);
-        peers.keySet().forEach(node -> send(node, request));
+        peers.keySet().forEach(node -> send(node, localStatus(node, true)));
     }
 
     /**
@@ -428,14 +429,13 @@ final class AntiEntropyProtocol {
         List<RecordTransfer> changed = items.orElse(List.of());
         int bytes = changed.stream().mapToInt(PullCursor::estimateBytes).sum();
         ReplicationMessage push = new Push(store.context(), changed);
-        ReplicationMessage hint = localStatus(false);
         for (String node : targets) {
             PeerState peer = Objects.requireNonNull(peers.get(node));
             if (items.isPresent() && bytes <= peer.maxRecordBytes()) {
                 send(node, push);
                 counters.pushed.add(changed.size());
             } else {
-                send(node, hint);
+                send(node, localStatus(node, false));
             }
         }
     }

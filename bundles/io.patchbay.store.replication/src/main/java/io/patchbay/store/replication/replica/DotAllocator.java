@@ -1,5 +1,7 @@
 package io.patchbay.store.replication.replica;
 
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -22,8 +24,14 @@ final class DotAllocator {
     /** Bounds the bookkeeping of a node that has no peer to confirm its changes. */
     private static final int MAX_UNCONFIRMED_RANGES = 64;
 
+    private static final int MAX_RECENT_CHANGES = 4096;
+
     private final LongSupplier millis;
     private final RandomGenerator random;
+
+    /** The timestamps of the latest changes, by sequence number. */
+    private final SequencedMap<Long, Long> timestamps = new LinkedHashMap<>();
+
     private boolean isRangeOpen;
     private long last;
     private long lastSeenMillis;
@@ -38,8 +46,9 @@ final class DotAllocator {
      * Returns the next sequence number.
      *
      * @param used the numbers of the local actor that the replica has seen
+     * @param timestamp the timestamp of the change
      */
-    long next(LongRangeSet used) {
+    long next(LongRangeSet used, long timestamp) {
         checkClock();
         if (!isRangeOpen || used.last() > last) {
             long time = Math.clamp(lastSeenMillis, 0, MAX_MILLIS) << BITS_PER_MILLISECOND;
@@ -48,6 +57,10 @@ final class DotAllocator {
             isRangeOpen = true;
         }
         last++;
+        timestamps.put(last, timestamp);
+        if (timestamps.size() > MAX_RECENT_CHANGES) {
+            timestamps.pollFirstEntry();
+        }
         unconfirmed = unconfirmed.with(LongRangeSet.of(last, last));
         if (unconfirmed.size() > MAX_UNCONFIRMED_RANGES) {
             confirm(LongRangeSet.of(unconfirmed.first(0), unconfirmed.last(0)));
@@ -75,6 +88,12 @@ final class DotAllocator {
     /** Returns the numbers issued by this process that no peer is known to have received. */
     LongRangeSet unconfirmed() {
         return unconfirmed;
+    }
+
+    /** Returns whether this process has recently issued the version's number for another change. */
+    boolean isReused(RecordVersion version) {
+        Long timestamp = timestamps.get(version.dot().sequence());
+        return timestamp != null && timestamp != version.timestamp();
     }
 
     void confirm(LongRangeSet received) {

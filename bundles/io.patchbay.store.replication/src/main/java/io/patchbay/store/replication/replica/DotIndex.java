@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Maps the dots of current versions to their record keys. */
@@ -104,6 +105,21 @@ final class DotIndex {
                     ActorIndex actorIndex = byActor.get(actor);
                     for (int i = 0; actorIndex != null && i < ranges.size(); i++) {
                         actorIndex.forEach(ranges.first(i), ranges.last(i), visitor);
+                    }
+                });
+    }
+
+    /** Visits the highest dot of each actor of a node. */
+    void forEachLatest(String node, BiConsumer<VersionDot, RecordKey> visitor) {
+        byActor.forEach(
+                (actor, actorIndex) -> {
+                    for (int i = actorIndex.size - 1; i >= 0 && actor.node().equals(node); i--) {
+                        RecordKey recordKey = actorIndex.recordKeys[i];
+                        if (recordKey != null) {
+                            visitor.accept(
+                                    new VersionDot(actor, actorIndex.sequences[i]), recordKey);
+                            return;
+                        }
                     }
                 });
     }

@@ -34,6 +34,8 @@ public final class ReplicationCodec {
                 out.writeVarLong(STATUS).writeActor(status.actor());
                 out.writeBoolean(status.isBootstrapped()).writeVarLong(status.records());
                 out.writeContext(status.context()).writeContext(status.purgeHorizon());
+                out.writeVersions(
+                        new RecordVersions(status.receiverVersions(), CausalContext.EMPTY));
                 out.writeVarLong(status.digest());
                 out.writeBoolean(status.replyRequested());
             }
@@ -98,6 +100,7 @@ public final class ReplicationCodec {
                             in.readVarLong(),
                             in.readContext(),
                             in.readContext(),
+                            in.readVersions().versions(),
                             in.readVarLong(),
                             in.readBoolean());
             case PUSH -> new Push(in.readContext(), in.readRecords());

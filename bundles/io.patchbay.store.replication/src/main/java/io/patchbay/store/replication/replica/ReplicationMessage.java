@@ -14,6 +14,8 @@ public sealed interface ReplicationMessage {
      *     node
      * @param records the number of live records
      * @param purgeHorizon the changes whose tombstones it may have purged
+     * @param receiverVersions the latest versions that it holds from the receiver, without values;
+     *     they reveal numbers that the receiver has reused after a rollback
      * @param digest the digest of those records
      * @param replyRequested whether the receiver should reply with its own status
      */
@@ -23,6 +25,7 @@ public sealed interface ReplicationMessage {
             long records,
             CausalContext context,
             CausalContext purgeHorizon,
+            List<RecordVersion> receiverVersions,
             long digest,
             boolean replyRequested)
             implements ReplicationMessage {
@@ -34,13 +37,15 @@ public sealed interface ReplicationMessage {
                     records,
                     context.without(other),
                     purgeHorizon,
+                    receiverVersions,
                     digest,
                     replyRequested);
         }
 
         /**
-         * Returns the form in which a status is kept for each peer: without the purge horizon, and
-         * sharing the given context instance if it is equal, which is the common case.
+         * Returns the form in which a status is kept for each peer: without the parts that are
+         * checked on arrival, and sharing the given context instance if it is equal, which is the
+         * common case.
          */
         Status compact(CausalContext other) {
             CausalContext shared = context.equals(other) ? other : context;
@@ -50,6 +55,7 @@ public sealed interface ReplicationMessage {
                     records,
                     shared,
                     CausalContext.EMPTY,
+                    List.of(),
                     digest,
                     replyRequested);
         }

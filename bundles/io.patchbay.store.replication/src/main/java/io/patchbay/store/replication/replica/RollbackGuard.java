@@ -1,5 +1,7 @@
 package io.patchbay.store.replication.replica;
 
+import io.patchbay.store.replication.replica.ReplicationMessage.Status;
+
 import java.util.List;
 
 /**
@@ -27,10 +29,18 @@ final class RollbackGuard {
     }
 
     /** Checks the status of a peer for signs of a rollback, before any records are exchanged. */
-    void check(CausalContext remote, CausalContext remotePurgeHorizon) {
+    void check(Status status) {
+        CausalContext remote = status.context();
+        CausalContext remotePurgeHorizon = status.purgeHorizon();
         ActorId self = replica.actor();
         LongRangeSet unknown = remote.of(self).without(store.context().of(self));
-        if (!unknown.isEmpty()) {
+        boolean hasReusedNumber =
+                status.receiverVersions().stream()
+                        .anyMatch(
+                                version ->
+                                        version.dot().actor().equals(self)
+                                                && allocator.isReused(version));
+        if (!unknown.isEmpty() || hasReusedNumber) {
             replica.context.counters().increment(ReplicationAnomaly.ROLLBACK);
         }
         LongRangeSet unconfirmed = allocator.unconfirmed();
@@ -43,7 +53,7 @@ final class RollbackGuard {
         boolean hasPurgedUnnoticed =
                 !unconfirmed.intersect(remotePurgeHorizon.of(self)).isEmpty()
                         || (wasSynced && !store.context().covers(remotePurgeHorizon));
-        if (knowsLaterNumbers || hasPurgedUnnoticed) {
+        if (hasReusedNumber || knowsLaterNumbers || hasPurgedUnnoticed) {
             renumberUnconfirmed(remote);
         }
     }

@@ -221,13 +221,14 @@ final class VersionedRecordStore {
     private void writeVersion(
             ActorId self, RecordKey recordKey, RecordVersions before, long timestamp) {
         var version =
-                new RecordVersion(nextDot(self), timestamp, batch.value(recordKey) == null, null);
+                new RecordVersion(
+                        nextDot(self, timestamp), timestamp, batch.value(recordKey) == null, null);
         put(recordKey, before, new RecordVersions(List.of(version), before.extraContext()));
         counters.written.increment();
     }
 
-    private VersionDot nextDot(ActorId self) {
-        var dot = new VersionDot(self, allocator.next(context.of(self)));
+    private VersionDot nextDot(ActorId self, long timestamp) {
+        var dot = new VersionDot(self, allocator.next(context.of(self), timestamp));
         context = context.with(dot);
         return dot;
     }
@@ -241,7 +242,8 @@ final class VersionedRecordStore {
         for (RecordKey recordKey : keysMissingFrom(context.without(dots))) {
             RecordVersions before = batch.entry(recordKey);
             var versions = new ArrayList<>(before.versions());
-            versions.replaceAll(v -> dots.covers(v.dot()) ? v.withDot(nextDot(self)) : v);
+            versions.replaceAll(
+                    v -> dots.covers(v.dot()) ? v.withDot(nextDot(self, v.timestamp())) : v);
             put(recordKey, before, new RecordVersions(versions, before.extraContext()));
             changedKeys.add(recordKey);
             counters.repaired.increment();
@@ -549,6 +551,17 @@ final class VersionedRecordStore {
             return null;
         }
         return item;
+    }
+
+    /** Returns the latest current version of each actor of a node, without values. */
+    List<RecordVersion> latestVersionsOf(String node) {
+        var latest = new ArrayList<RecordVersion>();
+        index.forEachLatest(
+                node,
+                (dot, recordKey) ->
+                        Optional.ofNullable(batch.entry(recordKey).find(dot))
+                                .ifPresent(version -> latest.add(version.withValue(null))));
+        return latest;
     }
 
     /** Returns the dots of a record's current versions. */

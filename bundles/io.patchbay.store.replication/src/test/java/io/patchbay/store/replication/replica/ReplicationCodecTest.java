@@ -30,7 +30,8 @@ class ReplicationCodecTest {
                             CONTEXT));
     private static final List<ReplicationMessage> MESSAGES =
             List.of(
-                    new ReplicationMessage.Status(ACTOR, true, 12, CONTEXT, CONTEXT, -5, true),
+                    new ReplicationMessage.Status(
+                            ACTOR, true, 12, CONTEXT, CONTEXT, RECORD.entry().versions(), -5, true),
                     new ReplicationMessage.Push(CONTEXT, List.of(RECORD, RECORD)),
                     new ReplicationMessage.Pull(3, CONTEXT, true, null),
                     new ReplicationMessage.Pull(
@@ -93,8 +94,8 @@ class ReplicationCodecTest {
 
         assertEncoding(
                 new ReplicationMessage.Status(
-                        ACTOR, true, 12, context, CausalContext.EMPTY, -5, true),
-                "01026e314d010c" + contextHex + "00fbffffffffffffffff0101");
+                        ACTOR, true, 12, context, CausalContext.EMPTY, List.of(), -5, true),
+                "01026e314d010c" + contextHex + "000000fbffffffffffffffff0101");
         assertEncoding(new ReplicationMessage.Push(context, items), "02" + contextHex + recordsHex);
         assertEncoding(
                 new ReplicationMessage.Pull(3, context, true, null), "0303" + contextHex + "0100");

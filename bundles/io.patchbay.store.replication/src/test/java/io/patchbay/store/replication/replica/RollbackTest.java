@@ -50,6 +50,7 @@ class RollbackTest {
         network.run(2);
         SimulatedStorage volume = restored.storage.copy();
         MemorySnapshot memory = restored.snapshotMemory();
+        network.run(1);
         restored.remove("deleted");
         restored.put("changed", "new");
         write("before", 5, expected);
@@ -67,10 +68,8 @@ class RollbackTest {
         write("after", laterWrites, expected);
         network.nodes().forEach(Node::connect);
 
-        if (snapshot != Snapshot.MEMORY_WITH_OLD_CLOCK) {
-            network.deliverAll();
-            assertThat(restored.users()).as("without a repair").isEqualTo(expected);
-        }
+        network.deliverAll();
+        assertThat(restored.users()).as("before any periodic repair").isEqualTo(expected);
         network.run(60);
         assertThat(network.nodes())
                 .allSatisfy(node -> assertThat(node.users()).isEqualTo(expected));
