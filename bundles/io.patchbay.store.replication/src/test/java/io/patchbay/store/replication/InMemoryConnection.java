@@ -10,22 +10,29 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 
-/** One end of an in-memory channel between two test nodes, with its own thread. */
+/** One end of an in-memory channel between two test nodes. All channels share a few threads. */
 final class InMemoryConnection implements Connection {
-    private final ThreadLoop loop = new ThreadLoop();
+    private static final List<ThreadLoop> LOOPS = List.of(new ThreadLoop(), new ThreadLoop());
+    private static final AtomicInteger NEXT_LOOP = new AtomicInteger();
+
+    private final ThreadLoop loop;
+    private final LongAdder sentBytes = new LongAdder();
     private final int maxMessageBytes;
     private @Nullable InMemoryConnection remote;
     private @Nullable ConnectionHandler handler;
 
-    private InMemoryConnection(int maxMessageBytes) {
+    private InMemoryConnection(ThreadLoop loop, int maxMessageBytes) {
+        this.loop = loop;
         this.maxMessageBytes = maxMessageBytes;
     }
 
@@ -34,13 +41,22 @@ final class InMemoryConnection implements Connection {
             int maxMessageBytes,
             Function<Connection, ConnectionHandler> firstAcceptor,
             Function<Connection, ConnectionHandler> secondAcceptor) {
-        var first = new InMemoryConnection(maxMessageBytes);
-        var second = new InMemoryConnection(maxMessageBytes);
+        ThreadLoop loop = LOOPS.get(NEXT_LOOP.getAndIncrement() % LOOPS.size());
+        var first = new InMemoryConnection(loop, maxMessageBytes);
+        var second = new InMemoryConnection(loop, maxMessageBytes);
         first.remote = second;
         second.remote = first;
-        first.loop.execute(() -> first.handler = firstAcceptor.apply(first));
-        second.loop.execute(() -> second.handler = secondAcceptor.apply(second));
+        loop.execute(
+                () -> {
+                    first.handler = firstAcceptor.apply(first);
+                    second.handler = secondAcceptor.apply(second);
+                });
         return first;
+    }
+
+    /** Returns the bytes sent in both directions. */
+    long bytes() {
+        return sentBytes.sum() + Objects.requireNonNull(remote).sentBytes.sum();
     }
 
     void disconnect() {
@@ -57,7 +73,6 @@ final class InMemoryConnection implements Connection {
                         closedHandler.closed();
                     }
                 });
-        loop.executor.shutdown();
     }
 
     @Override
@@ -79,6 +94,7 @@ final class InMemoryConnection implements Connection {
     public void send(byte[] head, int headLength, byte[] tail, int tailOffset, int tailLength) {
         byte[] message = Arrays.copyOf(head, headLength + tailLength);
         System.arraycopy(tail, tailOffset, message, headLength, tailLength);
+        sentBytes.add(message.length);
         InMemoryConnection target = Objects.requireNonNull(remote);
         target.loop.execute(
                 () -> {
@@ -108,11 +124,7 @@ final class InMemoryConnection implements Connection {
 
         @Override
         public void execute(Runnable task) {
-            try {
-                executor.execute(task);
-            } catch (RejectedExecutionException e) {
-                // Tasks submitted after shutdown are dropped.
-            }
+            executor.execute(task);
         }
 
         @Override

@@ -29,7 +29,16 @@ final class InProcessCluster implements AutoCloseable {
 
     private final Map<String, Member> members = new TreeMap<>();
     private final List<InMemoryConnection> connections = new ArrayList<>();
+    private final DisseminationSettings dissemination;
     private int messageLimit = 32 << 20;
+
+    InProcessCluster() {
+        this(DisseminationSettings.DEFAULT);
+    }
+
+    InProcessCluster(DisseminationSettings dissemination) {
+        this.dissemination = dissemination;
+    }
 
     /** A node of the test cluster. */
     static final class Member implements ReplicationLifecycle.BootstrapContext {
@@ -42,16 +51,12 @@ final class InProcessCluster implements AutoCloseable {
         volatile Optional<String> blocker = Optional.empty();
         volatile boolean completesBootstrap = true;
 
-        Member(String name, MemoryStore localStore) {
+        Member(String name, MemoryStore localStore, DisseminationSettings dissemination) {
             this.name = name;
             this.localStore = localStore;
             this.replication =
                     new ReplicationLifecycle(
-                            localStore,
-                            new MergeRuleRegistry(),
-                            DisseminationSettings.DEFAULT,
-                            name,
-                            this);
+                            localStore, new MergeRuleRegistry(), dissemination, name, this);
         }
 
         @Override
@@ -136,7 +141,7 @@ final class InProcessCluster implements AutoCloseable {
     }
 
     Member start(String name, MemoryStore localStore) {
-        var member = new Member(name, localStore);
+        var member = new Member(name, localStore, dissemination);
         members.put(name, member);
         return member;
     }
@@ -184,14 +189,20 @@ final class InProcessCluster implements AutoCloseable {
     }
 
     private static void handshake(Member one, Member other) {
-        await().atMost(TIMEOUT)
-                .pollDelay(Duration.ZERO)
-                .until(
-                        () -> {
-                            Verdict first = one.replication.negotiate(other.replication.claim());
-                            Verdict second = other.replication.negotiate(one.replication.claim());
-                            return first == Verdict.ACCEPT && second == Verdict.ACCEPT;
-                        });
+        if (!negotiate(one, other)) {
+            await().atMost(TIMEOUT).until(() -> negotiate(one, other));
+        }
+    }
+
+    private static boolean negotiate(Member one, Member other) {
+        Verdict first = one.replication.negotiate(other.replication.claim());
+        Verdict second = other.replication.negotiate(one.replication.claim());
+        return first == Verdict.ACCEPT && second == Verdict.ACCEPT;
+    }
+
+    /** Returns the bytes sent on all open connections. */
+    long channelBytes() {
+        return connections.stream().mapToLong(InMemoryConnection::bytes).sum();
     }
 
     /** Disconnects all nodes from each other. */
