@@ -4,10 +4,10 @@ import io.patchbay.api.bridge.BridgeConnector;
 import io.patchbay.api.bridge.BrokerConnection;
 import io.patchbay.api.config.ConfigReader;
 
-import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.SaslConfigs;
+import org.apache.kafka.common.config.SslConfigs;
 import org.osgi.service.component.annotations.Component;
 
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -20,12 +20,15 @@ public final class KafkaConnector implements BridgeConnector {
 
     @Override
     public Set<String> secretSettings() {
-        var names = new HashSet<>(Set.of("password"));
-        new ConfigDef()
-                .withClientSslSupport().withClientSaslSupport().configKeys().values().stream()
-                        .filter(key -> key.type == ConfigDef.Type.PASSWORD)
-                        .forEach(key -> names.add(key.name));
-        return names;
+        return Set.of(
+                "password",
+                SslConfigs.SSL_KEYSTORE_KEY_CONFIG,
+                SslConfigs.SSL_KEYSTORE_PASSWORD_CONFIG,
+                SslConfigs.SSL_KEY_PASSWORD_CONFIG,
+                SslConfigs.SSL_TRUSTSTORE_PASSWORD_CONFIG,
+                SaslConfigs.SASL_JAAS_CONFIG,
+                SaslConfigs.SASL_OAUTHBEARER_CLIENT_CREDENTIALS_CLIENT_SECRET,
+                SaslConfigs.SASL_OAUTHBEARER_ASSERTION_PRIVATE_KEY_PASSPHRASE);
     }
 
     @Override
