@@ -58,6 +58,9 @@ public final class Broker {
             "the event was dispatched to subscribers but could not be stored in the event history"
                     + " or a bridge queue; publishing it again may cause duplicates";
 
+    /** About 36 years. */
+    private static final long RESTORE_BACKDATING_MICROS = 1L << 50;
+
     private final RouteRegistry<Subscription> subscriptions;
     private final RetainedEvents retained;
     private final PublishTapRegistry taps;
@@ -323,6 +326,12 @@ public final class Broker {
                 options.excludesMe() ? options.filter().excluding(session.id()) : options.filter();
         var publication = new Publication(Ids.random(), session, filter, details, message);
         publication.resourceKey = options.resourceKey();
+        if (options.retain()
+                && session.isTrusted()
+                && message.options().bool(PublishOptions.RETAINED_RESTORE, false)) {
+            restoreRetained(validator, message, options, details, publication);
+            return;
+        }
         publication.isRetained = options.retain();
         long time = options.retain() ? WallClock.nowMicros() : 0;
         if (options.retain()) {
@@ -341,6 +350,26 @@ public final class Broker {
                 taps.isEmpty() ? historyWrite : taps.dispatch(publication, session, historyWrite);
         if (options.acknowledge()) {
             acknowledge(validator, new Published(message.request(), publication.id), stored);
+        }
+    }
+
+    /**
+     * Retains an event on all nodes without dispatching it. It is backdated, so that it replaces
+     * only other restored events.
+     */
+    private void restoreRetained(
+            RequestValidator validator,
+            Publish message,
+            PublishOptions options,
+            Dict details,
+            Publication publication) {
+        long time = WallClock.nowMicros() - RESTORE_BACKDATING_MICROS;
+        retain(validator.session().counters(), message, options, time, publication);
+        publication.addRemoteRealms(peers.remoteRealms());
+        Dict forwarded = options.forwarded(message.options(), details, time);
+        publication.forward(validator.session(), forwarded.with(PublishOptions.RETAIN_ONLY, true));
+        if (options.acknowledge()) {
+            validator.session().send(new Published(message.request(), publication.id));
         }
     }
 
@@ -452,7 +481,7 @@ public final class Broker {
         }
         retained.dropExpired(publication.publisher().loop().nanoTime());
         var event = publication.toRetainedEvent(publishedMicros, options.ttlNanos(), message);
-        if (!retained.retain(event, policy.retention())) {
+        if (!retained.retain(event, policy.retention()) && options.ttlNanos() >= 0) {
             counters.retainedEventsRejected.increment();
         }
     }

@@ -18,7 +18,8 @@ import java.util.Set;
  * @param disclosesMe whether to disclose the publisher to subscribers
  * @param filter the eligible and exclude lists
  * @param retain whether to retain the event for later subscribers
- * @param ttlNanos the time to live of the retained event, or 0 for no expiry
+ * @param ttlNanos the time to live of the retained event, 0 for no expiry, or negative if it only
+ *     clears older ones
  * @param resourceKey the {@code rkey} that selects the shard, or {@code null}
  * @param custom attributes passed to subscribers unchanged
  */
@@ -44,7 +45,17 @@ record PublishOptions(
     static final String RETAINED_TTL = "_retained_ttl";
     static final String RETAIN = "retain";
 
-    private static final Set<String> FORWARDED = Set.of(RETAIN, RESOURCE_KEY, RETAINED_TTL);
+    /** Removes the topic's retained events. Subscribers see this option in the details. */
+    private static final String RETAINED_CLEAR = "_retained_clear";
+
+    /**
+     * Retains the event without dispatching it, unless the topic has a regular retained event. Only
+     * trusted sessions may use this option.
+     */
+    static final String RETAINED_RESTORE = "_retained_restore";
+
+    private static final Set<String> FORWARDED =
+            Set.of(RETAIN, RESOURCE_KEY, RETAINED_TTL, RETAINED_CLEAR);
 
     static final PublishOptions NONE =
             new PublishOptions(
@@ -64,7 +75,7 @@ record PublishOptions(
                         options.bool(RETAIN, false),
                         parseTtlNanos(options),
                         options.string(RESOURCE_KEY),
-                        options.custom().without(RETAINED_TTL));
+                        options.custom().without(RETAINED_TTL).without(RETAINED_RESTORE));
     }
 
     /**
@@ -102,6 +113,6 @@ record PublishOptions(
                     seconds,
                     "seconds up to " + Integer.MAX_VALUE + ", or 0 for no expiry");
         }
-        return Duration.ofSeconds(seconds).toNanos();
+        return options.bool(RETAINED_CLEAR, false) ? -1 : Duration.ofSeconds(seconds).toNanos();
     }
 }

@@ -160,6 +160,28 @@ class RetentionTest {
     }
 
     @Test
+    void clearsRetainedEventAndNotifiesSubscribers() {
+        retain(TOPIC, "state");
+        alice.subscribe(TOPIC);
+
+        publisher.publish(TOPIC, RETAIN.with("_retained_clear", true), Payload.EMPTY);
+
+        assertThat(alice.next(Message.Event.class).details())
+                .isEqualTo(Dict.of("_retained_clear", true));
+        bob.subscribe(TOPIC, GET);
+        assertThat(bob.received()).isEmpty();
+    }
+
+    @Test
+    void dispatchesRestoredEventOfUntrustedPublisher() {
+        alice.subscribe(TOPIC);
+
+        publisher.publish(TOPIC, RETAIN.with("_retained_restore", true), Payload.of("visible"));
+
+        assertThat(alice.received(Message.Event.class)).hasSize(1);
+    }
+
+    @Test
     void expiresEventAfterTtl() {
         publisher.publish(TOPIC, RETAIN.with("_retained_ttl", 2L), Payload.of("short-lived"));
         publisher.publish(

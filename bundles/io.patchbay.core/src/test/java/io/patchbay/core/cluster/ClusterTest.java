@@ -3,6 +3,7 @@ package io.patchbay.core.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.cluster.Node;
+import io.patchbay.api.session.Identity;
 import io.patchbay.core.RouterKit;
 import io.patchbay.core.dealer.Registration;
 import io.patchbay.core.realm.Realm;
@@ -431,6 +432,34 @@ class ClusterTest {
             assertThat(watcher.received(Message.Event.class)).hasSize(2);
         }
         assertThat(nodes.get(2).realm().dealer().registry().get(registration)).isNull();
+    }
+
+    @Test
+    void clearsAndRestoresRetainedEventsOnAllNodes() {
+        Dict retain = Dict.of("retain", true);
+        nodes.client(0).publish("com.cleared", retain, Payload.of("stale"));
+        nodes.client(0).publish("com.regular", retain, Payload.of("regular"));
+        nodes.client(0).publish("com.cleared", retain.with("_retained_clear", true), Payload.EMPTY);
+        TestClient live = nodes.client(1);
+        live.subscribe("com.", Dict.of("match", "prefix"));
+        nodes.settle();
+
+        try (var bridge = nodes.get(0).local(Identity.TRUSTED)) {
+            Dict restore = retain.with("_retained_restore", true);
+            bridge.publish(Uri.of("com.regular"), restore, Payload.of("echo"));
+            bridge.publish(Uri.of("com.absent"), restore, Payload.of("first"));
+            bridge.publish(Uri.of("com.absent"), restore, Payload.of("restored"));
+            nodes.settle();
+        }
+
+        assertThat(live.received(Message.Event.class)).isEmpty();
+        for (int node = 0; node < 3; node++) {
+            TestClient subscriber = nodes.client(node);
+            subscriber.subscribe("com.", Dict.of("match", "prefix").with("get_retained", true));
+            assertThat(subscriber.received(Message.Event.class))
+                    .extracting(event -> event.payload().args().getFirst())
+                    .containsExactlyInAnyOrder("regular", "restored");
+        }
     }
 
     @Test
