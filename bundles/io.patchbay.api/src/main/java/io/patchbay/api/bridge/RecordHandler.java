@@ -32,4 +32,27 @@ public interface RecordHandler {
     default boolean isFull() {
         return false;
     }
+
+    /** Returns whether the mapping replies to {@linkplain #request requests}. Constant. */
+    default boolean answersRequests() {
+        return false;
+    }
+
+    /**
+     * Accepts a record whose sender expects a reply. The stage has the same meaning as for {@link
+     * #accept}. If the mapping {@linkplain #answersRequests answers requests}, they are processed
+     * concurrently and never pause the source: excess requests get an error reply. Otherwise the
+     * record is processed like any other.
+     */
+    default CompletionStage<Void> request(BridgeRecord record, Responder responder) {
+        return accept(record);
+    }
+
+    /**
+     * Returns whether the mapping publishes retained events. These are held in memory only, so the
+     * source should deliver the broker's retained messages whenever it connects. Constant.
+     */
+    default boolean mirrorsRetained() {
+        return false;
+    }
 }

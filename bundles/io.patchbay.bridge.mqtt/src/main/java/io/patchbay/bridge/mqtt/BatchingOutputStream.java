@@ -25,6 +25,7 @@ final class BatchingOutputStream extends OutputStream {
     private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
     private final AtomicInteger expectedMessages = new AtomicInteger();
     private OutputStream socket = nullOutputStream();
+    private byte @Nullable [] connectPacket;
     private boolean isWithinPacket;
     private boolean isPublishPacket;
 
@@ -44,6 +45,11 @@ final class BatchingOutputStream extends OutputStream {
 
     synchronized void attach(OutputStream socketStream) {
         socket = socketStream;
+    }
+
+    /** Sends the given packet in place of the first one that Paho writes. */
+    synchronized void replaceConnectPacket(byte[] packet) {
+        connectPacket = packet;
     }
 
     /** Announces a PUBLISH packet. Does not block. */
@@ -109,6 +115,11 @@ final class BatchingOutputStream extends OutputStream {
             return;
         }
         isWithinPacket = false;
+        if (connectPacket != null) {
+            buffer.reset();
+            buffer.writeBytes(connectPacket);
+            connectPacket = null;
+        }
         if (!isPublishPacket) {
             writeBuffer();
         } else if (expectedMessages.decrementAndGet() <= 0) {

@@ -1,26 +1,23 @@
 package io.patchbay.bridge.mqtt;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.patchbay.api.bridge.BridgeRecord;
-
 import org.eclipse.paho.client.mqttv3.IMqttActionListener;
 import org.eclipse.paho.client.mqttv3.IMqttDeliveryToken;
 import org.eclipse.paho.client.mqttv3.IMqttToken;
 import org.eclipse.paho.client.mqttv3.MqttAsyncClient;
 import org.eclipse.paho.client.mqttv3.MqttCallback;
 import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
+import org.eclipse.paho.client.mqttv3.MqttDeliveryToken;
 import org.eclipse.paho.client.mqttv3.MqttException;
 import org.eclipse.paho.client.mqttv3.MqttMessage;
 import org.eclipse.paho.client.mqttv3.MqttPersistable;
+import org.eclipse.paho.client.mqttv3.MqttToken;
 import org.eclipse.paho.client.mqttv3.internal.NetworkModule;
+import org.eclipse.paho.client.mqttv3.internal.wire.MqttWireMessage;
 import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
 
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** An MQTT 3.1.1 connection. This protocol version does not support headers. */
 final class Mqtt3Connection extends PahoConnection implements MqttCallback {
@@ -36,40 +33,66 @@ final class Mqtt3Connection extends PahoConnection implements MqttCallback {
         public void remove(String key) {}
     }
 
-    private final MqttAsyncClient client;
+    /** A client that sends the packets of {@link Mqtt3Packets}. */
+    private final class Client extends MqttAsyncClient {
+        Client() throws MqttException {
+            // Paho uses this client ID only to name its threads, and encodes it once.
+            super(serverUri(), session.clientId().replaceAll("[^ -~]", "?"), new NoOpPersistence());
+        }
 
-    Mqtt3Connection(MqttBrokerSettings broker, String name, MqttListener listener)
+        @Override
+        protected NetworkModule[] createNetworkModules(String address, MqttConnectOptions options) {
+            return new NetworkModule[] {networkModule};
+        }
+
+        void send(MqttWireMessage packet, MqttToken token, IMqttActionListener listener)
+                throws MqttException {
+            token.setActionCallback(listener);
+            comms.sendNoWait(packet, token);
+        }
+
+        void shutDown(Throwable cause) {
+            comms.shutdownConnection(null, new MqttException(cause));
+        }
+    }
+
+    private final Client client;
+    private final boolean isBridgeMode;
+
+    /**
+     * Creates a connection.
+     *
+     * @param isBridgeMode whether to ask the broker to preserve the retain flag of live messages.
+     *     Brokers without this extension refuse the connection
+     */
+    Mqtt3Connection(ConnectionOpener opener, MqttEndpoint endpoint, boolean isBridgeMode)
             throws MqttException {
-        super(broker, listener);
-        client =
-                new MqttAsyncClient(broker.uri(), broker.clientId(name), new NoOpPersistence()) {
-                    @Override
-                    protected NetworkModule[] createNetworkModules(
-                            String address, MqttConnectOptions options) {
-                        return new NetworkModule[] {networkModule};
-                    }
-                };
-        client.setManualAcks(true);
+        super(opener, endpoint);
+        this.isBridgeMode = isBridgeMode;
+        client = new Client();
         client.setCallback(this);
     }
 
     @Override
-    void sendConnect(MqttSessionOptions session, CompletableFuture<Boolean> future)
-            throws MqttException {
+    boolean preservesRetainFlag() {
+        return isBridgeMode;
+    }
+
+    @Override
+    void shutDown(Throwable cause) {
+        client.shutDown(cause);
+    }
+
+    @Override
+    void sendConnect(CompletableFuture<Boolean> future) throws MqttException {
+        networkModule.output.replaceConnectPacket(
+                Mqtt3Packets.connect(broker, session, isBridgeMode));
         var options = new MqttConnectOptions();
         options.setMqttVersion(MqttConnectOptions.MQTT_VERSION_3_1_1);
         options.setCleanSession(session.expirySeconds() == 0);
         options.setKeepAliveInterval(broker.keepAliveSeconds());
         // Paho counts a QoS 0 message as in flight briefly after it has completed.
         options.setMaxInflight(MAX_IN_FLIGHT + 1);
-        if (broker.username() != null) {
-            options.setUserName(broker.username());
-            options.setPassword(new String(broker.password(), UTF_8).toCharArray());
-        }
-        MqttSessionOptions.Will will = session.will();
-        if (will != null) {
-            options.setWill(will.topic(), will.payload(), will.qos(), will.retain());
-        }
         client.connect(options, null, actionListener(future, token -> onConnack(token, future)));
     }
 
@@ -94,28 +117,39 @@ final class Mqtt3Connection extends PahoConnection implements MqttCallback {
     }
 
     @Override
-    void sendPublish(BridgeRecord record, int qos, boolean retain, CompletableFuture<Void> future)
-            throws MqttException {
-        var onComplete = actionListener(future, token -> future.complete(null));
-        client.publish(record.topic(), record.payloadOrEmpty(), qos, retain, null, onComplete);
+    void sendPublish(OutboundMessage message, CompletableFuture<Void> future) throws MqttException {
+        var content = new MqttMessage(message.payload());
+        content.setQos(message.qos());
+        content.setRetained(message.retain());
+        MqttWireMessage packet = Mqtt3Packets.publish(message.topic(), content);
+        checkSize(
+                (long) packet.getHeader().length + message.payload().length,
+                broker.maxPacketBytes());
+        var token = new MqttDeliveryToken(client.getClientId());
+        token.internalTok.setMessage(content);
+        client.send(packet, token, actionListener(future, done -> future.complete(null)));
     }
 
     @Override
     void sendSubscribe(String[] filters, int qos, CompletableFuture<Void> future)
             throws MqttException {
         var onComplete = actionListener(future, token -> checkGrantedQos(token, future));
-        client.subscribe(
-                filters, Stream.of(filters).mapToInt(filter -> qos).toArray(), null, onComplete);
+        client.send(Mqtt3Packets.subscribe(filters, qos), newToken(), onComplete);
     }
 
     @Override
     void sendUnsubscribe(String[] filters, CompletableFuture<Void> future) throws MqttException {
-        client.unsubscribe(filters, null, actionListener(future, token -> future.complete(null)));
+        var onComplete = actionListener(future, token -> future.complete(null));
+        client.send(Mqtt3Packets.unsubscribe(filters), newToken(), onComplete);
+    }
+
+    private MqttToken newToken() {
+        return new MqttToken(client.getClientId());
     }
 
     @Override
-    void sendAcknowledgement(int messageId, int qos) throws MqttException {
-        client.messageArrivedComplete(messageId, qos);
+    void sendAcknowledgement(int packetId) throws MqttException {
+        client.messageArrivedComplete(packetId, 1);
     }
 
     private static void checkGrantedQos(IMqttToken token, CompletableFuture<Void> future) {
@@ -129,20 +163,12 @@ final class Mqtt3Connection extends PahoConnection implements MqttCallback {
 
     @Override
     public void messageArrived(String topic, MqttMessage message) {
-        listener.onMessage(
-                new MqttListener.InboundMessage(
-                        topic,
-                        message.getPayload(),
-                        message.getQos(),
-                        message.isRetained(),
-                        List.of(),
-                        null,
-                        () -> acknowledge(message.getId(), message.getQos())));
+        // Only the placeholders of InboundPacketStream arrive here.
     }
 
     @Override
     public void connectionLost(Throwable cause) {
-        notifyConnectionLost(cause);
+        onClosed(cause);
     }
 
     @Override

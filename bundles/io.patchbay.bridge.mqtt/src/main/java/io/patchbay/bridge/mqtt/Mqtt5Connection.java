@@ -1,6 +1,5 @@
 package io.patchbay.bridge.mqtt;
 
-import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.RecordHeader;
 import io.patchbay.api.session.WampException;
 
@@ -47,6 +46,7 @@ final class Mqtt5Connection extends PahoConnection implements MqttCallback {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(Mqtt5Connection.class);
+    private static final int SEND_RETAINED_ALWAYS = 0;
     private static final int SEND_RETAINED_IF_NEW_SUBSCRIPTION = 1;
 
     /** Space reserved for the topic alias that Paho may add to a packet. */
@@ -56,22 +56,40 @@ final class Mqtt5Connection extends PahoConnection implements MqttCallback {
         org.eclipse.paho.mqttv5.client.logging.LoggerFactory.setLogger(PahoLogger.class.getName());
     }
 
-    private final MqttAsyncClient client;
-    private volatile long maxPacketBytes = Long.MAX_VALUE;
+    /** A client that uses the connector's network module. */
+    private final class Client extends MqttAsyncClient {
+        Client() throws MqttException {
+            super(serverUri(), session.clientId(), new NoOpPersistence());
+        }
 
-    Mqtt5Connection(MqttBrokerSettings broker, String name, MqttListener listener)
-            throws MqttException {
-        super(broker, listener);
-        client =
-                new MqttAsyncClient(broker.uri(), broker.clientId(name), new NoOpPersistence()) {
-                    @Override
-                    protected NetworkModule[] createNetworkModules(
-                            String address, MqttConnectionOptions options) {
-                        return new NetworkModule[] {networkModule};
-                    }
-                };
-        client.setManualAcks(true);
+        @Override
+        protected NetworkModule[] createNetworkModules(
+                String address, MqttConnectionOptions options) {
+            return new NetworkModule[] {networkModule};
+        }
+
+        void shutDown(Throwable cause) {
+            comms.shutdownConnection(null, new MqttException(cause), null);
+        }
+    }
+
+    private final Client client;
+    private volatile long maxPacketBytes;
+
+    Mqtt5Connection(ConnectionOpener opener, MqttEndpoint endpoint) throws MqttException {
+        super(opener, endpoint);
+        client = new Client();
         client.setCallback(this);
+    }
+
+    @Override
+    boolean preservesRetainFlag() {
+        return true;
+    }
+
+    @Override
+    void shutDown(Throwable cause) {
+        client.shutDown(cause);
     }
 
     /** Applies the Receive Maximum and Maximum Packet Size from CONNACK. */
@@ -79,7 +97,10 @@ final class Mqtt5Connection extends PahoConnection implements MqttCallback {
         MqttProperties limits = token.getResponseProperties();
         Integer receiveMaximum = limits == null ? null : limits.getReceiveMaximum();
         Long maximumPacketSize = limits == null ? null : limits.getMaximumPacketSize();
-        maxPacketBytes = maximumPacketSize == null ? Long.MAX_VALUE : maximumPacketSize;
+        maxPacketBytes =
+                Math.min(
+                        broker.maxPacketBytes(),
+                        maximumPacketSize == null ? Long.MAX_VALUE : maximumPacketSize);
         // Paho counts a QoS 0 message as in flight briefly after it has completed.
         int window = receiveMaximum == null ? MAX_IN_FLIGHT : receiveMaximum - 1;
         openSendWindow(Math.clamp(window, 1, MAX_IN_FLIGHT));
@@ -87,8 +108,7 @@ final class Mqtt5Connection extends PahoConnection implements MqttCallback {
     }
 
     @Override
-    void sendConnect(MqttSessionOptions session, CompletableFuture<Boolean> future)
-            throws MqttException {
+    void sendConnect(CompletableFuture<Boolean> future) throws MqttException {
         var options = new MqttConnectionOptions();
         options.setCleanStart(session.expirySeconds() == 0);
         options.setSessionExpiryInterval(session.expirySeconds());
@@ -124,26 +144,36 @@ final class Mqtt5Connection extends PahoConnection implements MqttCallback {
     }
 
     @Override
-    CompletionStage<Void> publish(BridgeRecord record, int qos, boolean retain) {
-        CompletionStage<Void> published = super.publish(record, qos, retain);
-        return qos == 2
+    CompletionStage<Void> publish(OutboundMessage message) {
+        CompletionStage<Void> published = super.publish(message);
+        return message.qos() == 2
                 ? published.exceptionallyCompose(Mqtt5Connection::translateFailure)
                 : published;
     }
 
     @Override
-    void sendPublish(BridgeRecord record, int qos, boolean retain, CompletableFuture<Void> future)
-            throws MqttException {
-        var message = new MqttMessage(record.payloadOrEmpty(), qos, retain, properties(record));
-        checkSize(record.topic(), message);
-        client.publish(record.topic(), message, null, checkingReasonCodes(future));
+    void sendPublish(OutboundMessage message, CompletableFuture<Void> future) throws MqttException {
+        var content =
+                new MqttMessage(
+                        message.payload(),
+                        message.qos(),
+                        message.retain(),
+                        properties(message.properties()));
+        checkSize(message.topic(), content);
+        client.publish(message.topic(), content, null, checkingReasonCodes(future));
     }
 
-    private static MqttProperties properties(BridgeRecord record) {
+    private static MqttProperties properties(PublishProperties source) {
         var properties = new MqttProperties();
-        properties.setContentType(record.contentType());
+        if (source.contentType() != null) {
+            MqttStringValidator.validate("content type", source.contentType());
+            properties.setContentType(source.contentType());
+        }
+        properties.setMessageExpiryInterval(source.expirySeconds());
+        properties.setResponseTopic(source.responseTopic());
+        properties.setCorrelationData(source.correlationData());
         var headers = new ArrayList<UserProperty>();
-        for (RecordHeader header : record.headers()) {
+        for (RecordHeader header : source.userProperties()) {
             String text = header.value() == null ? "" : header.text();
             if (text == null) {
                 throw new IllegalArgumentException(
@@ -159,15 +189,13 @@ final class Mqtt5Connection extends PahoConnection implements MqttCallback {
 
     /** Rejects an oversized packet, which would make Paho close the connection. */
     private void checkSize(String topic, MqttMessage message) throws MqttException {
-        if (maxPacketBytes < Long.MAX_VALUE) {
+        int payloadBytes = message.getPayload().length;
+        // Encoding the header twice is expensive, so small messages skip the protocol's own limit.
+        if (maxPacketBytes < MqttBrokerSettings.MAX_PACKET_BYTES
+                || payloadBytes > maxPacketBytes / 2) {
             int header =
                     new MqttPublish(topic, message, message.getProperties()).getHeader().length;
-            long size = (long) header + message.getPayload().length + MAX_TOPIC_ALIAS_BYTES;
-            if (size > maxPacketBytes) {
-                throw new IllegalArgumentException(
-                        "the message exceeds the broker's maximum packet size of %d bytes"
-                                .formatted(maxPacketBytes));
-            }
+            checkSize((long) header + payloadBytes + MAX_TOPIC_ALIAS_BYTES, maxPacketBytes);
         }
     }
 
@@ -214,35 +242,23 @@ final class Mqtt5Connection extends PahoConnection implements MqttCallback {
     }
 
     @Override
-    void sendAcknowledgement(int messageId, int qos) throws MqttException {
-        client.messageArrivedComplete(messageId, qos);
+    void sendAcknowledgement(int packetId) throws MqttException {
+        client.messageArrivedComplete(packetId, 1);
     }
 
-    private static MqttSubscription subscription(String filter, int qos) {
+    private MqttSubscription subscription(String filter, int qos) {
         var subscription = new MqttSubscription(filter, qos);
         subscription.setRetainAsPublished(true);
-        subscription.setRetainHandling(SEND_RETAINED_IF_NEW_SUBSCRIPTION);
+        subscription.setRetainHandling(
+                session.mirrorsRetained()
+                        ? SEND_RETAINED_ALWAYS
+                        : SEND_RETAINED_IF_NEW_SUBSCRIPTION);
         return subscription;
     }
 
     @Override
     public void messageArrived(String topic, MqttMessage message) {
-        var headers = new ArrayList<RecordHeader>();
-        message.getProperties()
-                .getUserProperties()
-                .forEach(
-                        property ->
-                                headers.add(
-                                        RecordHeader.of(property.getKey(), property.getValue())));
-        listener.onMessage(
-                new MqttListener.InboundMessage(
-                        topic,
-                        message.getPayload(),
-                        message.getQos(),
-                        message.isRetained(),
-                        headers,
-                        message.getProperties().getContentType(),
-                        () -> acknowledge(message.getId(), message.getQos())));
+        // Only the placeholders of InboundPacketStream arrive here.
     }
 
     @Override
@@ -252,7 +268,7 @@ final class Mqtt5Connection extends PahoConnection implements MqttCallback {
             String reason = new MqttException(response.getReturnCode()).getMessage();
             cause = new IOException("the broker closed the connection: " + reason);
         }
-        notifyConnectionLost(cause);
+        onClosed(cause);
     }
 
     @Override

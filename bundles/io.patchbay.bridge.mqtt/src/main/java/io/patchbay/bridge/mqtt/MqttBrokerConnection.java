@@ -11,51 +11,75 @@ import org.jspecify.annotations.Nullable;
 
 import java.security.SecureRandom;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * A link to an MQTT broker. Each mapping has its own MQTT connection, so mappings do not block each
- * other. An additional connection monitors the broker's availability and registers the router's
- * will message.
+ * other. An optional additional connection monitors the broker's availability and registers the
+ * router's will message.
  */
-final class MqttBrokerConnection implements BrokerConnection, MqttListener {
+final class MqttBrokerConnection implements BrokerConnection {
     private final MqttBrokerSettings broker;
     private final TopicFilterTracker subscriptions;
-    private final ReconnectingConnection monitorConnection;
+    private final @Nullable ReconnectingConnection monitor;
 
-    /** The header cache for MQTT 3.1.1, or {@code null} for MQTT 5. */
-    private final @Nullable LoopbackHeaderCache headerCache;
+    /** The cache for MQTT 3.1.1, or {@code null} for MQTT 5. */
+    private final @Nullable LoopbackPathCache pathCache;
 
-    private volatile Optional<String> currentError = Optional.of("not connected yet");
-
-    MqttBrokerConnection(
-            MqttBrokerSettings broker,
-            MqttSessionOptions.@Nullable Will will,
-            TopicFilterTracker subscriptions) {
+    MqttBrokerConnection(MqttBrokerSettings broker, TopicFilterTracker subscriptions) {
         this.broker = broker;
         this.subscriptions = subscriptions;
-        this.headerCache = broker.isMqtt5() ? null : new LoopbackHeaderCache();
+        this.pathCache = broker.isMqtt5() ? null : new LoopbackPathCache();
+        this.monitor = broker.hasMonitor() ? startMonitor(broker) : null;
+    }
+
+    private static ReconnectingConnection startMonitor(MqttBrokerSettings broker) {
         // All nodes open the same link, and a broker allows only one connection per client ID.
         String name = "watch-" + Long.toString(new SecureRandom().nextLong(Long.MAX_VALUE), 36);
-        var session = new MqttSessionOptions(0, will);
-        this.monitorConnection = new ReconnectingConnection(broker, name, session, this);
-        monitorConnection.connect();
+        var session = MqttSessionOptions.clean(broker.clientId(null, name), broker.will());
+        var connection =
+                new ReconnectingConnection(
+                        new ConnectionOpener(broker, session, MqttListener.NONE),
+                        CompletableFuture::completedStage,
+                        cause -> {});
+        connection.connect();
+        return connection;
     }
 
     @Override
     public Sink sink(String mapping, ConfigReader options) throws Exception {
-        return new MqttSink(broker, mapping, MqttSink.Options.of(options), headerCache);
+        var parsed = SinkOptions.of(options);
+        if (!broker.isMqtt5()) {
+            SinkOptions.rejectMqtt5Options(options);
+        }
+        var session = MqttSessionOptions.clean(broker.clientId(parsed.clientId(), mapping), null);
+        return new MqttSink(
+                new ConnectionOpener(broker, session, MqttListener.NONE), parsed, pathCache);
     }
 
     @Override
     public Source source(String mapping, int shard, ConfigReader options, RecordHandler handler)
             throws Exception {
-        var parsed = MqttSource.Options.of(options);
+        var parsed = SourceOptions.of(options);
         if (shard > 0 && parsed.group().isEmpty()) {
             throw options.invalid(
                     "group", "a shared subscription name when the mapping has multiple shards");
         }
-        var source = new MqttSource(mapping, parsed, handler, headerCache);
-        source.start(broker, mapping + "-" + shard, subscriptions);
+        if (shard > 0 && parsed.clientId() != null) {
+            throw options.invalid("client_id", "no client ID when the mapping has multiple shards");
+        }
+        if (handler.answersRequests() && !broker.isMqtt5()) {
+            throw options.error("cannot receive requests: replies require a link with MQTT 5");
+        }
+        var session =
+                new MqttSessionOptions(
+                        broker.clientId(parsed.clientId(), mapping + "-" + shard),
+                        parsed.sessionExpiry().toSeconds(),
+                        null,
+                        handler.mirrorsRetained(),
+                        parsed.maxMessageBytes());
+        var source = new MqttSource(mapping, parsed, handler, pathCache);
+        source.start(broker, session, subscriptions);
         return source;
     }
 
@@ -71,21 +95,13 @@ final class MqttBrokerConnection implements BrokerConnection, MqttListener {
 
     @Override
     public Optional<String> currentError() {
-        return currentError;
-    }
-
-    @Override
-    public void onConnected() {
-        currentError = Optional.empty();
-    }
-
-    @Override
-    public void onConnectionLost(Throwable cause) {
-        currentError = Optional.of(MqttErrorClassifier.describe(cause));
+        return monitor == null ? Optional.empty() : monitor.currentError();
     }
 
     @Override
     public void close() {
-        monitorConnection.disconnect();
+        if (monitor != null) {
+            monitor.disconnect();
+        }
     }
 }

@@ -8,75 +8,130 @@ import io.patchbay.api.config.ConfigReader;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocketFactory;
 
 /**
- * The address, TLS settings and credentials for an MQTT broker.
+ * The settings of a link.
  *
- * @param clientIdPrefix the prefix of all client IDs
+ * @param clientIdPrefix the prefix of generated client IDs
  * @param isMqtt5 whether to use MQTT 5 instead of 3.1.1
+ * @param tls the TLS context, or {@code null} if no endpoint is secure
+ * @param maxPacketBytes the size of the largest packet that may be sent
+ * @param hasMonitor whether the link has a connection of its own, which also registers the will
  */
 record MqttBrokerSettings(
         String clientIdPrefix,
         boolean isMqtt5,
-        String endpoint,
-        @Nullable SSLSocketFactory tls,
+        FailoverEndpoints endpoints,
+        @Nullable SSLContext tls,
         @Nullable String username,
         byte[] password,
-        int keepAliveSeconds) {
+        int keepAliveSeconds,
+        int maxPacketBytes,
+        boolean hasMonitor,
+        MqttSessionOptions.@Nullable Will will) {
+    /** The largest Remaining Length that MQTT can encode. */
+    static final int MAX_PACKET_BYTES = 268_435_455;
+
+    private static final int MIN_PACKET_BYTES = 64;
+    private static final int MAX_KEEP_ALIVE_S = 65_535;
+    private static final String ENDPOINT = "endpoint";
 
     static MqttBrokerSettings of(String name, ConfigReader settings) {
-        String endpoint = settings.getString("endpoint");
-        if (!isHostAndPort(endpoint)) {
-            throw settings.invalid("endpoint", "a broker address such as mqtt.example.com:1883");
-        }
-        return new MqttBrokerSettings(
-                settings.getString("client_id", "patchbay-" + name),
-                settings.getChoice("version", "5", "3.1.1").equals("5"),
-                endpoint,
-                createSocketFactory(settings),
-                settings.findString("username").orElse(null),
-                settings.getString("password", "").getBytes(UTF_8),
-                (int) settings.getDuration("keep_alive", Duration.ofSeconds(30)).toSeconds());
-    }
-
-    private static boolean isHostAndPort(String endpoint) {
-        try {
-            var uri = new URI("tcp://" + endpoint);
-            return uri.getHost() != null
-                    && uri.getPort() > 0
-                    && endpoint.equals(uri.getHost() + ":" + uri.getPort());
-        } catch (URISyntaxException e) {
-            return false;
-        }
-    }
-
-    private static @Nullable SSLSocketFactory createSocketFactory(ConfigReader settings) {
         var files = MqttTlsFiles.of(settings);
-        if (!settings.getBoolean("tls", files.isConfigured())) {
+        List<MqttEndpoint> endpoints =
+                readEndpoints(settings, settings.getBoolean("tls", files.isConfigured()));
+        boolean hasMonitor = settings.getBoolean("monitor", true);
+        MqttSessionOptions.Will will = readWill(settings.getSection("will"));
+        if (will != null && !hasMonitor) {
+            throw settings.invalid("monitor", "true, because that connection registers the will");
+        }
+        long keepAlive = settings.getDuration("keep_alive", Duration.ofSeconds(30)).toSeconds();
+        if (keepAlive > MAX_KEEP_ALIVE_S) {
+            throw settings.invalid("keep_alive", "at most " + MAX_KEEP_ALIVE_S + "s");
+        }
+        byte[] password = settings.getString("password", "").getBytes(UTF_8);
+        if (password.length > MqttStringValidator.MAX_BYTES) {
+            throw settings.get("password").invalidSecret("at most 65535 bytes");
+        }
+        String prefix = MqttStringValidator.read(settings, "client_id");
+        return new MqttBrokerSettings(
+                prefix == null ? "patchbay-" + name : prefix,
+                settings.getChoice("version", "5", "3.1.1").equals("5"),
+                new FailoverEndpoints(endpoints),
+                endpoints.stream().anyMatch(MqttEndpoint::isSecure) ? createContext(files) : null,
+                MqttStringValidator.read(settings, "username"),
+                password,
+                (int) keepAlive,
+                (int)
+                        settings.getSize(
+                                "max_packet_size",
+                                MAX_PACKET_BYTES,
+                                MIN_PACKET_BYTES,
+                                MAX_PACKET_BYTES),
+                hasMonitor,
+                will);
+    }
+
+    private static List<MqttEndpoint> readEndpoints(ConfigReader settings, boolean requiresTls) {
+        var endpoints = new ArrayList<MqttEndpoint>();
+        for (String address : settings.getStringList(ENDPOINT)) {
+            MqttEndpoint endpoint =
+                    MqttEndpoint.parse(address, requiresTls)
+                            .orElseThrow(() -> invalidEndpoint(settings));
+            if (requiresTls && !endpoint.isSecure()) {
+                throw settings.get(ENDPOINT)
+                        .invalidSecret("mqtts:// or wss://, because TLS is configured");
+            }
+            endpoints.add(endpoint);
+        }
+        if (endpoints.isEmpty()) {
+            throw invalidEndpoint(settings);
+        }
+        return endpoints;
+    }
+
+    /** Does not quote the value, which may contain credentials. */
+    private static ConfigException invalidEndpoint(ConfigReader settings) {
+        return settings.get(ENDPOINT)
+                .invalidSecret(
+                        "broker addresses without credentials, such as mqtt.example.com:1883 or"
+                                + " wss://mqtt.example.com/mqtt");
+    }
+
+    private static MqttSessionOptions.@Nullable Will readWill(ConfigReader will) {
+        String topic = MqttStringValidator.read(will, "topic");
+        if (topic == null) {
             return null;
         }
+        if (!TopicFilters.isValidName(topic)) {
+            throw will.invalid("topic", "a topic name without wildcards");
+        }
+        byte[] payload = will.getString("payload", "").getBytes(UTF_8);
+        if (payload.length > MqttStringValidator.MAX_BYTES) {
+            throw will.get("payload").error("is longer than 65535 bytes");
+        }
+        return new MqttSessionOptions.Will(
+                topic, payload, will.getInt("qos", 1, 0, 2), will.getBoolean("retain", false));
+    }
+
+    private static SSLContext createContext(MqttTlsFiles files) {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(files.keyManagers(), files.trustManagers(), null);
-            return context.getSocketFactory();
+            return context;
         } catch (GeneralSecurityException | IOException e) {
             throw new ConfigException("/tls has invalid PEM files: " + e.getMessage());
         }
     }
 
-    /** Returns the server URI in the format that Paho expects. */
-    String uri() {
-        return (tls == null ? "tcp://" : "ssl://") + endpoint;
-    }
-
-    String clientId(String mapping) {
-        return clientIdPrefix + "-" + mapping;
+    /** Returns the exact client ID if there is one, and otherwise generates one from the name. */
+    String clientId(@Nullable String exact, String name) {
+        return exact == null ? clientIdPrefix + "-" + name : exact;
     }
 }

@@ -46,7 +46,9 @@ final class MqttErrorClassifier {
                             ? "timed out waiting for the MQTT broker"
                             : cause.toString();
         }
-        return nestedCause == null || nestedCause.getMessage() == null
+        return nestedCause == null
+                        || nestedCause.getMessage() == null
+                        || nestedCause instanceof ExecutionException
                 ? description
                 : description + ": " + nestedCause.getMessage();
     }
@@ -62,11 +64,21 @@ final class MqttErrorClassifier {
      * Waits for the stage and converts a failure or timeout to an {@link IOException} with a
      * readable message.
      */
-    static void await(CompletionStage<?> future) throws IOException, InterruptedException {
+    static <T> T await(CompletionStage<T> future) throws IOException, InterruptedException {
         try {
-            future.toCompletableFuture().get(RESPONSE_TIMEOUT_S, TimeUnit.SECONDS);
+            return future.toCompletableFuture().get(RESPONSE_TIMEOUT_S, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
             throw new IOException(describe(e), e);
+        }
+    }
+
+    /** Waits for the stage and returns its failure or a timeout, or {@code null} on success. */
+    static @Nullable Throwable awaitFailure(CompletionStage<?> future) throws InterruptedException {
+        try {
+            future.toCompletableFuture().get(RESPONSE_TIMEOUT_S, TimeUnit.SECONDS);
+            return null;
+        } catch (ExecutionException | TimeoutException e) {
+            return unwrap(e);
         }
     }
 

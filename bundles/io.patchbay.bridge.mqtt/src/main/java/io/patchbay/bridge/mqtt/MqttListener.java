@@ -1,34 +1,20 @@
 package io.patchbay.bridge.mqtt;
 
-import io.patchbay.api.bridge.RecordHeader;
-
-import org.jspecify.annotations.Nullable;
-
-import java.util.List;
-
-/** Callbacks of an MQTT connection. They run on the MQTT client's threads and must not block. */
+/** Receives the messages of an MQTT connection on its reader thread. */
 @FunctionalInterface
 interface MqttListener {
+    /** The listener of a connection without subscriptions. */
+    MqttListener NONE = PahoConnection::acknowledge;
+
+    /** Handles a message, which must be acknowledged on the same connection. Must not block. */
+    void onMessage(PahoConnection connection, InboundMessage message);
+
     /**
-     * A message received from the broker.
+     * Blocks until another message may be read.
      *
-     * @param acknowledge acknowledges the message to the broker
+     * @return {@code false} if the timeout elapsed first
      */
-    record InboundMessage(
-            String topic,
-            byte[] payload,
-            int qos,
-            boolean retain,
-            List<RecordHeader> properties,
-            @Nullable String contentType,
-            Runnable acknowledge) {}
-
-    /** Handles a lost connection or a failed connection attempt. */
-    void onConnectionLost(Throwable cause);
-
-    default void onConnected() {}
-
-    default void onMessage(InboundMessage message) {
-        message.acknowledge().run();
+    default boolean awaitCapacity(long timeoutNanos) throws InterruptedException {
+        return true;
     }
 }

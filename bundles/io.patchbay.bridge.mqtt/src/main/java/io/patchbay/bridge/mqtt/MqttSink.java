@@ -4,133 +4,186 @@ import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.OrderingBarrier;
 import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.bridge.Sink;
-import io.patchbay.api.config.ConfigReader;
+import io.patchbay.support.concurrent.InFlightCounter;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Publishes the records of one mapping. To preserve order, a connection is discarded with all
  * in-flight records on its first retriable failure and replaced when the bridge retries.
+ *
+ * <p>A broker may refuse a message by closing the connection, which is the only way in MQTT 3.1.1.
+ * A record that was in flight on several lost connections is therefore sent alone. It is rejected
+ * if the broker repeatedly accepts the connection and then closes it on that record.
  */
 final class MqttSink implements Sink {
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
+    private static final int FAILURES_BEFORE_ISOLATION = 2;
+    private static final int ISOLATED_ATTEMPTS = 3;
 
-    private final MqttBrokerSettings broker;
-    private final String mapping;
-    private final Options defaults;
-    private final @Nullable LoopbackHeaderCache headerCache;
+    /**
+     * Bounds the failure counts of records that the bridge has dropped instead of retrying them.
+     */
+    private static final int MAX_TRACKED_RECORDS = 10 * PahoConnection.MAX_IN_FLIGHT;
+
+    private final ConnectionOpener opener;
+    private final SinkOptions options;
+    private final @Nullable LoopbackPathCache pathCache;
     private final InFlightCounter inFlight = new InFlightCounter();
+
+    /** The number of connections lost with a record in flight, by record ID. */
+    private final Map<String, Integer> failureCounts = new ConcurrentHashMap<>();
+
     private PublishSession session;
 
-    /** The options of an outbound mapping. */
-    record Options(int qos, boolean retain) {
-        static Options of(ConfigReader options) {
-            return new Options(options.getInt("qos", 1, 0, 2), options.getBoolean("retain", false));
-        }
-    }
-
     /** A connection that is used until its first retriable failure. */
-    private record PublishSession(PahoConnection connection, OrderingBarrier barrier) {
-        SendResult onCompleted(BridgeRecord record, @Nullable Throwable failure) {
-            if (failure == null) {
-                return SendResult.ACCEPTED;
-            }
-            SendResult result = MqttErrorClassifier.classify(failure);
-            if (result instanceof SendResult.Retry retry && barrier.trip(record, retry)) {
-                connection.disconnect();
-            }
-            return result;
-        }
-
-        /**
-         * Returns a session with a tripped barrier, so that later records fail until this one is
-         * retried.
-         */
-        PublishSession withConnectFailure(BridgeRecord record, String cause) {
-            var tripped = new OrderingBarrier();
-            tripped.trip(record, new SendResult.Retry(cause));
-            return new PublishSession(connection, tripped);
-        }
-    }
+    private record PublishSession(PahoConnection connection, OrderingBarrier barrier) {}
 
     /**
      * Blocks until connected to the broker.
      *
-     * @param headerCache the header cache for MQTT 3.1.1, or {@code null} for MQTT 5
+     * @param pathCache the cache for MQTT 3.1.1, or {@code null} for MQTT 5
      */
-    MqttSink(
-            MqttBrokerSettings broker,
-            String mapping,
-            Options defaults,
-            @Nullable LoopbackHeaderCache headerCache)
-            throws Exception {
-        this.broker = broker;
-        this.mapping = mapping;
-        this.defaults = defaults;
-        this.headerCache = headerCache;
+    MqttSink(ConnectionOpener opener, SinkOptions options, @Nullable LoopbackPathCache pathCache)
+            throws IOException, InterruptedException {
+        this.opener = opener;
+        this.options = options;
+        this.pathCache = pathCache;
         this.session = connect();
     }
 
-    private PublishSession connect() throws Exception {
-        // Failed sends reveal a lost connection.
-        var connection = PahoConnection.of(broker, mapping, cause -> {});
-        MqttErrorClassifier.await(connection.connect(new MqttSessionOptions(0, null)));
-        return new PublishSession(connection, new OrderingBarrier());
+    private PublishSession connect() throws IOException, InterruptedException {
+        CompletableFuture<PahoConnection> opened = opener.open();
+        try {
+            return new PublishSession(MqttErrorClassifier.await(opened), new OrderingBarrier());
+        } catch (IOException | InterruptedException e) {
+            opened.cancel(false);
+            opened.thenAccept(PahoConnection::disconnect);
+            throw e;
+        }
+    }
+
+    /** Replaces the connection. On failure, later records fail until this one is retried. */
+    private void reconnect(BridgeRecord record) throws InterruptedException {
+        try {
+            session = connect();
+        } catch (IOException e) {
+            session = new PublishSession(session.connection(), new OrderingBarrier());
+            session.barrier().trip(record, new SendResult.Retry(String.valueOf(e.getMessage())));
+        }
     }
 
     @Override
     public CompletionStage<SendResult> send(BridgeRecord record) {
-        if (session.barrier().wasRejected(record)) {
-            inFlight.awaitIdle();
-        }
-        inFlight.increment();
-        return deliver(record).whenComplete((result, failure) -> inFlight.decrement());
-    }
-
-    private CompletionStage<SendResult> deliver(BridgeRecord record) {
-        if (session.barrier().wasRejected(record)) {
-            try {
-                session = connect();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return CompletableFuture.completedStage(
-                        SendResult.retry("interrupted while connecting to the MQTT broker"));
-            } catch (Exception e) {
-                session = session.withConnectFailure(record, MqttErrorClassifier.describe(e));
-            }
-        }
-        SendResult rejection = session.barrier().rejectIfTripped(record);
-        return rejection == null
-                ? publish(record, session)
-                : CompletableFuture.completedStage(rejection);
-    }
-
-    /**
-     * Publishes a record. Its evaluated {@code qos} and {@code retain} options override the
-     * constant ones.
-     */
-    private CompletionStage<SendResult> publish(BridgeRecord record, PublishSession current) {
-        Object retainOverride = record.options().get("retain");
-        boolean retain =
-                retainOverride == null
-                        ? defaults.retain
-                        : Boolean.parseBoolean(retainOverride.toString());
         try {
-            long qos = record.options().integer("qos", defaults.qos);
-            if (qos < 0 || qos > 2) {
-                throw new IllegalArgumentException("qos is " + qos + ", expected 0, 1 or 2");
+            if (session.barrier().wasRejected(record)) {
+                inFlight.await(DRAIN_TIMEOUT);
+                reconnect(record);
             }
-            MqttStringValidator.validate("topic", record.topic());
-            if (headerCache != null) {
-                headerCache.onSent(record);
+            boolean isAlone = isSuspect(record) && drain();
+            SendResult rejection = session.barrier().rejectIfTripped(record);
+            if (rejection != null) {
+                return CompletableFuture.completedStage(rejection);
             }
-            CompletionStage<Void> sent = current.connection().publish(record, (int) qos, retain);
-            return sent.handle((done, failure) -> current.onCompleted(record, failure));
-        } catch (IllegalArgumentException e) {
-            return CompletableFuture.completedStage(current.onCompleted(record, e));
+            if (isAlone) {
+                return CompletableFuture.completedStage(sendAlone(record));
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return CompletableFuture.completedStage(onCompleted(session, record, e));
         }
+        PublishSession current = session;
+        inFlight.increment();
+        return publish(record)
+                .handle((done, failure) -> onCompleted(current, record, failure))
+                .whenComplete((result, failure) -> inFlight.decrement());
+    }
+
+    private boolean isSuspect(BridgeRecord record) {
+        return !failureCounts.isEmpty()
+                && failureCounts.getOrDefault(record.id(), 0) >= FAILURES_BEFORE_ISOLATION;
+    }
+
+    /** Waits for the records in flight and returns whether all have completed. */
+    private boolean drain() {
+        flush();
+        return inFlight.await(DRAIN_TIMEOUT) == 0;
+    }
+
+    private SendResult sendAlone(BridgeRecord record) throws InterruptedException {
+        for (int attempt = 0; attempt < ISOLATED_ATTEMPTS; attempt++) {
+            CompletionStage<Void> sent = publish(record);
+            flush();
+            Throwable failure = MqttErrorClassifier.awaitFailure(sent);
+            if (failure == null || !session.connection().mayBeRefusal(failure)) {
+                return onCompleted(session, record, failure);
+            }
+            session.connection().disconnect();
+            reconnect(record);
+            SendResult unreachable = session.barrier().rejectIfTripped(record);
+            if (unreachable != null) {
+                return unreachable;
+            }
+        }
+        failureCounts.remove(record.id());
+        return SendResult.rejected(
+                "the MQTT broker closes the connection whenever it receives this message; it may"
+                        + " exceed a limit of the broker or lack permission");
+    }
+
+    private CompletionStage<Void> publish(BridgeRecord record) {
+        OutboundMessage message;
+        try {
+            message = options.toMessage(record, opener.broker().isMqtt5());
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedStage(e);
+        }
+        LoopbackPathCache cache = pathCache;
+        if (cache == null) {
+            return session.connection().publish(message);
+        }
+        List<LoopbackPathCache.Entry> expected =
+                cache.onSend(
+                        message.topic(),
+                        message.payload(),
+                        record.lastHeader(LoopbackPathCache.PATH_HEADER));
+        return session.connection()
+                .publish(message)
+                .whenComplete(
+                        (done, failure) -> {
+                            // After other failures, the broker may have received the message.
+                            if (failure != null
+                                    && MqttErrorClassifier.classify(failure)
+                                            instanceof SendResult.Rejected) {
+                                expected.forEach(cache::remove);
+                            }
+                        });
+    }
+
+    private SendResult onCompleted(
+            PublishSession used, BridgeRecord record, @Nullable Throwable failure) {
+        SendResult result =
+                failure == null ? SendResult.ACCEPTED : MqttErrorClassifier.classify(failure);
+        if (result instanceof SendResult.Retry retry) {
+            if (failureCounts.size() >= MAX_TRACKED_RECORDS) {
+                failureCounts.clear();
+            }
+            failureCounts.merge(record.id(), 1, Integer::sum);
+            if (used.barrier().trip(record, retry)) {
+                used.connection().disconnect();
+            }
+        } else if (!failureCounts.isEmpty()) {
+            failureCounts.remove(record.id());
+        }
+        return result;
     }
 
     @Override
@@ -145,7 +198,7 @@ final class MqttSink implements Sink {
 
     @Override
     public void close() {
-        inFlight.awaitIdle();
+        inFlight.await(DRAIN_TIMEOUT);
         session.connection().disconnect();
     }
 }

@@ -3,184 +3,169 @@ package io.patchbay.bridge.mqtt;
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.RecordHandler;
 import io.patchbay.api.bridge.RecordHeader;
+import io.patchbay.api.bridge.Responder;
+import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.bridge.Source;
-import io.patchbay.api.config.ConfigReader;
+import io.patchbay.support.concurrent.InFlightCounter;
 import io.patchbay.wamp.Dict;
 
-import org.eclipse.paho.client.mqttv3.MqttTopic;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Consumes messages for one mapping in a persistent MQTT session. A message is acknowledged only
- * after the handler has accepted it, which propagates back-pressure to the broker.
+ * after the handler has accepted it. Back-pressure suspends reading from the socket.
  */
 final class MqttSource implements Source, MqttListener {
     private static final Logger LOG = LoggerFactory.getLogger(MqttSource.class);
-    private static final String SHARED_SUBSCRIPTION_PREFIX = "$share/";
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
 
     private final String mapping;
     private final RecordHandler handler;
-    private final Options options;
-
-    /** The filters without the shared subscription prefix, for matching incoming topics. */
-    private final List<String> topicFilters;
-
-    private final @Nullable LoopbackHeaderCache headerCache;
+    private final SourceOptions options;
+    private final LoopbackPathCache.Subscriber subscriber;
+    private final @Nullable LoopbackPathCache pathCache;
+    private final ReplySender replies = new ReplySender();
     private final InFlightCounter inFlight = new InFlightCounter();
     private final AtomicLong receivedCount = new AtomicLong();
-    private final AtomicLong dropped = new AtomicLong();
+    private final AtomicLong lostAtStop = new AtomicLong();
+    private final AtomicLong obsoleteCount = new AtomicLong();
     private final String id = Long.toString(System.currentTimeMillis(), Character.MAX_RADIX);
-    private @Nullable ReconnectingConnection connection;
-    private volatile boolean isEstablished;
-    private volatile boolean isPaused;
+
+    /** Completes with the outcome of the first connection attempt. */
+    private final CompletableFuture<Void> started = new CompletableFuture<>();
+
+    private volatile @Nullable ReconnectingConnection connection;
+
+    /** The broker on which the session is known to have the subscriptions. */
+    private volatile @Nullable MqttEndpoint subscribedEndpoint;
+
+    private volatile boolean hasSubscribed;
+    private volatile boolean hasReportedLoss;
     private volatile boolean isClosed;
+    private boolean isPaused;
 
     /**
      * Creates a source.
      *
-     * @param headerCache the header cache for MQTT 3.1.1, or {@code null} for MQTT 5
+     * @param pathCache the cache for MQTT 3.1.1, or {@code null} for MQTT 5
      */
     MqttSource(
             String mapping,
-            Options options,
+            SourceOptions options,
             RecordHandler handler,
-            @Nullable LoopbackHeaderCache headerCache) {
+            @Nullable LoopbackPathCache pathCache) {
         this.mapping = mapping;
         this.options = options;
         this.handler = handler;
-        this.headerCache = headerCache;
-        this.topicFilters = options.topics.stream().map(MqttSource::stripSharePrefix).toList();
-        if (headerCache != null) {
-            options.topics.forEach(headerCache::addFilter);
-        }
+        this.pathCache = pathCache;
+        this.subscriber =
+                new LoopbackPathCache.Subscriber(
+                        options.group().isEmpty()
+                                ? mapping
+                                : TopicFilters.SHARED_PREFIX + options.group(),
+                        options.topics().stream().map(TopicFilters::unshared).toList());
     }
 
-    /** The {@code from} section of a mapping. */
-    record Options(List<String> topics, String group, int qos, Duration sessionExpiry) {
-        static Options of(ConfigReader options) {
-            List<String> topics = options.getStringList("topics");
-            if (topics.isEmpty()) {
-                throw options.invalid("topics", "one or more topic filters such as sensors/#");
-            }
-            return new Options(
-                    topics,
-                    options.getString("group", ""),
-                    options.getInt("qos", 1, 0, 2),
-                    options.getDuration("session_expiry", Duration.ofDays(1)));
+    /** Connects and subscribes, blocking until the broker has acknowledged both. */
+    void start(MqttBrokerSettings broker, MqttSessionOptions session, TopicFilterTracker tracker)
+            throws IOException, InterruptedException {
+        if (pathCache != null) {
+            pathCache.onSourceOpened(subscriber);
         }
-
-        /** Returns the filters to subscribe to, which are shared if a group is set. */
-        List<String> filters() {
-            String prefix = group.isEmpty() ? "" : SHARED_SUBSCRIPTION_PREFIX + group + "/";
-            return topics.stream().map(topic -> prefix + topic).toList();
-        }
-    }
-
-    /**
-     * Connects and subscribes, blocking until the broker has acknowledged both.
-     *
-     * @param name the session name, which is appended to the client ID
-     */
-    void start(MqttBrokerSettings broker, String name, TopicFilterTracker subscriptions)
-            throws Exception {
-        var session = new MqttSessionOptions(options.sessionExpiry.toSeconds(), null);
-        var opened = new ReconnectingConnection(broker, name, session, this);
+        var opened =
+                new ReconnectingConnection(
+                        new ConnectionOpener(broker, session, this),
+                        next -> subscribe(next, tracker),
+                        this::onConnectionLost);
         connection = opened;
+        opened.connect();
         try {
-            MqttErrorClassifier.await(opened.connect());
-            isEstablished = true;
-            MqttErrorClassifier.await(opened.subscribe(options.filters(), options.qos));
-            String sessionKey = broker.uri() + " " + broker.clientId(name);
-            List<String> obsoleteFilters = subscriptions.replace(sessionKey, options.filters());
-            if (!obsoleteFilters.isEmpty()) {
-                MqttErrorClassifier.await(opened.unsubscribe(obsoleteFilters));
-            }
-        } catch (Exception e) {
-            isClosed = true;
-            opened.disconnect();
+            MqttErrorClassifier.await(started);
+        } catch (IOException | InterruptedException e) {
+            release();
             throw e;
         }
     }
 
-    @Override
-    public void onMessage(InboundMessage message) {
-        if (isClosed) {
-            return;
+    private CompletionStage<?> subscribe(PahoConnection next, TopicFilterTracker tracker) {
+        if (hasReportedLoss) {
+            hasReportedLoss = false;
+            LOG.info("Mapping {}: reconnected to the MQTT broker {}", mapping, next.endpoint);
         }
-        if (isFromObsoleteFilter(message.topic())) {
-            message.acknowledge().run();
-            return;
+        if (handler.mirrorsRetained() && !next.preservesRetainFlag() && !started.isDone()) {
+            LOG.warn(
+                    "Mapping {}: the MQTT 3.1.1 broker refused bridge mode, so live messages lack"
+                            + " their retain flag; use MQTT 5 or a constant retain option",
+                    mapping);
         }
-        if (isPaused && message.qos() == 0) {
-            dropped.incrementAndGet();
-            return;
+        // In MQTT 3.1.1, subscribing again would repeat the retained messages.
+        if (next.isSessionPresent()
+                && next.endpoint.equals(subscribedEndpoint)
+                && !handler.mirrorsRetained()) {
+            return CompletableFuture.completedStage(null);
         }
-        inFlight.increment();
-        handler.accept(toRecord(message)).whenComplete((done, failure) -> settle(message, failure));
+        subscribedEndpoint = null;
+        String sessionKey = next.broker.endpoints() + " " + next.session.clientId();
+        return (hasStaleOptions(next) ? replaceSubscriptions(next) : subscribeAll(next))
+                .thenCompose(
+                        done -> next.unsubscribe(tracker.replace(sessionKey, options.filters())))
+                .thenRun(
+                        () -> {
+                            subscribedEndpoint = next.endpoint;
+                            hasSubscribed = true;
+                            started.complete(null);
+                        });
     }
 
-    private void settle(InboundMessage message, @Nullable Throwable failure) {
-        if (failure == null) {
-            message.acknowledge().run();
-        } else if (message.qos() == 0) {
-            dropped.incrementAndGet();
-        }
-        inFlight.decrement();
+    private CompletionStage<Void> subscribeAll(PahoConnection next) {
+        return next.subscribe(options.filters(), options.qos());
     }
 
     /**
-     * Returns whether the topic matches no current filter, which means that it belongs to a
-     * subscription from before a mapping update.
+     * Returns whether the session may have subscriptions from before the mapping used bridge mode.
+     * Mosquitto keeps their options when a client subscribes again.
      */
-    private boolean isFromObsoleteFilter(String topic) {
-        for (String filter : topicFilters) {
-            // Broker-specific filters such as $queue/... cannot be matched locally.
-            if (filter.startsWith("$") || MqttTopic.isMatched(filter, topic)) {
-                return false;
-            }
-        }
-        return true;
+    private boolean hasStaleOptions(PahoConnection next) {
+        return !next.broker.isMqtt5()
+                && next.preservesRetainFlag()
+                && next.isSessionPresent()
+                && !hasSubscribed
+                && options.filters().equals(subscriber.filters());
     }
 
-    private static String stripSharePrefix(String filter) {
-        return filter.startsWith(SHARED_SUBSCRIPTION_PREFIX)
-                ? filter.substring(filter.indexOf('/', SHARED_SUBSCRIPTION_PREFIX.length()) + 1)
-                : filter;
+    /**
+     * Unsubscribes and subscribes again. A temporary shared subscription covers the gap; if the
+     * broker refuses it, the existing subscriptions stay.
+     */
+    private CompletionStage<Void> replaceSubscriptions(PahoConnection next) {
+        String group = "patchbay-" + Integer.toHexString(next.session.clientId().hashCode());
+        List<String> temporary =
+                options.filters().stream()
+                        .map(filter -> TopicFilters.SHARED_PREFIX + group + "/" + filter)
+                        .toList();
+        return next.subscribe(temporary, options.qos())
+                .thenCompose(done -> next.unsubscribe(options.filters()))
+                .exceptionallyCompose(refused -> CompletableFuture.completedStage(null))
+                .thenCompose(done -> subscribeAll(next))
+                .thenCompose(done -> next.unsubscribe(temporary));
     }
 
-    private BridgeRecord toRecord(InboundMessage message) {
-        List<RecordHeader> headers =
-                headerCache == null
-                        ? message.properties()
-                        : headerCache.takeHeaders(message.topic(), message.payload());
-        return new BridgeRecord(
-                mapping + "-" + id + "-" + receivedCount.incrementAndGet(),
-                message.topic(),
-                null,
-                headers,
-                message.payload(),
-                message.contentType(),
-                System.currentTimeMillis(),
-                Dict.of(Map.of("retain", message.retain(), "qos", (long) message.qos())));
-    }
-
-    @Override
-    public void onConnected() {
-        if (isEstablished) {
-            LOG.info("Mapping {}: reconnected to the MQTT broker", mapping);
-        }
-    }
-
-    @Override
-    public void onConnectionLost(Throwable cause) {
-        if (isEstablished && !isClosed) {
+    private void onConnectionLost(Throwable cause) {
+        if (!started.completeExceptionally(cause) && !isClosed && !hasReportedLoss) {
+            hasReportedLoss = true;
             LOG.warn(
                     "Mapping {}: lost the connection to the MQTT broker: {}; reconnecting",
                     mapping,
@@ -189,33 +174,195 @@ final class MqttSource implements Source, MqttListener {
     }
 
     @Override
-    public void pause() {
+    public synchronized boolean awaitCapacity(long timeoutNanos) throws InterruptedException {
+        if (!hasCapacity()) {
+            started.complete(null); // SUBACK is behind the backlog of the session
+            TimeUnit.NANOSECONDS.timedWait(this, timeoutNanos);
+        }
+        return hasCapacity();
+    }
+
+    /** A closed source keeps reading, so that unread data does not reset the connection. */
+    private boolean hasCapacity() {
+        return isClosed || (!isPaused && !handler.isFull());
+    }
+
+    @Override
+    public void onMessage(PahoConnection source, InboundMessage message) {
+        inFlight.increment(); // before the check, so that close() waits for this call
+        try {
+            if (isClosed) {
+                onNotAccepted(message);
+            } else if (isFromObsoleteFilter(message.topic())) {
+                onObsoleteMessage(source, message);
+            } else {
+                inFlight.track(new Delivery(source, message).start());
+            }
+        } finally {
+            inFlight.decrement();
+        }
+    }
+
+    private void onNotAccepted(InboundMessage message) {
+        if (message.qos() != 1) {
+            lostAtStop.incrementAndGet();
+        }
+    }
+
+    private void onObsoleteMessage(PahoConnection source, InboundMessage message) {
+        if (obsoleteCount.getAndIncrement() == 0) {
+            LOG.warn(
+                    "Mapping {}: the MQTT session has a subscription that the mapping no longer"
+                            + " lists; discarding its messages",
+                    mapping);
+        }
+        source.acknowledge(message);
+    }
+
+    /**
+     * Returns whether the topic matches no current filter, which means that it belongs to a
+     * subscription from before a mapping update.
+     */
+    private boolean isFromObsoleteFilter(String topic) {
+        for (String filter : subscriber.filters()) {
+            // Broker-specific filters such as $queue/... cannot be matched locally.
+            if (filter.startsWith("$") || TopicFilters.matches(filter, topic)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Passes one message to the handler and acknowledges it once. */
+    private final class Delivery implements Responder {
+        private final PahoConnection source;
+        private final InboundMessage message;
+        private final AtomicBoolean isAcknowledged = new AtomicBoolean();
+
+        Delivery(PahoConnection source, InboundMessage message) {
+            this.source = source;
+            this.message = message;
+        }
+
+        CompletionStage<Void> start() {
+            BridgeRecord record = toRecord(message, source.preservesRetainFlag());
+            String defect = message.defect();
+            CompletionStage<Void> accepted;
+            if (defect != null) {
+                accepted = handler.deadLetter(record, defect);
+            } else if (message.properties().responseTopic() != null) {
+                accepted = handler.request(record, this);
+            } else {
+                accepted = handler.accept(record);
+            }
+            return accepted.whenComplete(
+                    (done, failure) -> {
+                        if (failure == null) {
+                            acknowledge();
+                        } else {
+                            onNotAccepted(message);
+                        }
+                    });
+        }
+
+        private void acknowledge() {
+            if (isAcknowledged.compareAndSet(false, true)) {
+                source.acknowledge(message);
+            }
+        }
+
+        @Override
+        public String replyTopic() {
+            return String.valueOf(message.properties().responseTopic());
+        }
+
+        /**
+         * Acknowledges the request first. Otherwise a reply on which the broker closes the
+         * connection would repeat the call forever.
+         */
+        @Override
+        public CompletionStage<SendResult> respond(BridgeRecord reply) {
+            acknowledge();
+            return replies.send(source, message, reply);
+        }
+    }
+
+    private BridgeRecord toRecord(InboundMessage message, boolean hasRetainFlag) {
+        PublishProperties properties = message.properties();
+        List<RecordHeader> headers =
+                pathCache == null
+                        ? properties.userProperties()
+                        : pathCache.takeHeaders(subscriber, message.topic(), message.payload());
+        boolean mayBeRetained = message.retain() || (!hasRetainFlag && handler.mirrorsRetained());
+        boolean isTombstone =
+                message.payload().length == 0 && (mayBeRetained || message.defect() != null);
+        var details = new LinkedHashMap<String, Object>();
+        details.put("retain", message.retain());
+        details.put("qos", (long) message.qos());
+        details.compute("content_type", (key, absent) -> properties.contentType());
+        details.compute("message_expiry", (key, absent) -> properties.expirySeconds());
+        details.compute("response_topic", (key, absent) -> properties.responseTopic());
+        details.compute("correlation_data", (key, absent) -> properties.correlationData());
+        return new BridgeRecord(
+                mapping + "-" + id + "-" + receivedCount.incrementAndGet(),
+                message.topic(),
+                null,
+                headers,
+                isTombstone ? null : message.payload(),
+                properties.contentType(),
+                System.currentTimeMillis(),
+                Dict.of(details));
+    }
+
+    @Override
+    public Optional<String> currentError() {
+        ReconnectingConnection current = connection;
+        return current == null ? Optional.empty() : current.currentError();
+    }
+
+    @Override
+    public synchronized void pause() {
         isPaused = true;
     }
 
     @Override
-    public void resume() {
+    public synchronized void resume() {
         isPaused = false;
-        logDropped();
-    }
-
-    private void logDropped() {
-        long droppedCount = dropped.getAndSet(0);
-        if (droppedCount > 0) {
-            LOG.warn(
-                    "Mapping {}: dropped {} QoS 0 messages while paused by back-pressure",
-                    mapping,
-                    droppedCount);
-        }
+        notifyAll();
     }
 
     @Override
     public void close() {
-        isClosed = true;
-        inFlight.awaitIdle();
-        logDropped();
-        if (connection != null) {
-            connection.disconnect().toCompletableFuture().join();
+        stopDelivering();
+        inFlight.await(DRAIN_TIMEOUT);
+        release().toCompletableFuture().join();
+        if (lostAtStop.get() > 0) {
+            LOG.warn("Mapping {}: dropped {} QoS 0 messages while stopping", mapping, lostAtStop);
         }
+        if (obsoleteCount.get() > 0) {
+            LOG.warn(
+                    "Mapping {}: discarded {} messages of obsolete subscriptions",
+                    mapping,
+                    obsoleteCount);
+        }
+    }
+
+    private synchronized void stopDelivering() {
+        isClosed = true;
+        notifyAll();
+    }
+
+    private CompletionStage<?> release() {
+        stopDelivering();
+        replies.close();
+        ReconnectingConnection last = connection;
+        connection = null;
+        if (last == null) {
+            return CompletableFuture.completedStage(null);
+        }
+        if (pathCache != null) {
+            pathCache.onSourceClosed(subscriber);
+        }
+        return last.disconnect();
     }
 }

@@ -1,28 +1,68 @@
 package io.patchbay.bridge.mqtt;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.patchbay.api.config.ConfigReader;
+
+import org.jspecify.annotations.Nullable;
+
 /**
  * Validates MQTT strings. Sending a packet with a forbidden code point would close the connection.
  */
 final class MqttStringValidator {
+    /** The maximum length of an MQTT string or binary field. */
+    static final int MAX_BYTES = 65_535;
+
     private static final int FIRST_NONCHARACTER = 0xFDD0;
     private static final int LAST_NONCHARACTER = 0xFDEF;
     private static final int PLANE_END_MASK = 0xFFFE;
 
     private MqttStringValidator() {}
 
+    /** Reads an optional setting that is sent as an MQTT string. */
+    static @Nullable String read(ConfigReader settings, String key) {
+        String text = settings.findString(key).orElse(null);
+        if (text != null && !isValid(text)) {
+            throw settings.get(key)
+                    .invalidSecret("text of at most 65535 bytes without control characters");
+        }
+        return text;
+    }
+
+    /** Reads the exact client ID of a mapping, or returns {@code null} if it has none. */
+    static @Nullable String readClientId(ConfigReader options) {
+        String id = read(options, "client_id");
+        if (id != null && id.isEmpty()) {
+            throw options.invalid("client_id", "a non-empty client ID");
+        }
+        return id;
+    }
+
+    static boolean isValid(String text) {
+        return fits(text) && text.codePoints().noneMatch(MqttStringValidator::isForbidden);
+    }
+
+    private static boolean fits(String text) {
+        return text.length() <= MAX_BYTES / 3 || text.getBytes(UTF_8).length <= MAX_BYTES;
+    }
+
     /**
-     * Checks all code points of a string.
+     * Checks the length and all code points of a string.
      *
      * @param fieldName the field name for the error message
-     * @throws IllegalArgumentException if the string contains a forbidden code point
+     * @throws IllegalArgumentException if the string is too long or contains a forbidden code point
      */
     static void validate(String fieldName, String text) {
+        if (!fits(text)) {
+            throw new IllegalArgumentException(
+                    "'%.64s' is longer than the 65535 bytes that MQTT allows".formatted(fieldName));
+        }
         int codePoint;
         for (int i = 0; i < text.length(); i += Character.charCount(codePoint)) {
             codePoint = text.codePointAt(i);
             if (isForbidden(codePoint)) {
                 throw new IllegalArgumentException(
-                        "'%s' contains U+%04X, which MQTT does not allow"
+                        "'%.64s' contains U+%04X, which MQTT does not allow"
                                 .formatted(fieldName, codePoint));
             }
         }

@@ -4,114 +4,120 @@ import io.patchbay.support.retry.Backoff;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
  * An MQTT connection that reconnects with exponential backoff. Each attempt uses a new underlying
- * connection and resubscribes if the broker has lost the session. Thread-safe.
+ * connection. Thread-safe.
  */
 final class ReconnectingConnection {
     private static final Backoff BACKOFF =
             new Backoff(Duration.ofMillis(250), Duration.ofSeconds(8));
 
-    private final Function<MqttListener, PahoConnection> connectionFactory;
-    private final MqttSessionOptions session;
-    private final MqttListener listener;
-    private final AtomicInteger failureCount = new AtomicInteger();
-    private volatile @Nullable PahoConnection current;
-    private volatile @Nullable Subscription subscription;
+    /**
+     * A connection that is lost sooner counts as a failed attempt, so the backoff keeps growing.
+     */
+    private static final long STABLE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final ConnectionOpener opener;
+    private final Function<PahoConnection, CompletionStage<?>> initializer;
+    private final Consumer<Throwable> onFailure;
+    private volatile Optional<String> currentError = Optional.of("not connected yet");
+    private @Nullable CompletableFuture<PahoConnection> current;
+    private int failureCount;
     private boolean isClosed;
 
-    private record Subscription(List<String> filters, int qos) {}
-
+    /**
+     * Creates a connection without connecting it.
+     *
+     * @param initializer prepares each new connection; if its stage fails, the attempt fails
+     * @param onFailure is told of each lost connection and failed attempt
+     */
     ReconnectingConnection(
-            MqttBrokerSettings broker,
-            String name,
-            MqttSessionOptions session,
-            MqttListener listener) {
-        this.connectionFactory = attempt -> PahoConnection.of(broker, name, attempt);
-        this.session = session;
-        this.listener = listener;
+            ConnectionOpener opener,
+            Function<PahoConnection, CompletionStage<?>> initializer,
+            Consumer<Throwable> onFailure) {
+        this.opener = opener;
+        this.initializer = initializer;
+        this.onFailure = onFailure;
     }
 
     /** Makes a connection attempt. Further attempts follow a failure until {@link #disconnect}. */
-    synchronized CompletionStage<?> connect() {
-        if (isClosed) {
-            return CompletableFuture.failedStage(new IOException("the MQTT connection is closed"));
-        }
-        var attempt = new AttemptListener();
-        PahoConnection next = connectionFactory.apply(attempt);
-        current = next;
-        return next.connect(session).thenAccept(isPresent -> resubscribe(next, attempt, isPresent));
-    }
-
-    private void resubscribe(
-            PahoConnection next, AttemptListener attempt, boolean isSessionPresent) {
-        Subscription previous = subscription;
-        if (previous != null && !isSessionPresent) {
-            CompletionStage<Void> subscribed = next.subscribe(previous.filters(), previous.qos());
-            subscribed.exceptionally(
-                    failure -> {
-                        next.disconnect();
-                        attempt.onConnectionLost(failure);
-                        return null;
-                    });
-        }
-    }
-
-    /** Listens to one underlying connection and schedules the reconnect. */
-    private final class AttemptListener implements MqttListener {
-        private final AtomicBoolean isLost = new AtomicBoolean();
-
-        @Override
-        public void onMessage(InboundMessage message) {
-            listener.onMessage(message);
-        }
-
-        @Override
-        public void onConnected() {
-            failureCount.set(0);
-            listener.onConnected();
-        }
-
-        @Override
-        public void onConnectionLost(Throwable cause) {
-            if (isLost.compareAndSet(false, true)) {
-                listener.onConnectionLost(cause);
-                long delay = BACKOFF.jitteredDelayNanos(failureCount.incrementAndGet());
-                CompletableFuture.delayedExecutor(delay, TimeUnit.NANOSECONDS)
-                        .execute(ReconnectingConnection.this::connect);
+    void connect() {
+        CompletableFuture<PahoConnection> attempt;
+        synchronized (this) {
+            if (isClosed) {
+                return;
             }
+            attempt = opener.open();
+            current = attempt;
         }
+        attempt.whenComplete(
+                (connection, failure) -> {
+                    if (failure == null) {
+                        supervise(connection);
+                    } else {
+                        scheduleReconnect(failure, false);
+                    }
+                });
     }
 
-    /** Subscribes now and whenever the broker has lost the session. */
-    CompletionStage<?> subscribe(List<String> filters, int qos) {
-        subscription = new Subscription(filters, qos);
-        return current().subscribe(filters, qos);
+    private void supervise(PahoConnection connection) {
+        long connectedNanos = System.nanoTime();
+        currentError = Optional.empty();
+        connection
+                .closed()
+                .thenAccept(
+                        cause ->
+                                scheduleReconnect(
+                                        cause, System.nanoTime() - connectedNanos > STABLE_NANOS));
+        CompletableFuture.completedFuture(connection)
+                .thenCompose(initializer::apply)
+                .whenComplete(
+                        (done, failure) -> {
+                            if (failure != null) {
+                                connection.abort(failure);
+                            }
+                        });
     }
 
-    CompletionStage<?> unsubscribe(List<String> filters) {
-        return current().unsubscribe(filters);
+    private void scheduleReconnect(Throwable cause, boolean wasStable) {
+        long delay;
+        synchronized (this) {
+            if (isClosed) {
+                return;
+            }
+            failureCount = wasStable ? 1 : failureCount + 1;
+            delay = BACKOFF.jitteredDelayNanos(failureCount);
+        }
+        currentError = Optional.of(MqttErrorClassifier.describe(cause));
+        onFailure.accept(cause);
+        CompletableFuture.delayedExecutor(delay, TimeUnit.NANOSECONDS).execute(this::connect);
     }
 
-    private PahoConnection current() {
-        return Objects.requireNonNull(current, "not connected yet");
+    /** Returns why there is no connection, or empty if there is one. */
+    Optional<String> currentError() {
+        return currentError;
     }
 
     /** Sends pending acknowledgements, disconnects and stops reconnecting. */
-    synchronized CompletionStage<?> disconnect() {
-        isClosed = true;
-        PahoConnection last = current;
-        return last == null ? CompletableFuture.completedStage(null) : last.disconnect();
+    CompletionStage<?> disconnect() {
+        CompletableFuture<PahoConnection> last;
+        synchronized (this) {
+            isClosed = true;
+            last = current;
+        }
+        if (last != null) {
+            last.cancel(false);
+        }
+        return last == null || last.isCompletedExceptionally()
+                ? CompletableFuture.completedStage(null)
+                : last.resultNow().disconnect();
     }
 }

@@ -3,11 +3,13 @@ package io.patchbay.bridge.mqtt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.bridge.RecordHandler;
 import io.patchbay.api.bridge.RecordHeader;
 import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.bridge.Sink;
@@ -16,6 +18,8 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.itests.brokers.MqttBroker;
 import io.patchbay.itests.brokers.MqttBroker.Kind;
+import io.patchbay.itests.brokers.MqttWireClient;
+import io.patchbay.itests.brokers.MqttWireClient.Message;
 import io.patchbay.testkit.RecordingRecordHandler;
 import io.patchbay.testkit.TestCertificate;
 import io.patchbay.wamp.Dict;
@@ -24,9 +28,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,10 +47,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Tests the connector against every available broker, with both protocol versions. */
+@Execution(ExecutionMode.CONCURRENT) // Paho sleeps for 300 ms in each connect
 class MqttConnectorTest {
     private static final Map<Kind, MqttBroker> BROKERS = new EnumMap<>(Kind.class);
     private static final AtomicInteger SEQUENCE = new AtomicInteger();
@@ -276,6 +288,7 @@ class MqttConnectorTest {
 
     @ParameterizedTest
     @MethodSource("brokersAndVersions")
+    @ResourceLock("tls") // the first handshakes of a broker are slow
     void authenticatesWithCertificateAndPassword(Kind kind, String version) throws Exception {
         Object[] tls = {
             "endpoint",
@@ -323,7 +336,11 @@ class MqttConnectorTest {
                             SendResult.rejected(
                                     "'topic' contains U+0001, which MQTT does not allow"));
             assertThat(send(sink, record("a/b", "x", "qos", 7L)))
-                    .isEqualTo(SendResult.rejected("qos is 7, expected 0, 1 or 2"));
+                    .isInstanceOfSatisfying(
+                            SendResult.Rejected.class,
+                            result ->
+                                    assertThat(result.cause())
+                                            .contains("/action/options/qos", "7"));
             var header =
                     new BridgeRecord(
                             "h",
@@ -362,9 +379,342 @@ class MqttConnectorTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"5", "3.1.1"})
+    void carriesAnyUnicodeTopicAndEmptyLevels(String version) throws Exception {
+        String root = uniqueTopic() + "/😀";
+        List<String> topics = List.of(root + "/（x）", root + "/", root + "/\uFFFD");
+        var handler = new RecordingRecordHandler(true);
+        Map<String, Object> will = Map.of("topic", root, "payload", "gone");
+        try (BrokerConnection connection = connect(mosquitto(), "version", version, "will", will);
+                Sink sink = connection.sink("out-" + root, options());
+                Source ignored =
+                        connection.source(
+                                "in-" + root, 0, options("topics", root + "/+"), handler)) {
+            topics.forEach(topic -> send(sink, record(topic, "x")));
+            handler.awaitRecords(topics.size());
+        }
+
+        assertThat(handler.records).extracting(BridgeRecord::topic).isEqualTo(topics);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"5", "3.1.1"})
+    void rejectsOnlyTheRecordOnWhichBrokerDisconnects(String version) throws Exception {
+        String topic = uniqueTopic();
+        BridgeRecord poison =
+                version.equals("5")
+                        ? record(topic + "/a".repeat(300), "too deep")
+                        : record(topic, "x".repeat(MqttBroker.MOSQUITTO_MAX_PACKET_BYTES + 1));
+        List<BridgeRecord> pending =
+                List.of(record(topic, "before"), poison, record(topic, "after"));
+        var rejected = new ArrayList<BridgeRecord>();
+        try (BrokerConnection connection = connect(mosquitto(), "version", version);
+                Sink sink = connection.sink("out-" + topic, options())) {
+            for (int round = 0; round < 5 && !pending.isEmpty(); round++) {
+                pending = sendAll(sink, pending, rejected);
+            }
+        }
+
+        assertThat(pending).isEmpty();
+        assertThat(rejected).containsExactly(poison);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"5", "3.1.1"})
+    void enforcesConfiguredSizeLimitsInBothDirections(String version) throws Exception {
+        String topic = uniqueTopic();
+        var handler = new RecordingRecordHandler(true);
+        ConfigReader from = options("topics", topic, "max_message_size", "1KiB");
+        try (BrokerConnection connection =
+                        connect(mosquitto(), "version", version, "max_packet_size", "200KiB");
+                Sink sink = connection.sink("out-" + topic, options());
+                Source ignored = connection.source("in-" + topic, 0, from, handler)) {
+            assertThat(send(sink, record(topic, "x".repeat(200 << 10))))
+                    .isEqualTo(
+                            SendResult.rejected(
+                                    "the message exceeds the broker's maximum packet size of 204800 bytes"));
+            send(sink, record(topic, "x".repeat(150 << 10)));
+            send(sink, record(topic, "small"));
+            handler.awaitRecords(1);
+        }
+
+        assertThat(handler.payloads()).containsExactly("small");
+        assertThat(handler.deadLetterCauses)
+                .singleElement()
+                .asString()
+                .contains("max_message_size");
+    }
+
+    @Test
+    void restoresLoopHeaderOnceForEachMappingWithMqtt3() throws Exception {
+        String topic = uniqueTopic();
+        var first = new RecordingRecordHandler(true);
+        var second = new RecordingRecordHandler(true);
+        try (BrokerConnection connection = connect(mosquitto(), "version", "3.1.1");
+                Sink sink = connection.sink("out-" + topic, options());
+                Source one = connection.source("one-" + topic, 0, options("topics", topic), first);
+                Source other =
+                        connection.source(
+                                "other-" + topic,
+                                0,
+                                options("topics", "$share/g/" + topic),
+                                second);
+                var device = new MqttWireClient(BROKERS.get(Kind.MOSQUITTO).port())) {
+            send(sink, record(topic, "same"));
+            device.publish(Message.of(topic, "same"));
+
+            for (RecordingRecordHandler handler : List.of(first, second)) {
+                assertThat(handler.awaitRecords(2).records)
+                        .extracting(record -> record.headerText("x-bridge-path"))
+                        .containsExactly("here", null);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("brokersAndVersions")
+    void mirrorsRetainedMessagesAcrossRestartAndReportsClear(Kind kind, String version)
+            throws Exception {
+        String topic = uniqueTopic();
+        var handler = new RecordingRecordHandler(true);
+        try (BrokerConnection connection = connect(kind, "version", version);
+                Sink sink = connection.sink("out-" + topic, options("retain", true))) {
+            connection.source("in-" + topic, 0, options("topics", topic), handler).close();
+            send(sink, record(topic, "state"));
+            try (Source ignored =
+                    connection.source(
+                            "in-" + topic, 0, options("topics", topic), mirror(handler::accept))) {
+                handler.awaitRecords(2); // from the session's queue, and as the retained message
+                send(
+                        sink,
+                        new BridgeRecord(
+                                "clear", topic, null, List.of(), null, null, 0, Dict.EMPTY));
+                await().atMost(Duration.ofMinutes(1))
+                        .until(() -> handler.records.getLast().payload() == null);
+            }
+        }
+
+        boolean hasLiveRetainFlag = kind == Kind.MOSQUITTO || version.equals("5");
+        assertThat(handler.payloads()).startsWith("state", "state");
+        assertThat(handler.records.getLast().options().bool("retain", false))
+                .isEqualTo(hasLiveRetainFlag);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"5", "3.1.1"})
+    void reconnectsWhenReaderThreadDies(String version) throws Exception {
+        String topic = uniqueTopic();
+        var handler = new RecordingRecordHandler(true);
+        var isFailing = new AtomicBoolean(true);
+        RecordHandler failing =
+                mirror(
+                        record -> {
+                            if (isFailing.get()) {
+                                throw new NoClassDefFoundError("injected");
+                            }
+                            return handler.accept(record);
+                        });
+        try (BrokerConnection connection = connect(mosquitto(), "version", version);
+                Sink sink = connection.sink("out-" + topic, options());
+                Source source =
+                        connection.source("in-" + topic, 0, options("topics", topic), failing)) {
+            send(sink, record(topic, "survives"));
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> source.currentError().orElse("").contains("injected"));
+            isFailing.set(false);
+
+            handler.awaitPayload("survives");
+            await().atMost(Duration.ofMinutes(1)).until(() -> source.currentError().isEmpty());
+        }
+    }
+
+    @Test
+    void suspendsReadingWhilePausedWithoutLosingConnectionOrMessages() throws Exception {
+        String topic = uniqueTopic();
+        var handler = new RecordingRecordHandler(true);
+        try (BrokerConnection connection = connect(mosquitto(), "keep_alive", "2s");
+                Source source =
+                        connection.source(
+                                "in-" + topic, 0, options("topics", topic, "qos", 0), handler);
+                var device = new MqttWireClient(BROKERS.get(Kind.MOSQUITTO).port())) {
+            source.pause();
+            device.publish(Message.of(topic, "held"));
+
+            // Longer than two keep-alive periods, after which Paho would give up on PINGRESP.
+            await().during(Duration.ofMillis(4500))
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> handler.records.isEmpty());
+            source.resume();
+
+            handler.awaitPayload("held"); // QoS 0, which a reconnect would lose
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ws, 5", "wss, 3.1.1"})
+    @ResourceLock("tls") // the first handshakes of a broker are slow
+    void roundTripsLargeRecordOverWebSocket(String scheme, String version) throws Exception {
+        String topic = uniqueTopic();
+        String payload = "0123456789".repeat(9000);
+        MqttBroker broker = BROKERS.get(Kind.ARTEMIS);
+        Map<String, Object> settings =
+                map("version", version, "endpoint", "ws://127.0.0.1:" + broker.port() + "/mqtt");
+        if (scheme.equals("wss")) {
+            settings.put("endpoint", "wss://127.0.0.1:" + broker.tlsPort() + "/mqtt");
+            settings.put("tls_ca_file", identity.certificate().toString());
+            settings.put("tls_certificate_file", identity.certificate().toString());
+            settings.put("tls_key_file", identity.key().toString());
+        }
+        var handler = new RecordingRecordHandler(true);
+        try (BrokerConnection connection =
+                        new MqttConnector().open(topic, ConfigReader.of(settings));
+                Sink sink = connection.sink("out", options());
+                Source ignored = connection.source("in", 0, options("topics", topic), handler)) {
+            assertThat(send(sink, record(topic, payload))).isEqualTo(SendResult.ACCEPTED);
+
+            handler.awaitPayload(payload);
+        }
+    }
+
+    @Test
+    @ResourceLock("tls") // the first handshakes of a broker are slow
+    void refusesSecureWebSocketWithUntrustedCertificate() throws Exception {
+        String endpoint = "wss://127.0.0.1:" + BROKERS.get(Kind.ARTEMIS).tlsPort() + "/mqtt";
+        try (BrokerConnection connection =
+                connect(Kind.ARTEMIS, "endpoint", endpoint, "monitor", false)) {
+            assertThatThrownBy(() -> connection.sink("out", options()))
+                    .hasMessageContaining("SSLHandshakeException");
+        }
+    }
+
+    @Test
+    void failsOverToNextEndpointAndSubscribesThere() throws Exception {
+        String topic = uniqueTopic();
+        var handler = new RecordingRecordHandler(true);
+        int standby = BROKERS.get(mosquitto()).port();
+        try (var primary = new TcpProxy(BROKERS.get(Kind.ARTEMIS).port());
+                BrokerConnection connection =
+                        connect(
+                                Kind.ARTEMIS,
+                                "endpoint",
+                                List.of(
+                                        "127.0.0.1:" + primary.port(),
+                                        "mqtt://127.0.0.1:" + standby));
+                Sink sink = connection.sink("out-" + topic, options("retain", true));
+                Source ignored =
+                        connection.source("in-" + topic, 0, options("topics", topic), handler);
+                var observer = new MqttWireClient(standby).subscribe(topic)) {
+            send(sink, record(topic, "primary"));
+            handler.awaitPayload("primary");
+
+            primary.block();
+            send(sink, record(topic, "standby"));
+
+            handler.awaitPayload("standby");
+            assertThat(observer.next().text()).isEqualTo("standby");
+        }
+    }
+
+    @Test
+    void usesExactClientIdsAndNoOtherConnection(@TempDir Path directory) throws Exception {
+        try (var broker =
+                        MqttBroker.start(
+                                mosquitto(), directory, identity.certificate(), identity.key());
+                BrokerConnection connection =
+                        connect(
+                                Kind.MOSQUITTO,
+                                "endpoint",
+                                "127.0.0.1:" + broker.port(),
+                                "monitor",
+                                false);
+                Sink sink = connection.sink("out", options("client_id", "gateway-tx"));
+                Source source =
+                        connection.source(
+                                "in",
+                                0,
+                                options("topics", "a", "client_id", "gateway-rx"),
+                                new RecordingRecordHandler(true))) {
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(
+                            () ->
+                                    assertThat(broker.log())
+                                            .content()
+                                            .contains(" as gateway-tx ", " as gateway-rx ")
+                                            .doesNotContain(" as patchbay"));
+        }
+    }
+
+    @Test
+    void carriesExpiryAndRequestProperties() throws Exception {
+        String topic = uniqueTopic();
+        var handler = new RecordingRecordHandler(true);
+        var correlation = new byte[MqttStringValidator.MAX_BYTES];
+        Dict dynamic = Dict.of("correlation_data", correlation);
+        long tenMinutesAgo = System.currentTimeMillis() - 600_000;
+        var queued =
+                new BridgeRecord(
+                        "q", topic, null, List.of(), new byte[1], "a/b", tenMinutesAgo, dynamic);
+        try (BrokerConnection connection = connect(mosquitto());
+                Sink sink =
+                        connection.sink(
+                                "out-" + topic,
+                                options("message_expiry", "1h", "response_topic", "back"));
+                Source ignored =
+                        connection.source("in-" + topic, 0, options("topics", topic), handler)) {
+            assertThat(send(sink, record(topic, "published in 1970")))
+                    .isEqualTo(
+                            SendResult.rejected(
+                                    "the message expired in the queue: message_expiry is 3600s"));
+            send(sink, queued);
+            handler.awaitRecords(1);
+        }
+
+        Dict details = handler.records.getFirst().options();
+        assertThat(details.integer("message_expiry", 0)).isBetween(2400L, 3000L);
+        assertThat(details.asMap())
+                .containsEntry("response_topic", "back")
+                .containsEntry("content_type", "a/b")
+                .containsEntry("correlation_data", correlation);
+    }
+
+    private static Kind mosquitto() {
+        assumeTrue(BROKERS.containsKey(Kind.MOSQUITTO), "Mosquitto is not installed");
+        return Kind.MOSQUITTO;
+    }
+
+    /** Returns the handler of a mapping that publishes retained events. */
+    private static RecordHandler mirror(Function<BridgeRecord, CompletionStage<Void>> delegate) {
+        return new RecordHandler() {
+            @Override
+            public CompletionStage<Void> accept(BridgeRecord record) {
+                return delegate.apply(record);
+            }
+
+            @Override
+            public CompletionStage<Void> deadLetter(BridgeRecord record, String cause) {
+                throw new AssertionError(cause);
+            }
+
+            @Override
+            public boolean mirrorsRetained() {
+                return true;
+            }
+        };
+    }
+
     /** Sends a batch and returns the records that were not accepted, in order. */
     private static List<BridgeRecord> sendAll(Sink sink, List<BridgeRecord> records)
             throws Exception {
+        var rejected = new ArrayList<BridgeRecord>();
+        List<BridgeRecord> failed = sendAll(sink, records, rejected);
+        assertThat(rejected).isEmpty();
+        return failed;
+    }
+
+    /** Sends a batch, collects the rejected records, and returns those to retry. */
+    private static List<BridgeRecord> sendAll(
+            Sink sink, List<BridgeRecord> records, List<BridgeRecord> rejected) throws Exception {
         var results = new ArrayList<CompletionStage<SendResult>>();
         records.forEach(record -> results.add(sink.send(record)));
         sink.flush();
@@ -372,7 +722,7 @@ class MqttConnectorTest {
         for (int i = 0; i < records.size(); i++) {
             SendResult result = results.get(i).toCompletableFuture().get(1, TimeUnit.MINUTES);
             if (!result.equals(SendResult.ACCEPTED)) {
-                failed.add(records.get(i));
+                (result instanceof SendResult.Retry ? failed : rejected).add(records.get(i));
             }
         }
         return failed;

@@ -15,11 +15,15 @@ import java.util.stream.Stream;
 
 /**
  * An MQTT 3.1.1 and 5 broker in a child process, with a plaintext and a TLS listener. Anonymous
- * clients are allowed; the TLS listener requires a client certificate.
+ * clients are allowed; the TLS listener requires a client certificate. Artemis also accepts
+ * WebSocket on both listeners.
  */
 public final class MqttBroker implements AutoCloseable {
     public static final String USER = "alice";
     public static final String PASSWORD = "alice-secret";
+
+    /** The size above which Mosquitto closes the connection of a publisher. */
+    public static final int MOSQUITTO_MAX_PACKET_BYTES = 2_000_000;
 
     private static final byte CONNECT = 0x10;
     private static final int CONNACK_BYTES = 4;
@@ -229,6 +233,7 @@ public final class MqttBroker implements AutoCloseable {
                 allow_anonymous true
                 password_file %s
                 max_queued_messages 0
+                max_packet_size %6$d
                 set_tcp_nodelay true
                 listener %d 127.0.0.1
                 listener %d 127.0.0.1
@@ -237,6 +242,12 @@ public final class MqttBroker implements AutoCloseable {
                 cafile %4$s
                 require_certificate true
                 """
-                        .formatted(passwords, plainPort, tlsPort, certificate, key));
+                        .formatted(
+                                passwords,
+                                plainPort,
+                                tlsPort,
+                                certificate,
+                                key,
+                                MOSQUITTO_MAX_PACKET_BYTES));
     }
 }

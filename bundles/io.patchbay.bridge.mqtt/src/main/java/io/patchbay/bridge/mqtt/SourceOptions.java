@@ -1,0 +1,63 @@
+package io.patchbay.bridge.mqtt;
+
+import io.patchbay.api.config.ConfigReader;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The {@code from} section of a mapping.
+ *
+ * @param group the shared subscription group, or an empty string
+ * @param clientId the exact client ID, or {@code null} to generate one
+ */
+record SourceOptions(
+        List<String> topics,
+        String group,
+        int qos,
+        Duration sessionExpiry,
+        @Nullable String clientId,
+        int maxMessageBytes) {
+    private static final int DEFAULT_MAX_MESSAGE_BYTES = 16 << 20;
+
+    static SourceOptions of(ConfigReader options) {
+        String group = options.getString("group", "");
+        if (!group.isEmpty() && (!TopicFilters.isValidName(group) || group.contains("/"))) {
+            throw options.invalid("group", "a name without /, + and #");
+        }
+        Duration sessionExpiry = options.getDuration("session_expiry", Duration.ofDays(1));
+        if (sessionExpiry.toSeconds() > SinkOptions.MAX_INTERVAL_SECONDS) {
+            throw options.invalid("session_expiry", "at most 136 years");
+        }
+        var parsed =
+                new SourceOptions(
+                        options.getStringList("topics"),
+                        group,
+                        options.getInt("qos", 1, 0, 2),
+                        sessionExpiry,
+                        MqttStringValidator.readClientId(options),
+                        (int)
+                                options.getSize(
+                                        "max_message_size",
+                                        DEFAULT_MAX_MESSAGE_BYTES,
+                                        1,
+                                        MqttBrokerSettings.MAX_PACKET_BYTES));
+        if (parsed.topics.isEmpty()
+                || !parsed.filters().stream().allMatch(SourceOptions::isValid)) {
+            throw options.invalid("topics", "one or more topic filters such as sensors/#");
+        }
+        return parsed;
+    }
+
+    private static boolean isValid(String filter) {
+        return TopicFilters.isValidFilter(filter) && MqttStringValidator.isValid(filter);
+    }
+
+    /** Returns the filters to subscribe to, which are shared if a group is set. */
+    List<String> filters() {
+        String prefix = group.isEmpty() ? "" : TopicFilters.SHARED_PREFIX + group + "/";
+        return topics.stream().map(topic -> prefix + topic).toList();
+    }
+}

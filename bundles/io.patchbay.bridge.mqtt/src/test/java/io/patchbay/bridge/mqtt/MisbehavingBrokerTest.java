@@ -1,0 +1,156 @@
+package io.patchbay.bridge.mqtt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.bridge.SendResult;
+import io.patchbay.api.bridge.Sink;
+import io.patchbay.api.bridge.Source;
+import io.patchbay.api.config.ConfigReader;
+import io.patchbay.testkit.RecordingRecordHandler;
+import io.patchbay.wamp.Dict;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+
+/** Tests MQTT 5 packets and failures that the real brokers of the other tests do not produce. */
+class MisbehavingBrokerTest {
+    private static final HexFormat HEX = HexFormat.of();
+
+    private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    private final List<String> acknowledgements = new CopyOnWriteArrayList<>();
+    private volatile String afterSubscribe = "";
+    private volatile String afterPublish = "";
+
+    MisbehavingBrokerTest() throws IOException {
+        Thread.ofVirtual().start(this::accept);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        server.close();
+    }
+
+    @Test
+    void acknowledgesEveryMessageThatPahoCannotDecode() throws Exception {
+        afterSubscribe =
+                "3207 0001 0a 0001 00 41" // a line feed as the topic
+                        + "3207 0001 ff 0002 00 42" // invalid UTF-8
+                        + "3208 0001 61 0003 017f 43" // an unknown property
+                        + "3407 0001 61 0004 00 44"; // QoS 2
+        var handler = new RecordingRecordHandler(true);
+        try (BrokerConnection connection = connect();
+                Source ignored =
+                        connection.source(
+                                "in", 0, ConfigReader.of(Map.of("topics", "#")), handler)) {
+            await().atMost(Duration.ofMinutes(1)).until(() -> acknowledgements.size() == 4);
+        }
+
+        assertThat(acknowledgements).containsExactly("40:1", "40:2", "40:3", "50:4");
+        assertThat(handler.records).extracting(BridgeRecord::topic).containsExactly("\n", "a");
+        assertThat(handler.deadLetterCauses)
+                .satisfiesExactly(
+                        cause -> assertThat(cause).isEqualTo("the topic is not valid UTF-8"),
+                        cause -> assertThat(cause).contains("properties are malformed"));
+    }
+
+    @Test
+    void retriesWhenBrokerAnswersPingsButNeverAcknowledges() throws Exception {
+        try (BrokerConnection connection = connect();
+                Sink sink = connection.sink("out", ConfigReader.of(Map.of()))) {
+            assertThat(send(sink))
+                    .isEqualTo(
+                            SendResult.retry(
+                                    "timed out waiting for acknowledgements from the MQTT broker"));
+        }
+    }
+
+    @Test
+    void keepsRetryingWhenBrokerDisconnectsBecauseItIsBusy() throws Exception {
+        afterPublish = "e002 8900";
+        try (BrokerConnection connection = connect();
+                Sink sink = connection.sink("out", ConfigReader.of(Map.of()))) {
+            for (int attempt = 0; attempt < 3; attempt++) {
+                assertThat(send(sink)).isInstanceOf(SendResult.Retry.class);
+            }
+        }
+    }
+
+    private static SendResult send(Sink sink) throws Exception {
+        var result =
+                sink.send(
+                        new BridgeRecord(
+                                "id", "a", null, List.of(), new byte[1], null, 0, Dict.EMPTY));
+        sink.flush();
+        return result.toCompletableFuture().get(1, TimeUnit.MINUTES);
+    }
+
+    private BrokerConnection connect() throws Exception {
+        String endpoint = "127.0.0.1:" + server.getLocalPort();
+        // The keep-alive also sets the acknowledgement timeout.
+        return new MqttConnector()
+                .open(
+                        "test",
+                        ConfigReader.of(
+                                Map.of(
+                                        "endpoint",
+                                        endpoint,
+                                        "monitor",
+                                        false,
+                                        "keep_alive",
+                                        afterPublish.isEmpty() && afterSubscribe.isEmpty()
+                                                ? "1s"
+                                                : "30s")));
+    }
+
+    private void accept() {
+        try {
+            while (true) {
+                Socket client = server.accept();
+                Thread.ofVirtual().start(() -> serve(client));
+            }
+        } catch (IOException closed) {
+            // The test has ended.
+        }
+    }
+
+    /** Answers packets of less than 128 bytes. */
+    private void serve(Socket client) {
+        try (client) {
+            var input = new DataInputStream(client.getInputStream());
+            while (true) {
+                int type = input.readUnsignedByte() & 0xF0;
+                byte[] body = input.readNBytes(input.readUnsignedByte());
+                String answer =
+                        switch (type) {
+                            case 0x10 -> "2006 0000 03 21ffff"; // Receive Maximum 65535
+                            case 0x30 -> afterPublish;
+                            case 0x80 ->
+                                    "9004" + HEX.formatHex(body, 0, 2) + "0001" + afterSubscribe;
+                            case 0xC0 -> "d000";
+                            default -> "";
+                        };
+                if (type == 0x40 || type == 0x50) {
+                    acknowledgements.add("%x:%d".formatted(type, body[1]));
+                }
+                client.getOutputStream().write(HEX.parseHex(answer.replace(" ", "")));
+            }
+        } catch (IOException closed) {
+            // The client has disconnected.
+        }
+    }
+}

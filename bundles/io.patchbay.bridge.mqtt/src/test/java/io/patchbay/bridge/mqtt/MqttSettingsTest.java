@@ -1,0 +1,70 @@
+package io.patchbay.bridge.mqtt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.HashMap;
+import java.util.Map;
+
+class MqttSettingsTest {
+    private final MqttConnector connector = new MqttConnector();
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            textBlock =
+                    """
+                    a:1; false; [mqtt://a:1]
+                    a:1, [::1]:2; true; [mqtts://a:1, mqtts://[::1]:2]
+                    mqtts://a, ws://b/mqtt?token=x, wss://c; false; [mqtts://a:8883, ws://b:80, wss://c:443]
+                    """)
+    void parsesEndpoints(String endpoint, boolean tls, String expected) {
+        var settings = ConfigReader.of(Map.of("endpoint", endpoint, "tls", tls));
+
+        assertThat(MqttBrokerSettings.of("link", settings).endpoints()).hasToString(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            textBlock =
+                    """
+                    link; endpoint; http://a:1
+                    link; endpoint; a:1/path
+                    link; endpoint; a:70000
+                    link; endpoint; wss://user:hunter2@a/mqtt
+                    link; tls; true
+                    link; keep_alive; 1d
+                    link; max_packet_size; 1GiB
+                    from; topics; a/#/b
+                    from; topics; a+
+                    from; group; a/b
+                    from; client_id; ''
+                    sink; message_expiry; soon
+                    sink; message_expiry; -1
+                    sink; response_topic; a/+
+                    """)
+    void rejectsInvalidSettingWithoutConnecting(String section, String key, String value) {
+        var values = new HashMap<String, Object>(Map.of("endpoint", "ws://a", "topics", "a"));
+        values.put(key, value);
+        ConfigReader reader = ConfigReader.of(values);
+
+        assertThatThrownBy(
+                        () -> {
+                            switch (section) {
+                                case "link" -> connector.validateSettings(reader);
+                                case "from" -> connector.validateSourceOptions(reader);
+                                default -> connector.validateSinkOptions(reader);
+                            }
+                        })
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining(key.equals("tls") ? "because TLS is configured" : key)
+                .hasMessageNotContaining("hunter2");
+    }
+}
