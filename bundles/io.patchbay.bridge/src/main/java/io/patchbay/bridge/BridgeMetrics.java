@@ -16,6 +16,7 @@ final class BridgeMetrics {
         for (RunningMapping mapping : bridges.mappings()) {
             var sink = new ScopedSink(target, PREFIX, "mapping", mapping.spec().name());
             collectCounters(mapping, sink);
+            collectReplies(mapping.stats, sink);
             collectGauges(mapping, sink);
         }
         for (var link : bridges.links().entrySet()) {
@@ -70,6 +71,13 @@ final class BridgeMetrics {
         String help = "Events and records dropped, by reason";
         mapping.dropCounts()
                 .forEach((reason, n) -> sink.counter("dropped_total", help, n, "reason", reason));
+    }
+
+    private static void collectReplies(MappingStats stats, Sink sink) {
+        String help = "Replies to requests, by outcome";
+        sink.counter("replies_total", help, stats.resultReplies.sum(), "outcome", "result");
+        sink.counter("replies_total", help, stats.errorReplies.sum(), "outcome", "error");
+        sink.counter("replies_total", help, stats.failedReplies.sum(), "outcome", "failed");
     }
 
     private static void collectGauges(RunningMapping mapping, Sink sink) {

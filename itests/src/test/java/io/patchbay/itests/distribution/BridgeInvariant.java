@@ -4,6 +4,10 @@ import static io.patchbay.itests.distribution.RouterProcess.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.itests.client.Caller;
+
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -46,6 +50,19 @@ final class BridgeInvariant {
                                                     .toList())
                                     .isEmpty();
                         });
+    }
+
+    /** Returns all dead letters of a mapping. */
+    static List<Map<String, Object>> deadLetters(AdminClient admin, String mapping)
+            throws Exception {
+        var all = new ArrayList<Map<String, Object>>();
+        String path = "/bridges/" + mapping + "/dead_letters";
+        List<Object> page = Caller.list(admin.sendOk("GET", path));
+        while (!page.isEmpty()) {
+            page.forEach(deadLetter -> all.add(Caller.dict(deadLetter)));
+            page = Caller.list(admin.sendOk("GET", path + "?after=" + all.getLast().get("id")));
+        }
+        return all;
     }
 
     private static Map<String, Long> unaccounted(String metrics) {

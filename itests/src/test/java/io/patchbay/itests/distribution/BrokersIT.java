@@ -77,21 +77,6 @@ class BrokersIT {
                   "procedure": "com.example.work"}}]}
             """;
 
-    private static final String RETAIN_SPEC =
-            """
-            {"links": [{"name": "mqtt", "connector": "mqtt", "endpoint": "127.0.0.1:%d"}],
-             "subscriptions": [
-               {"name": "in", "bridge": "mqtt",
-                "from": {"topics": "devices/#", "encoding": "string"},
-                "action": {"type": "wamp_publish", "realm": "realm1",
-                  "options": {"retain": "{{record.details.retain}}"}}},
-               {"name": "out", "bridge": "mqtt",
-                "match": {"realm": "realm1", "topic": "app.", "options": {"match": "prefix"}},
-                "action": {"value": "{{event.args |> head}}",
-                  "options": {"encoding": "string",
-                    "retain": "{{event.details |> get(retain, false)}}"}}}]}
-            """;
-
     private static KafkaBroker kafka;
 
     @TempDir private Path folder;
@@ -323,65 +308,8 @@ class BrokersIT {
         }
     }
 
-    @Test
-    void bridgesRetainedMessagesWillsAndTestaments() throws Exception {
-        assumeTrue(MqttBroker.checkMosquitto(), "Mosquitto is not installed");
-        Path liveOutput = folder.resolve("all.txt");
-        Path lateOutput = folder.resolve("late.txt");
-        TestCertificate identity = TestCertificate.create(folder, "localhost");
-        try (var mqtt =
-                        MqttBroker.start(
-                                MqttBroker.Kind.MOSQUITTO,
-                                folder,
-                                identity.certificate(),
-                                identity.key());
-                RouterProcess router = RouterProcess.in(folder);
-                var subscriber = mqtt.subscribe("app/#", liveOutput)) {
-            mqtt.publishRetained("devices/door", "open");
-            router.deploy(MQTT);
-            Files.writeString(router.etc("bridges.json"), RETAIN_SPEC.formatted(mqtt.port()));
-            router.start();
-            eventually().until(() -> retained(router, "devices.door").equals(List.of("open")));
-
-            try (Client listener = join(router)) {
-                listener.subscribe("devices.lost");
-                mqtt.triggerWill("devices/lost", "help");
-                assertThat(listener.expect(Wamp.EVENT).get(4)).isEqualTo(List.of("help"));
-            }
-            try (Client client = join(router)) {
-                client.request(
-                        Wamp.CALL,
-                        Map.of(),
-                        "wamp.session.add_testament",
-                        List.of("app.lost", List.of("farewell"), Map.of()));
-                client.expect(Wamp.RESULT);
-                client.request(
-                        Wamp.PUBLISH,
-                        Map.of("acknowledge", true, "retain", true),
-                        "app.door",
-                        List.of("shut"));
-                client.expect(Wamp.PUBLISHED);
-            }
-            eventually().until(() -> lines(liveOutput).equals(List.of("shut", "farewell")));
-            try (var lateSubscriber = mqtt.subscribe("app/#", lateOutput)) {
-                eventually().until(() -> lines(lateOutput).equals(List.of("shut")));
-            }
-        }
-    }
-
     private static Client join(RouterProcess router) throws IOException {
         return Client.overRawSocket(router.port("rawsocket-default"), Format.MSGPACK);
-    }
-
-    /** Returns the arguments of the topic's retained event, or an empty list. */
-    private static Object retained(RouterProcess router, String topic) throws IOException {
-        try (Client subscriber = join(router)) {
-            subscriber.request(Wamp.SUBSCRIBE, Map.of("get_retained", true), topic);
-            subscriber.expect(Wamp.SUBSCRIBED);
-            subscriber.request(Wamp.PUBLISH, Map.of("acknowledge", true), "com.example.nothing");
-            List<Object> next = subscriber.receive();
-            return (long) next.getFirst() == Wamp.EVENT ? next.get(4) : List.of();
-        }
     }
 
     private static void assertLosslessRedeploy(

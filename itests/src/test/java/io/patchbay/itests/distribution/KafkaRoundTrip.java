@@ -293,21 +293,9 @@ final class KafkaRoundTrip {
 
     /** Returns the contents of all dead letters, and asserts their cause. */
     private List<Map<String, Object>> deadLetters(String mapping, String cause) throws Exception {
-        var contents = new ArrayList<Map<String, Object>>();
-        String path = "/bridges/" + mapping + "/dead_letters";
-        List<Object> page = Caller.list(admin.sendOk("GET", path));
-        while (!page.isEmpty()) {
-            for (Object deadLetter : page) {
-                assertThat(Caller.dict(deadLetter).get("cause")).asString().contains(cause);
-                contents.add(Caller.dict(Caller.dict(deadLetter).get("content")));
-            }
-            page =
-                    Caller.list(
-                            admin.sendOk(
-                                    "GET",
-                                    path + "?after=" + Caller.dict(page.getLast()).get("id")));
-        }
-        return contents;
+        List<Map<String, Object>> deadLetters = BridgeInvariant.deadLetters(admin, mapping);
+        deadLetters.forEach(letter -> assertThat(letter.get("cause")).asString().contains(cause));
+        return deadLetters.stream().map(letter -> Caller.dict(letter.get("content"))).toList();
     }
 
     /** Returns a number from the status of a mapping. */

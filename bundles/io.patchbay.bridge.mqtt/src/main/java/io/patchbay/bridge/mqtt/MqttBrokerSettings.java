@@ -4,14 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.support.crypto.ClientTlsFiles;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 import javax.net.ssl.SSLContext;
 
@@ -43,9 +45,9 @@ record MqttBrokerSettings(
     private static final String ENDPOINT = "endpoint";
 
     static MqttBrokerSettings of(String name, ConfigReader settings) {
-        var files = MqttTlsFiles.of(settings);
+        Optional<SSLContext> tls = ClientTlsFiles.of(settings, Path.of("")).createContext(settings);
         List<MqttEndpoint> endpoints =
-                readEndpoints(settings, settings.getBoolean("tls", files.isConfigured()));
+                readEndpoints(settings, settings.getBoolean("tls", tls.isPresent()));
         boolean hasMonitor = settings.getBoolean("monitor", true);
         MqttSessionOptions.Will will = readWill(settings.getSection("will"));
         if (will != null && !hasMonitor) {
@@ -64,7 +66,9 @@ record MqttBrokerSettings(
                 prefix == null ? "patchbay-" + name : prefix,
                 settings.getChoice("version", "5", "3.1.1").equals("5"),
                 new FailoverEndpoints(endpoints),
-                endpoints.stream().anyMatch(MqttEndpoint::isSecure) ? createContext(files) : null,
+                endpoints.stream().anyMatch(MqttEndpoint::isSecure)
+                        ? tls.orElseGet(MqttBrokerSettings::defaultContext)
+                        : null,
                 MqttStringValidator.read(settings, "username"),
                 password,
                 (int) keepAlive,
@@ -120,13 +124,12 @@ record MqttBrokerSettings(
                 topic, payload, will.getInt("qos", 1, 0, 2), will.getBoolean("retain", false));
     }
 
-    private static SSLContext createContext(MqttTlsFiles files) {
+    private static SSLContext defaultContext() {
         try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(files.keyManagers(), files.trustManagers(), null);
-            return context;
-        } catch (GeneralSecurityException | IOException e) {
-            throw new ConfigException("/tls has invalid PEM files: " + e.getMessage());
+            return SSLContext.getDefault();
+        } catch (GeneralSecurityException e) {
+            throw new ConfigException(
+                    "the JVM's default TLS configuration is invalid: " + e.getMessage());
         }
     }
 

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
@@ -30,6 +31,17 @@ import java.util.concurrent.CompletionStage;
 public final class InboundConverter {
     private static final String RECORD = "record";
     private static final String CALL = "wamp_call";
+    private static final List<String> PUBLISH_KEYS =
+            List.of("type", "realm", "topic", "args", "kwargs", "options");
+    private static final List<String> CALL_KEYS =
+            List.of("type", "realm", "procedure", "args", "kwargs", "options", "authid", "reply");
+    private static final String RETAIN = "retain";
+
+    /** The publish option and event detail of an event that removes the retained event. */
+    static final String RETAINED_CLEAR = "_retained_clear";
+
+    /** The publish option that retains an event without delivering it. */
+    private static final String RETAINED_RESTORE = "_retained_restore";
 
     private final ConversionContext context;
     private final PayloadEncoding encoding;
@@ -48,6 +60,9 @@ public final class InboundConverter {
     private final Template args;
     private final Template kwargs;
     private final Template options;
+    private final Optional<String> authid;
+    private final Optional<ReplyConverter> replies;
+    private final boolean mirrorsRetained;
 
     /** The publication or call produced from a record. */
     public record Request(boolean isCall, Uri target, Dict options, Payload payload) {
@@ -65,7 +80,20 @@ public final class InboundConverter {
         ConfigReader action = spec.reader("/action", spec.action());
         isCall = action.getChoice("type", "wamp_publish", CALL).equals(CALL);
         String targetKey = isCall ? "procedure" : "topic";
-        action.rejectUnknownKeys(List.of("type", "realm", targetKey, "args", "kwargs", "options"));
+        action.rejectUnknownKeys(isCall ? CALL_KEYS : PUBLISH_KEYS);
+        authid = action.findString("authid");
+        if (action.has("reply") && authid.orElse("").isEmpty()) {
+            throw action.invalid("authid", "the user whose permissions apply to requests");
+        }
+        replies =
+                action.has("reply")
+                        ? Optional.of(
+                                new ReplyConverter(
+                                        action.getSection("reply"),
+                                        context.templates().variables()))
+                        : Optional.empty();
+        Object retain = action.getSection("options").value(RETAIN);
+        mirrorsRetained = !isCall && retain != null && !Boolean.FALSE.equals(retain);
         var expressions = new ExpressionCompiler(context.templates().variables(), Set.of(RECORD));
         realm = action.getString("realm");
         target =
@@ -100,9 +128,28 @@ public final class InboundConverter {
         return realm;
     }
 
+    /** Returns the user who makes the calls, or empty if they are not subject to authorization. */
+    public Optional<String> authid() {
+        return authid;
+    }
+
+    /** Returns the converter for replies, or empty if the mapping does not answer requests. */
+    public Optional<ReplyConverter> replies() {
+        return replies;
+    }
+
+    /** Returns whether the mapping may publish retained events. */
+    public boolean mirrorsRetained() {
+        return mirrorsRetained;
+    }
+
     /** Converts a record, or returns {@code null} if the filter or loop detection discards it. */
     public @Nullable Request convert(BridgeRecord record) throws ConversionException {
         if (context.loopDetector().isLoop(record)) {
+            Request restore = restoreRequest(record);
+            if (restore != null) {
+                return restore;
+            }
             context.stats().looped.increment();
             return null;
         }
@@ -123,6 +170,37 @@ public final class InboundConverter {
         }
     }
 
+    /**
+     * Converts a retained message that this cluster has sent. It must not be delivered again, but
+     * the retained event may have been lost in a restart.
+     *
+     * @return {@code null} if the mapping would not retain the message
+     */
+    private @Nullable Request restoreRequest(BridgeRecord record) {
+        if (!mirrorsRetained || !Boolean.TRUE.equals(record.options().get(RETAIN))) {
+            return null;
+        }
+        try {
+            Map<String, Object> scope = Map.of(RECORD, templateFields(record));
+            if (filter != null && !PayloadEncoding.isTruthy(filter.evaluate(scope))) {
+                return null;
+            }
+            Request request = toRequest(record, scope);
+            return Boolean.TRUE.equals(request.options().get(RETAIN))
+                    ? new Request(
+                            false,
+                            request.target(),
+                            request.options().with(RETAINED_RESTORE, true),
+                            request.payload())
+                    : null;
+        } catch (ConversionException | RuntimeException e) {
+            if (e instanceof ConnectorException unavailable) {
+                throw unavailable;
+            }
+            return null; // the record is not in this mapping's format, and is only an echo
+        }
+    }
+
     private Request toRequest(BridgeRecord record, Map<String, Object> scope)
             throws ConversionException {
         Uri uri =
@@ -137,11 +215,30 @@ public final class InboundConverter {
             String path = context.loopDetector().inboundPath(record);
             requestOptions.put(LoopDetector.DETAIL, path);
         }
-        if (!(args.evaluate(scope) instanceof List<?> positional)) {
-            throw new ConversionException("/action/args: the value is not an array");
+        boolean isClear =
+                !isCall
+                        && record.payload() == null
+                        && Boolean.TRUE.equals(requestOptions.get(RETAIN));
+        if (isClear) {
+            requestOptions.put(RETAINED_CLEAR, true);
         }
-        var payload = Payload.of(toList(positional), JsonValues.toMap(kwargs.evaluate(scope)));
-        return new Request(isCall, uri, Dict.of(requestOptions), payload);
+        return new Request(isCall, uri, Dict.of(requestOptions), toPayload(scope, isClear));
+    }
+
+    /** A clear must take effect even if the templates read fields of its null value. */
+    private Payload toPayload(Map<String, Object> scope, boolean isClear)
+            throws ConversionException {
+        try {
+            if (!(args.evaluate(scope) instanceof List<?> positional)) {
+                throw new ConversionException("/action/args: the value is not an array");
+            }
+            return Payload.of(toList(positional), JsonValues.toMap(kwargs.evaluate(scope)));
+        } catch (EvaluationException | ConversionException e) {
+            if (isClear) {
+                return Payload.EMPTY;
+            }
+            throw e;
+        }
     }
 
     /** Returns the value of the {@code record} template variable. */

@@ -138,7 +138,11 @@ public final class OutboundConverter {
             }
             Object keyValue = key.evaluate(scope);
             List<RecordHeader> headerValues = RecordFields.toHeaders(headers.evaluate(scope));
-            Object content = value.evaluate(scope);
+            boolean isClear =
+                    writesTombstones
+                            && Boolean.TRUE.equals(
+                                    event.details().get(InboundConverter.RETAINED_CLEAR));
+            Object content = isClear ? null : value.evaluate(scope);
             boolean isTombstone = content == null && writesTombstones;
             return new BridgeRecord(
                     id,

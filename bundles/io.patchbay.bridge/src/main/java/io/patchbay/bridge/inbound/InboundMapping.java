@@ -2,8 +2,10 @@ package io.patchbay.bridge.inbound;
 
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.bridge.RecordHandler;
 import io.patchbay.api.bridge.Source;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.session.Identity;
 import io.patchbay.bridge.convert.BridgeRecordCodec;
 import io.patchbay.bridge.convert.InboundConverter;
 import io.patchbay.bridge.mapping.BridgeContext;
@@ -27,10 +29,10 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.IntPredicate;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -107,11 +109,35 @@ public final class InboundMapping extends RunningMapping {
     @Override
     protected void processConnection(SupervisedConnection connection) throws Exception {
         var converter = new InboundConverter(spec(), conversionContext(connection));
-        try (var sessionTracker = new RealmSessionTracker(context.sessions(), converter.realm())) {
+        try (var sessionTracker =
+                new RealmSessionTracker(
+                        context.sessions(), converter.realm(), identityOf(converter))) {
             while (canUseLink()) {
-                consume(connection, () -> newPublisher(converter, sessionTracker));
+                consume(connection, converter, sessionTracker);
             }
         }
+    }
+
+    private static Identity identityOf(InboundConverter converter) {
+        return converter
+                .authid()
+                .map(user -> Identity.ofUser(user, "local"))
+                .orElse(RealmSessionTracker.BRIDGE_IDENTITY);
+    }
+
+    private Optional<RequestHandler> newRequestHandler(
+            InboundPublisher publisher, InboundConverter converter, RealmSessionTracker tracker) {
+        return converter
+                .replies()
+                .map(
+                        replies ->
+                                new RequestHandler(
+                                        publisher,
+                                        converter,
+                                        replies,
+                                        tracker,
+                                        stats,
+                                        context.isRoutingReady()));
     }
 
     private InboundPublisher newPublisher(InboundConverter converter, RealmSessionTracker tracker) {
@@ -126,23 +152,30 @@ public final class InboundMapping extends RunningMapping {
 
     /** Consumes the assigned shards until the assignment changes or the link closes. */
     private void consume(
-            SupervisedConnection connection, Supplier<InboundPublisher> publisherFactory)
+            SupervisedConnection connection,
+            InboundConverter converter,
+            RealmSessionTracker tracker)
             throws Exception {
         List<Integer> shards = assignedShards();
         hasRevokedShards = false;
         activeShards = shards;
         var publishers = new ArrayList<InboundPublisher>();
         var sources = new ArrayList<Source>();
+        var requestHandlers = new ArrayList<RequestHandler>();
         try {
             for (Integer shard : shards) {
-                InboundPublisher publisher = publisherFactory.get();
+                InboundPublisher publisher = newPublisher(converter, tracker);
                 publishers.add(publisher);
                 activePublishers = List.copyOf(publishers);
                 if (!canUseLink()) {
                     return; // a concurrent closePublishers() may have missed this publisher
                 }
                 ConfigReader options = spec().sourceOptions();
-                Source source = connection.openSource(this, shard, options, publisher);
+                Optional<RequestHandler> requests =
+                        newRequestHandler(publisher, converter, tracker);
+                requests.ifPresent(requestHandlers::add);
+                RecordHandler handler = requests.isPresent() ? requests.get() : publisher;
+                Source source = connection.openSource(this, shard, options, handler);
                 sources.add(source);
                 publisher.setSource(source);
                 LOG.debug("Mapping {}: consuming shard {}", spec().name(), shard);
@@ -159,6 +192,7 @@ public final class InboundMapping extends RunningMapping {
             activeSources = List.of();
             publishers.forEach(InboundPublisher::close);
             publishers.forEach(InboundPublisher::awaitSettled);
+            requestHandlers.forEach(RequestHandler::close);
             sources.forEach(Source::close);
             activePublishers = List.of();
         }

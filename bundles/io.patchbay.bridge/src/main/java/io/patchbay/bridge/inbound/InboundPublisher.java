@@ -74,7 +74,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     /** With this many requests in flight, the thread lingers to handle results in batches. */
     private static final int LINGER_THRESHOLD = 100;
 
-    private static final String TOO_DEEP = "the record is nested too deeply";
+    static final String TOO_DEEP = "the record is nested too deeply";
     private static final long LINGER_NANOS = 500_000;
     private static final int MAX_BATCH_SIZE = 1000;
 
@@ -171,6 +171,22 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         pending.deadLetterCause = cause;
         pending.isUnreadable = record.payload() == null;
         return submit(pending);
+    }
+
+    /** Stores an intact record as a dead letter. */
+    CompletionStage<Void> reject(BridgeRecord record, String cause) {
+        var pending = new PendingRecord(record, false);
+        pending.deadLetterCause = cause;
+        return submit(pending);
+    }
+
+    @Override
+    public boolean mirrorsRetained() {
+        return converter.mirrorsRetained();
+    }
+
+    boolean isClosed() {
+        return buffer.isClosed();
     }
 
     /**
@@ -351,7 +367,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     }
 
     /** Returns whether a serializer would fail to encode the payload inside a message. */
-    private static boolean isTooDeep(Payload payload) {
+    static boolean isTooDeep(Payload payload) {
         int maxDepth = ValueReader.MAX_DEPTH - 1;
         return payload.format() == null
                 && (isDeeper(payload.args(), maxDepth) || isDeeper(payload.kwargs(), maxDepth));

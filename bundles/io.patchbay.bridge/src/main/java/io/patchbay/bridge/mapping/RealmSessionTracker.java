@@ -23,11 +23,17 @@ public final class RealmSessionTracker implements LocalSessions.RealmListener, A
 
     private final LocalSessions sessions;
     private final Uri realm;
+    private final Identity identity;
     private final ListenerRegistration registration;
     private @Nullable LocalSession session;
     private boolean isClosed;
 
     public RealmSessionTracker(LocalSessions sessions, String realm) {
+        this(sessions, realm, BRIDGE_IDENTITY);
+    }
+
+    public RealmSessionTracker(LocalSessions sessions, String realm, Identity identity) {
+        this.identity = identity;
         this.sessions = sessions;
         this.realm = Uri.of(realm);
         this.registration = sessions.watch(this);
@@ -36,7 +42,7 @@ public final class RealmSessionTracker implements LocalSessions.RealmListener, A
     @Override
     public synchronized void opened(Uri realmUri) {
         if (realmUri.equals(realm) && !isClosed) {
-            session = sessions.open(realm, BRIDGE_IDENTITY).orElse(null);
+            session = sessions.open(realm, identity).orElse(null);
             if (session != null) {
                 LOG.debug("Bridge session joined realm {}", realm);
             }

@@ -53,6 +53,12 @@ public final class MappingStats {
     /** Bytes of the queue that were skipped because they are damaged or missing. */
     public final LongAdder corruptBytes = new LongAdder();
 
+    /** Replies to requests: sent with a result, sent with an error, or not sent. */
+    public final LongAdder resultReplies = new LongAdder();
+
+    public final LongAdder errorReplies = new LongAdder();
+    public final LongAdder failedReplies = new LongAdder();
+
     private volatile @Nullable ErrorInfo lastError;
 
     /** The first retriable error since the destination last accepted or rejected a record. */

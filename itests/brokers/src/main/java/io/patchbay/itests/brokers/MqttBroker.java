@@ -103,6 +103,11 @@ public final class MqttBroker implements AutoCloseable {
         return plainPort;
     }
 
+    /** Returns the log file. Mosquitto logs each connection and subscription. */
+    public Path log() {
+        return folder.resolve("log");
+    }
+
     /** Returns the TLS port on 127.0.0.1. */
     public int tlsPort() {
         return tlsPort;
@@ -134,11 +139,6 @@ public final class MqttBroker implements AutoCloseable {
     /** Publishes each line of the file as one message with QoS 1. */
     public void publishLines(String topic, Path lines) throws IOException {
         publisher("-t", topic, "-l").redirectInput(lines.toFile()).start().onExit().join();
-    }
-
-    /** Publishes a retained message with {@code mosquitto_pub}. */
-    public void publishRetained(String topic, String message) throws IOException {
-        runMosquittoPub("-r", "-t", topic, "-m", message);
     }
 
     /** Connects a client with the given will message, then closes its socket without DISCONNECT. */
@@ -176,7 +176,7 @@ public final class MqttBroker implements AutoCloseable {
 
     /** Starts the broker again on the same ports. */
     public void restart() {
-        Path log = folder.resolve("log");
+        Path log = log();
         process =
                 switch (kind) {
                     case ARTEMIS ->
@@ -235,6 +235,11 @@ public final class MqttBroker implements AutoCloseable {
                 max_queued_messages 0
                 max_packet_size %6$d
                 set_tcp_nodelay true
+                log_type error
+                log_type warning
+                log_type notice
+                log_type information
+                log_type subscribe
                 listener %d 127.0.0.1
                 listener %d 127.0.0.1
                 certfile %s
