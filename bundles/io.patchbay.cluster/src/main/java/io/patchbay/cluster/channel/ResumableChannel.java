@@ -161,6 +161,11 @@ public final class ResumableChannel implements Connection {
         return current;
     }
 
+    /** Checks whether the remote node still knows the channel, and closes it otherwise. */
+    public void poll() {
+        execute(() -> sendHeader(FrameType.POLL, outbound.next()));
+    }
+
     /** Continues on another path to the remote node, or waits for one if it is {@code null}. */
     public void setPath(@Nullable NetworkPath path) {
         execute(

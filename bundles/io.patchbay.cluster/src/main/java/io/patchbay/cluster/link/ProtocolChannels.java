@@ -170,11 +170,15 @@ final class ProtocolChannels {
             create(link, path, protocol, index, id).accept();
         } else if (existing.descriptor().id() == id) {
             existing.accept();
-        } else if (!existing.isOpen() && links.takesPrecedence(link)) {
+        } else if (existing.isOpen()) {
+            // The request may have been delayed on another path. If it is current, the remote node
+            // answers the poll with a reset, and the channel is opened again.
+            existing.poll();
+        } else if (links.takesPrecedence(link)) {
             sendOpen(existing, path); // both nodes are opening the channel
         } else {
             link.channels.remove(existing);
-            existing.terminate("the node has closed the channel");
+            existing.terminate("both nodes have opened it");
             create(link, path, protocol, index, id).accept();
         }
     }
