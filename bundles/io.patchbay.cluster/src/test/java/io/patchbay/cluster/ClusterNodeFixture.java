@@ -81,14 +81,16 @@ final class ClusterNodeFixture implements ClusterIdentity, AutoCloseable {
         return (int) count("patchbay_cluster_handshakes_rejected_total", reason.label());
     }
 
-    /** Returns the sum of the metric's samples that have the given label. */
+    /**
+     * Returns the sum of the metric's samples that have the given label, or of all if it is empty.
+     */
     double count(String counter, String label) {
         var sum = new DoubleAdder();
         cluster.collect(
                 new Sink() {
                     @Override
                     public void counter(String name, String help, double value, String... labels) {
-                        if (name.equals(counter) && labels[1].equals(label)) {
+                        if (name.equals(counter) && (label.isEmpty() || labels[1].equals(label))) {
                             sum.add(value);
                         }
                     }

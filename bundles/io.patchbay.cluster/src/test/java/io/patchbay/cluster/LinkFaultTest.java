@@ -13,6 +13,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -24,7 +26,10 @@ import java.util.concurrent.CompletableFuture;
 
 /** Tests channels while the connections between their nodes fail. */
 @Timeout(300)
+@Execution(ExecutionMode.CONCURRENT)
 class LinkFaultTest {
+    private static final String BUFFER_BYTES = "patchbay_cluster_channel_buffer_bytes";
+
     @TempDir Path directory;
     private final List<ProxiedNode> nodes = new ArrayList<>();
 
@@ -182,6 +187,8 @@ class LinkFaultTest {
         cutAndAwaitSuspension();
 
         atA.send(new byte[100_000]);
+        eventually(() -> assertThat(a.fixture.count(BUFFER_BYTES, "")).isGreaterThan(100_000));
+        assertThat(NodeMemory.SHARED.internal().used()).isGreaterThan(100_000);
         atA.send(new byte[200_000]);
 
         atA.awaitClosed();
@@ -190,7 +197,7 @@ class LinkFaultTest {
         atB.awaitClosed();
         nextChannels();
         exchange(10);
-        eventually(() -> assertThat(NodeMemory.SHARED.internal().used()).isZero());
+        eventually(() -> assertThat(a.fixture.count(BUFFER_BYTES, "")).isZero());
     }
 
     @Test
@@ -300,6 +307,20 @@ class LinkFaultTest {
                 .isPositive();
         atB.connection().loop().execute(() -> atB.connection().setReading(true));
         assertReceivedUpTo(sent);
+    }
+
+    @Test
+    void forgottenMemberBecomesReachableIfItReturns() {
+        startPair();
+        cutAndAwaitSuspension();
+
+        assertThat(a.fixture.cluster().removeNode("b")).isTrue();
+        atA.awaitClosed();
+        assertThat(a.fixture.cluster().links()).isEmpty();
+        heal();
+
+        nextChannels();
+        exchange(10);
     }
 
     @Test
