@@ -204,7 +204,7 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
         return isJoining() ? Optional.of("waiting for the membership table") : Optional.empty();
     }
 
-    private boolean isJoining() {
+    boolean isJoining() {
         return hasConnected && !hasJoined;
     }
 

@@ -10,6 +10,7 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Reconciles a link with its membership and paths: dials, looks for a relay, and suspends, resumes
@@ -35,8 +36,11 @@ final class LinkSupervisor {
     /** Gives gossip time to introduce a node before this node asks for a synchronization. */
     private static final Duration SYNC_DELAY = Duration.ofMillis(500);
 
-    /** Limits synchronizations with all nodes, because each transfers the membership table. */
-    private static final Duration SYNC_SPACING = Duration.ofMillis(50);
+    /**
+     * Each known node adds up to this much random delay. A synchronization causes gossip about
+     * every member that it changes, so only a few nodes of a large cluster should start one.
+     */
+    private static final Duration SYNC_JITTER_PER_NODE = Duration.ofMillis(200);
 
     private final ClusterLinkManager links;
     private final RelayRouter relays;
@@ -111,7 +115,7 @@ final class LinkSupervisor {
             link.graceEnd.set(hasTimedOut ? PATH_GRACE_AFTER_TIMEOUT : PATH_GRACE);
             link.resumeEnd.set(settings.resumeTimeout().plus(RECONNECT_ALLOWANCE));
         } else {
-            link.nextSync.set(link.needsSync ? Duration.ZERO : SYNC_DELAY);
+            link.nextSync.set(withJitter(link.needsSync ? Duration.ZERO : SYNC_DELAY));
             path.send(links.status());
         }
         link.activePath = path;
@@ -150,10 +154,20 @@ final class LinkSupervisor {
         if (link.activePath != null
                 && (link.needsSync || link.member() == null)
                 && link.nextSync.hasPassed()
-                && nextSync.renewIfPassed(SYNC_SPACING)) {
+                && nextSync.hasPassed()
+                && !links.isJoining()) {
+            for (NodeLink other : links.all()) {
+                other.needsSync &= other.activePath == null; // gossip reaches the other nodes
+            }
             link.needsSync = false;
-            link.nextSync.set(SYNC_DELAY);
+            nextSync.set(withJitter(SYNC_DELAY));
+            link.nextSync.set(withJitter(SYNC_DELAY.multipliedBy(2))); // lets other links go first
             links.swim().synchronize(link.name(), link.address());
         }
+    }
+
+    private Duration withJitter(Duration delay) {
+        long bound = SYNC_JITTER_PER_NODE.toNanos() * links.all().size();
+        return delay.plusNanos(ThreadLocalRandom.current().nextLong(bound + 1));
     }
 }

@@ -10,8 +10,11 @@ import java.io.InputStream;
 import java.io.ObjectInputFilter;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
+import java.io.ObjectStreamClass;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Encodes SWIM messages with Java serialization. Deserialization is limited to ScaleCube's classes,
@@ -25,6 +28,26 @@ final class SwimCodec implements MessageCodec {
                             + MAX_BYTES
                             + ";maxdepth=8;maxrefs=100000;maxarray=100000;"
                             + "io.scalecube.cluster.**;java.lang.Enum;java.lang.String;!*");
+
+    private static final Map<String, Class<?>> CLASSES = new ConcurrentHashMap<>();
+
+    /** Avoids the stack walk and class loader lock with which the JDK resolves every class. */
+    private static final class CachingInputStream extends ObjectInputStream {
+        CachingInputStream(InputStream stream) throws IOException {
+            super(stream);
+        }
+
+        @Override
+        protected Class<?> resolveClass(ObjectStreamClass descriptor)
+                throws IOException, ClassNotFoundException {
+            Class<?> type = CLASSES.get(descriptor.getName());
+            if (type == null) {
+                type = super.resolveClass(descriptor);
+                CLASSES.put(descriptor.getName(), type);
+            }
+            return type;
+        }
+    }
 
     byte[] encode(Message message) {
         var bytes = new ByteArrayOutputStream();
@@ -50,7 +73,7 @@ final class SwimCodec implements MessageCodec {
     @Override
     public Message deserialize(InputStream stream) throws IOException, ClassNotFoundException {
         var message = new Message();
-        try (var in = new ObjectInputStream(stream)) {
+        try (var in = new CachingInputStream(stream)) {
             in.setObjectInputFilter(ALLOWED);
             message.readExternal(in);
         }

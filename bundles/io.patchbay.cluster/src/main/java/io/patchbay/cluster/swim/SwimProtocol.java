@@ -39,9 +39,9 @@ public final class SwimProtocol implements MembershipProtocol, ClusterMessageHan
     private static final int SYNC_MS = 30_000;
 
     /** On a busy machine, shorter times only cause suspicions that are gossiped and refuted. */
-    private static final int PING_MS = 2_000;
+    private static final int PING_MS = 4_000;
 
-    private static final int PING_TIMEOUT_MS = 1_000;
+    private static final int PING_TIMEOUT_MS = 2_000;
     private static final int METADATA_TIMEOUT_MS = 5_000;
 
     /** The time to reconnect and refute a suspicion after an outage. */
