@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Tests channels while the connections between their nodes fail. */
 @Timeout(300)
@@ -55,7 +56,7 @@ class LinkFaultTest {
     private int received;
 
     private ProxiedNode start(String name, String... settings) {
-        var fixture = new ClusterNodeFixture(directory, name, settings);
+        var fixture = new ClusterNodeFixture(directory, name, withLongTimeouts(settings));
         var proxy = new FaultProxy(fixture.address());
         fixture.modify(
                 "port",
@@ -67,6 +68,12 @@ class LinkFaultTest {
         var node = new ProxiedNode(fixture, proxy, RecordingProtocol.resumable("x"));
         nodes.add(node);
         return node;
+    }
+
+    /** Keeps a busy machine from causing faults of its own. */
+    private static String[] withLongTimeouts(String... settings) {
+        var defaults = Stream.of("resume.timeout.ms", "600000", "heartbeat.timeout.ms", "600000");
+        return Stream.concat(defaults, Stream.of(settings)).toArray(String[]::new);
     }
 
     private void startPair(String... settings) {
@@ -149,7 +156,7 @@ class LinkFaultTest {
 
     @Test
     void replacesHalfOpenConnectionWithoutWaitingForHeartbeat() {
-        startPair("heartbeat.timeout.ms", "3600000");
+        startPair();
         nodes.forEach(node -> node.proxy.halfOpen());
         exchange(100);
     }
