@@ -127,8 +127,12 @@ class Session {
         return { args: result === null ? [] : [result], kwargs: {} };
     }
 
-    async publish_unserializable({ topic }) {
-        await this.session.publish(topic, [1n], {}, { acknowledge: true });
+    /** The library reports the failure only as an unhandled rejection. */
+    publish_unserializable({ topic }) {
+        return new Promise((resolve, reject) => {
+            process.once('unhandledRejection', reject);
+            this.session.publish(topic, [1n]);
+        });
     }
 
     /** Does what an application does in its onopen handler after a reconnection. */
@@ -169,7 +173,7 @@ serve(
                 resolve(opened);
             };
             connection.onclose = (reason, details) => {
-                if (request.reconnect && reason === 'lost') {
+                if (request.reconnect && details.will_retry) {
                     return false;
                 }
                 if (opened) {
