@@ -136,6 +136,8 @@ public final class BridgeComponent
     /** An error in the configuration in force that a plug-in found when it was installed. */
     private volatile Optional<String> connectorError = Optional.empty();
 
+    private volatile Optional<String> converterError = Optional.empty();
+
     private volatile boolean isRoutingReady;
 
     /** Whether the core knows that all mappings, including the stored ones, have their taps. */
@@ -345,19 +347,27 @@ public final class BridgeComponent
     }
 
     private synchronized void updateConnectorError() {
+        connectorError = errorOf(() -> validate(file, false));
+    }
+
+    private void updateConverterError() {
+        converterError = errorOf(() -> file.mappings().forEach(validator::validateConverters));
+    }
+
+    private Optional<String> errorOf(Runnable validation) {
         try {
-            validate(file, false);
-            connectorError = Optional.empty();
+            validation.run();
+            return Optional.empty();
         } catch (ConfigException e) {
             String files = settings.file() + " or " + BridgeSettings.PID + ".cfg";
             String error = "Invalid bridge configuration in " + files + ": " + e.getMessage();
             LOG.error("{}; the router is not ready until it is corrected", error);
-            connectorError = Optional.of(error);
+            return Optional.of(error);
         }
     }
 
     private Optional<String> configurationError() {
-        return reloader.unmetCondition().or(() -> connectorError);
+        return reloader.unmetCondition().or(() -> connectorError).or(() -> converterError);
     }
 
     private void applyConfiguration() {
@@ -365,6 +375,9 @@ public final class BridgeComponent
         bridges.apply(specs.links(), specs.mappings());
         if (connectorError.isPresent()) {
             updateConnectorError();
+        }
+        if (converterError.isPresent()) {
+            updateConverterError();
         }
     }
 
@@ -441,7 +454,12 @@ public final class BridgeComponent
     void addConverter(ConverterFactory factory, Map<String, Object> properties) {
         bridges.context().converters().add(factory, properties);
         bridges.mappings().forEach(RunningMapping::onConverterAdded);
-        updateConnectorError();
+        try {
+            // Compiling schemas on this thread could exceed the bundle's activation timeout.
+            worker.execute(this::updateConverterError);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("Skipping the validation of converter settings during shutdown", e);
+        }
     }
 
     void removeConverter(ConverterFactory factory) {

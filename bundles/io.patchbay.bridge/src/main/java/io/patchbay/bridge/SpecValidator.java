@@ -74,6 +74,16 @@ record SpecValidator(
             throw new ConfigException("mapping " + mapping.name() + ": " + e.getMessage());
         }
         validateOptions(mapping, link);
+        validateConverters(mapping);
+    }
+
+    /** May take seconds, because converters compile their schemas. */
+    void validateConverters(MappingSpec mapping) {
+        for (String key : EncodingSpec.KEYS) {
+            EncodingSpec.read(mapping, key)
+                    .filter(it -> !it.isBuiltIn())
+                    .ifPresent(this::validateConverter);
+        }
     }
 
     private void validateTemplates(MappingSpec mapping, boolean isLinkOpen)
@@ -95,11 +105,6 @@ record SpecValidator(
     }
 
     void validateOptions(MappingSpec mapping, @Nullable LinkSpec link) {
-        for (String key : EncodingSpec.KEYS) {
-            EncodingSpec.read(mapping, key)
-                    .filter(it -> !it.isBuiltIn())
-                    .ifPresent(this::validateConverter);
-        }
         if (link != null && mapping.from() != null) {
             check(link, mapping.sourceOptions(), BridgeConnector::validateSourceOptions);
         } else if (link != null) {
