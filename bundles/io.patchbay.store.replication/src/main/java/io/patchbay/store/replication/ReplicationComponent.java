@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
@@ -48,13 +49,7 @@ import java.util.stream.Stream;
         name = "io.patchbay.store.replication",
         immediate = true,
         property = ReadyCheck.ROUTING,
-        service = {
-            ClusterProtocol.class,
-            ManagementProcedures.class,
-            NodeRemovalListener.class,
-            MetricSource.class,
-            ReadyCheck.class
-        })
+        service = {ManagementProcedures.class, MetricSource.class, ReadyCheck.class})
 public final class ReplicationComponent
         implements ClusterProtocol,
                 ManagementProcedures,
@@ -70,7 +65,7 @@ public final class ReplicationComponent
     private final AtomicReference<@Nullable ServiceRegistration<Store>> registration =
             new AtomicReference<>();
     private final AtomicReference<@Nullable Cluster> currentCluster = new AtomicReference<>();
-    private volatile @Nullable ServiceRegistration<ClusterIdentity> identityRegistration;
+    private final List<ServiceRegistration<?>> clusterServices = new CopyOnWriteArrayList<>();
     private volatile boolean isStandalone;
     private volatile @Nullable ListenerRegistration clusterPresence;
     private final PendingStart pendingStart;
@@ -102,10 +97,17 @@ public final class ReplicationComponent
                     new ReplicationLifecycle(
                             local, rules, DisseminationSettings.DEFAULT, node, new Context());
             replication = started;
-            identityRegistration =
-                    bundle.registerService(ClusterIdentity.class, started, new Hashtable<>());
+            // Not declared as component services: a starting cluster would then activate this
+            // component in a cycle, after which Declarative Services may never bind the cluster.
+            register(ClusterProtocol.class, this);
+            register(NodeRemovalListener.class, this);
+            register(ClusterIdentity.class, started);
         }
         return started;
+    }
+
+    private <T> void register(Class<T> type, T service) {
+        clusterServices.add(bundle.registerService(type, service, new Hashtable<>()));
     }
 
     private void unregisterStore() {
@@ -246,10 +248,7 @@ public final class ReplicationComponent
         currentReplication().ifPresent(ReplicationLifecycle::stopPublishing);
         pendingStart.close();
         unregisterStore();
-        ServiceRegistration<ClusterIdentity> registered = identityRegistration;
-        if (registered != null) {
-            registered.unregister();
-        }
+        clusterServices.forEach(ServiceRegistration::unregister);
         currentReplication().ifPresent(ReplicationLifecycle::close);
     }
 }
