@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -94,6 +95,53 @@ class InboundConverterTest {
 
         assertThat(converter.convert(record("users", "{}")).target())
                 .isEqualTo(Uri.of("bondy.user.add"));
+    }
+
+    @Test
+    void clearsRetainedEventEvenIfTemplateReadsFieldOfTombstone() throws Exception {
+        InboundConverter converter =
+                converter(
+                        Map.of(
+                                "realm",
+                                "realm1",
+                                "args",
+                                List.of("{{record.value.celsius}}"),
+                                "options",
+                                Map.of("retain", true)));
+        var tombstone = new BridgeRecord("1", "a", null, List.of(), null, null, 0, Dict.EMPTY);
+
+        assertThat(converter.convert(tombstone).options().asMap())
+                .containsEntry("_retained_clear", true);
+        assertThat(converter.convert(record("a", "{\"celsius\": 1}")).options().asMap())
+                .doesNotContainKey("_retained_clear");
+        assertThatThrownBy(() -> converter.convert(record("a", "null")))
+                .isInstanceOf(ConversionException.class);
+    }
+
+    @Test
+    void rejectsReplySectionWithoutUserOrTopicPrefix() {
+        Map<String, Object> call = Map.of("type", "wamp_call", "realm", "realm1", "procedure", "a");
+        Map<String, Map<String, Object>> invalid =
+                Map.of(
+                        "/action/authid", Map.of("reply", Map.of("topic_prefix", "r/")),
+                        "/action/reply/topic_prefix", Map.of("authid", "u", "reply", Map.of()),
+                        "reads only record.topic",
+                                Map.of(
+                                        "authid",
+                                        "u",
+                                        "reply",
+                                        Map.of(
+                                                "topic_prefix",
+                                                "{{record.details.response_topic}}")));
+
+        invalid.forEach(
+                (message, keys) -> {
+                    var action = new HashMap<>(call);
+                    action.putAll(keys);
+                    assertThatThrownBy(() -> converter(action))
+                            .isInstanceOf(ConfigException.class)
+                            .hasMessageContaining(message);
+                });
     }
 
     /** Kafka and MQTT use an empty payload as a tombstone. */
