@@ -161,5 +161,27 @@
         </plugins>
       </build>
     </profile>
+    <profile>
+      <!-- Runs ClusterChaosIT with five nodes for ten minutes. -->
+      <id>chaos</id>
+      <properties>
+        <storm.nodes>5</storm.nodes>
+        <storm.seconds>600</storm.seconds>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <storm.nodes>${storm.nodes}</storm.nodes>
+                <storm.seconds>${storm.seconds}</storm.seconds>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>

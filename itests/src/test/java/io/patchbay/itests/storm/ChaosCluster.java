@@ -13,12 +13,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A cluster with one router per virtual host, into which node and network faults are injected. Not
@@ -27,9 +29,16 @@ import java.util.stream.IntStream;
 final class ChaosCluster implements AutoCloseable {
     private static final int RAW_SOCKET_PORT = 18_082;
     private static final int CLUSTER_PORT = 18_086;
+    private static final int MAX_CLOCK_OFFSET_S = 120;
+    private static final int RESET_MS = 100;
+
+    /** Longer than the heartbeat timeout, and well within the time in which a channel resumes. */
+    private static final int SHORT_CUT_MS = 3000;
+
     private static final String REALMS =
             """
             [{"uri": "realm1", "authmethods": ["anonymous", "trust"], "users": [{"username": "boss"}],
+              "groups": [{"name": "ops"}],
               "sources": [
                 {"usernames": ["anonymous"], "authmethod": "anonymous", "cidr": "0.0.0.0/0"},
                 {"usernames": "all", "authmethod": "trust", "cidr": "0.0.0.0/0"}],
@@ -40,6 +49,7 @@ final class ChaosCluster implements AutoCloseable {
     private final VirtualHosts hosts;
     private final Random random;
     private final List<RouterProcess> routers = new ArrayList<>();
+    private final List<SkewedClock> clocks = new ArrayList<>();
     private final Executor executor = task -> Thread.ofVirtual().start(task);
 
     /** The latest fault of each router. A router has at most one fault in progress. */
@@ -56,6 +66,7 @@ final class ChaosCluster implements AutoCloseable {
         this.random = random;
         Path certificates = certificates(folder.resolve("authority"));
         for (int i = 0; i < count; i++) {
+            clocks.add(new SkewedClock(folder.resolve("clock" + i)));
             routers.add(router(i, initialBuild, folder.resolve("n" + i), certificates));
         }
         for (RouterProcess router : routers) {
@@ -85,9 +96,11 @@ final class ChaosCluster implements AutoCloseable {
 
     private RouterProcess router(int index, Path build, Path folder, Path certificates)
             throws IOException {
+        var prefix = new ArrayList<>(hosts.commandPrefix(index));
+        prefix.addAll(clocks.get(index).commandPrefix());
         RouterProcess router =
                 RouterProcess.of(build, folder)
-                        .withCommandPrefix(hosts.commandPrefix(index))
+                        .withCommandPrefix(prefix.toArray(String[]::new))
                         .withEnv("PATCHBAY_NODE_NAME", "n" + index)
                         .withEnv("PATCHBAY_ADMIN_PASSWORD", "correct horse")
                         .withEnv("PATCHBAY_CLUSTER_ADDRESS", hosts.ip(index))
@@ -125,35 +138,124 @@ final class ChaosCluster implements AutoCloseable {
                 .toList();
     }
 
-    /** Injects random faults for the given duration. */
-    void injectFaults(Duration duration) throws InterruptedException {
+    /** The faults after which no event may be missing, in the order of injection. */
+    private enum TransientFault {
+        RESET,
+        ISOLATION,
+        ONE_WAY_CUT,
+        PAIR_CUT
+    }
+
+    /**
+     * Injects one transient fault after the other, each with a clock step, for the given duration.
+     *
+     * @param awaitRecovery waits until the cluster has recovered from a fault
+     */
+    void injectTransientFaults(Duration duration, Runnable awaitRecovery) throws Exception {
         long deadline = System.nanoTime() + duration.toNanos();
-        while (System.nanoTime() - deadline < 0) {
-            injectRandomFault(random.nextInt(routers.size()));
-            Thread.sleep(1000 + random.nextInt(3000));
-            if (random.nextInt(3) == 0) {
-                log("Network healed");
-                hosts.heal();
+        TransientFault[] faults = TransientFault.values();
+        for (int i = 0; i < 2 || System.nanoTime() - deadline < 0; i++) {
+            stepClock(random.nextInt(routers.size()));
+            int index = random.nextInt(routers.size());
+            int other = otherThan(index);
+            switch (faults[i % faults.length]) {
+                case RESET -> reset(index, other);
+                case ISOLATION -> cutBriefly(() -> partition(List.of(index)));
+                case ONE_WAY_CUT -> cutBriefly(() -> dropTraffic(index, other));
+                case PAIR_CUT ->
+                        cutBriefly(
+                                () -> {
+                                    dropTraffic(index, other);
+                                    dropTraffic(other, index);
+                                });
             }
+            awaitRecovery.run();
         }
     }
 
-    private void injectRandomFault(int index) {
-        switch (random.nextInt(6)) {
-            case 0 -> restart(index, "killed", RouterProcess::kill);
-            case 1 -> restart(index, "replaced", ChaosCluster::stopAndUpgrade);
-            case 2 -> freeze(index, 1000 + random.nextInt(8000));
-            case 3 -> partition();
-            case 4 -> {
-                int other = random.nextInt(routers.size());
-                log("Dropping traffic from n%d to n%d", index, other);
-                hosts.dropTraffic(index, other);
+    private void cutBriefly(Fault cut) throws Exception {
+        cut.inject();
+        Thread.sleep(SHORT_CUT_MS);
+        hosts.heal();
+        log("Network healed");
+    }
+
+    /** In this order, the first round can apply every fault to three nodes. */
+    private enum SevereFault {
+        FREEZE,
+        KILL,
+        PARTITION,
+        REPLACE,
+        ONE_WAY_CUT,
+        THROTTLE,
+        RESET,
+        CLOCK_STEP
+    }
+
+    /** Injects overlapping faults for the given duration, each kind once per round. */
+    void injectSevereFaults(Duration duration) throws Exception {
+        long deadline = System.nanoTime() + duration.toNanos();
+        var round = new ArrayList<>(List.of(SevereFault.values()));
+        do {
+            for (SevereFault fault : round) {
+                List<Integer> running =
+                        indexes().filter(i -> activeFaults.get(i).isDone()).toList();
+                inject(fault, running.get(random.nextInt(running.size())), duration);
+                long pause = 1000 + random.nextInt(3000);
+                Thread.sleep(Math.min(pause, duration.toMillis() / round.size()));
+                if (random.nextInt(3) == 0) {
+                    log("Network healed");
+                    hosts.heal();
+                }
             }
-            default -> {
+            Collections.shuffle(round, random);
+        } while (System.nanoTime() - deadline < 0);
+    }
+
+    private void inject(SevereFault fault, int index, Duration duration) throws Exception {
+        switch (fault) {
+            case KILL -> restart(index, "killed", RouterProcess::kill);
+            case REPLACE -> restart(index, "replaced", ChaosCluster::stopAndUpgrade);
+            case FREEZE ->
+                    freeze(
+                            index,
+                            Math.clamp(duration.toMillis() / 4, 0, 1000 + random.nextInt(8000)));
+            case PARTITION ->
+                    partition(indexes().filter(i -> i == index || random.nextInt(3) == 0).toList());
+            case ONE_WAY_CUT -> dropTraffic(index, otherThan(index));
+            case THROTTLE -> {
                 log("Throttling n%d", index);
                 hosts.throttle(index);
             }
+            case RESET -> reset(index, otherThan(index));
+            case CLOCK_STEP -> stepClock(index);
         }
+    }
+
+    private Stream<Integer> indexes() {
+        return IntStream.range(0, routers.size()).boxed();
+    }
+
+    private int otherThan(int index) {
+        return (index + 1 + random.nextInt(routers.size() - 1)) % routers.size();
+    }
+
+    private void dropTraffic(int from, int to) throws IOException {
+        log("Dropping traffic from n%d to n%d", from, to);
+        hosts.dropTraffic(from, to);
+    }
+
+    private void reset(int from, int to) throws Exception {
+        log("Resetting connections from n%d to n%d", from, to);
+        hosts.resetConnections(from, to);
+        Thread.sleep(RESET_MS);
+        hosts.acceptTraffic(to);
+    }
+
+    private void stepClock(int index) throws IOException {
+        int seconds = random.nextInt(-MAX_CLOCK_OFFSET_S, MAX_CLOCK_OFFSET_S + 1);
+        log("Setting the clock of n%d to %+d s", index, seconds);
+        clocks.get(index).setOffset(seconds);
     }
 
     private interface Shutdown {
@@ -219,12 +321,8 @@ final class ChaosCluster implements AutoCloseable {
                         executor));
     }
 
-    private void partition() {
-        List<Integer> left = new ArrayList<>();
-        List<Integer> right = new ArrayList<>();
-        for (int i = 0; i < routers.size(); i++) {
-            (random.nextBoolean() ? left : right).add(i);
-        }
+    private void partition(List<Integer> left) throws IOException {
+        List<Integer> right = indexes().filter(index -> !left.contains(index)).toList();
         log("Partitioning %s from %s", left, right);
         for (int leftNode : left) {
             for (int rightNode : right) {
@@ -238,7 +336,7 @@ final class ChaosCluster implements AutoCloseable {
      * Heals the network and waits until all routers are running. The cluster may not have converged
      * yet.
      */
-    void heal() {
+    void heal() throws IOException {
         hosts.heal();
         log("Fault injection finished; network healed");
         activeFaults.forEach(CompletableFuture::join);
@@ -248,10 +346,11 @@ final class ChaosCluster implements AutoCloseable {
     /**
      * Describes the first inconsistency visible to clients of any node, or returns an empty string.
      */
-    String findInconsistency(List<RoutingWorkload> workloads, GrantWorkload grants) {
+    String findInconsistency(
+            List<RoutingWorkload> workloads, GrantWorkload grants, RevocationWorkload revocations) {
         for (InetSocketAddress node : addresses()) {
             try {
-                String difference = grants.differenceAt(node);
+                String difference = grants.differenceAt(node) + revocations.differenceAt(node);
                 if (!difference.isEmpty()) {
                     return difference;
                 }

@@ -19,15 +19,15 @@ import java.util.Random;
 import java.util.stream.IntStream;
 
 /**
- * Verifies that under node and network faults no client receives duplicated or reordered messages,
- * every call gets exactly one response, and the cluster converges afterwards. The build runs a
- * short version; {@code docs/clustering.md} describes longer runs.
+ * Verifies that resets, short cuts and clock steps lose no event. Under more severe faults, no
+ * client receives duplicated or reordered messages, every call gets exactly one response, revoked
+ * access does not return, and the cluster converges afterwards. The build runs a short version; the
+ * Maven profile {@code chaos} runs five nodes for ten minutes.
  */
 class ClusterChaosIT {
     private static final int NODES = Integer.getInteger("storm.nodes", 3);
-    private static final Duration DURATION = Duration.ofSeconds(Long.getLong("storm.seconds", 12));
+    private static final Duration DURATION = Duration.ofSeconds(Long.getLong("storm.seconds", 9));
 
-    /** The default seed produces every kind of fault within the default duration. */
     private static final long SEED = Long.getLong("storm.seed", 1986);
 
     private static final Path INITIAL_BUILD =
@@ -49,7 +49,9 @@ class ClusterChaosIT {
         try (VirtualHosts hosts = hosts();
                 ChaosCluster cluster =
                         new ChaosCluster(hosts, NODES, folder, INITIAL_BUILD, new Random(SEED));
-                GrantWorkload grants = new GrantWorkload(cluster.addresses())) {
+                GrantWorkload grants = new GrantWorkload(cluster.addresses());
+                RevocationWorkload revocations =
+                        new RevocationWorkload(cluster.addresses(), violations)) {
             List<String> procedures =
                     IntStream.range(0, 2 * NODES).mapToObj(i -> "com.storm.of" + i).toList();
             List<String> targets = new ArrayList<>(procedures);
@@ -59,22 +61,33 @@ class ClusterChaosIT {
                 workloads.add(new RoutingWorkload(node, procedures.get(i), targets, violations));
             }
 
-            cluster.injectFaults(DURATION);
+            try (var streams = new EventStreams(cluster.addresses(), violations)) {
+                streams.awaitDelivery();
+                cluster.injectTransientFaults(DURATION.dividedBy(3), streams::awaitDelivery);
+            }
+            assertThat(violations.all()).as("violations under transient faults").isEmpty();
+            cluster.injectSevereFaults(DURATION.minus(DURATION.dividedBy(3)));
             cluster.heal();
 
             long healedAt = System.nanoTime();
             grants.stop();
+            revocations.stop();
             workloads.forEach(RoutingWorkload::stopSending);
             await().atMost(RECOVERY_TIMEOUT)
                     .pollInterval(Duration.ofMillis(200))
                     .untilAsserted(
                             () ->
-                                    assertThat(cluster.findInconsistency(workloads, grants))
+                                    assertThat(
+                                                    cluster.findInconsistency(
+                                                            workloads, grants, revocations))
                                             .isEmpty());
             System.out.printf(
-                    "Converged after %d ms; %d grants verified%n",
-                    Duration.ofNanos(System.nanoTime() - healedAt).toMillis(), grants.size());
+                    "Converged after %d ms; %d grants and %d revocations verified%n",
+                    Duration.ofNanos(System.nanoTime() - healedAt).toMillis(),
+                    grants.size(),
+                    revocations.size());
             assertThat(grants.size()).isPositive();
+            assertThat(revocations.size()).isPositive();
             assertThat(violations.all()).isEmpty();
         } finally {
             workloads.forEach(RoutingWorkload::close);
@@ -83,9 +96,10 @@ class ClusterChaosIT {
 
     private static VirtualHosts hosts() {
         try {
+            SkewedClock.library();
             return VirtualHosts.create(NODES);
         } catch (IOException e) {
-            System.err.println("Cannot create network namespaces: " + e.getMessage());
+            System.err.println("Cannot create the virtual hosts: " + e.getMessage());
             throw new TestAbortedException(Prerequisite.NETWORK_NAMESPACES.reportMissing(), e);
         }
     }

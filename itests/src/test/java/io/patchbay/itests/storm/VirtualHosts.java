@@ -8,12 +8,9 @@ import java.util.List;
 
 /**
  * Simulated hosts, implemented as Linux network namespaces on a bridge that the test process can
- * also reach. Traffic between hosts can be dropped silently or throttled.
+ * also reach. Traffic between hosts can be dropped silently, reset or throttled.
  */
 final class VirtualHosts implements AutoCloseable {
-    /** A MAC address that no host has, used to blackhole traffic. */
-    private static final String UNUSED_MAC = "02:00:00:00:00:01";
-
     private static final String DEVICE = "eth0";
 
     private final long pid = ProcessHandle.current().pid();
@@ -28,7 +25,8 @@ final class VirtualHosts implements AutoCloseable {
     /**
      * Creates the bridge and the namespaces.
      *
-     * @throws IOException if the process lacks the privileges or {@code ip} is not installed
+     * @throws IOException if the process lacks the privileges or {@code ip} or {@code nft} is not
+     *     installed
      */
     static VirtualHosts create(int count) throws IOException {
         var hosts = new VirtualHosts(count);
@@ -55,6 +53,12 @@ final class VirtualHosts implements AutoCloseable {
         run("ip -n %s addr add %s/24 dev %s", namespace, ip(host), DEVICE);
         run("ip -n %s link set %s up", namespace, DEVICE);
         run("ip -n %s link set lo up", namespace);
+        nft(host, "add table ip faults");
+        nft(host, "add chain ip faults input { type filter hook input priority 0 ; }");
+    }
+
+    private void nft(int host, String command) throws IOException {
+        run("ip netns exec %s nft %s", namespace(host), command);
     }
 
     private String namespace(int host) {
@@ -69,23 +73,35 @@ final class VirtualHosts implements AutoCloseable {
         return new InetSocketAddress(ip(host), port);
     }
 
-    /** Returns the prefix that runs a command on the given host. */
-    String[] commandPrefix(int host) {
-        return new String[] {"ip", "netns", "exec", namespace(host)};
+    /**
+     * Returns the prefix that runs a command on the given host. The command gets its own {@code
+     * /dev/shm}, in which libfaketime leaves files behind.
+     */
+    List<String> commandPrefix(int host) {
+        String script = "mount -t tmpfs tmpfs /dev/shm && exec \"$@\"";
+        return List.of("ip", "netns", "exec", namespace(host), "sh", "-c", script, "sh");
     }
 
     /** Drops all packets from one host to another, in that direction only. */
-    void dropTraffic(int from, int to) {
-        runIgnoringFailure(
-                "ip -n %s neigh replace %s lladdr %s dev %s",
-                namespace(from), ip(to), UNUSED_MAC, DEVICE);
+    void dropTraffic(int from, int to) throws IOException {
+        nft(to, "add rule ip faults input ip saddr %s drop".formatted(ip(from)));
     }
 
-    /** Removes all partitions and throttling. */
-    void heal() {
+    /** Answers all TCP segments from one host to another with a reset. */
+    void resetConnections(int from, int to) throws IOException {
+        String match = "ip saddr %s ip protocol tcp".formatted(ip(from));
+        nft(to, "add rule ip faults input %s reject with tcp reset".formatted(match));
+    }
+
+    /** Ends the dropping and resetting of the packets that a host receives. */
+    void acceptTraffic(int host) throws IOException {
+        nft(host, "flush chain ip faults input");
+    }
+
+    /** Removes all network faults. */
+    void heal() throws IOException {
         for (int from = 0; from < count; from++) {
-            runIgnoringFailure(
-                    "ip -n %s neigh flush nud permanent dev %s", namespace(from), DEVICE);
+            acceptTraffic(from);
             runIgnoringFailure("tc -n %s qdisc del dev %s root", namespace(from), DEVICE);
         }
     }

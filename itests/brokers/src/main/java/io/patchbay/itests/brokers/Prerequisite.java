@@ -15,7 +15,8 @@ public enum Prerequisite {
     CHROMIUM("Browser tests", "apt-get install chromium"),
     MOSQUITTO("Mosquitto tests", "apt-get install mosquitto mosquitto-clients"),
     NETWORK_NAMESPACES(
-            "Cluster network fault tests", "apt-get install iproute2, and run as root on Linux");
+            "Cluster network fault tests",
+            "apt-get install iproute2 nftables libfaketime, and run as root on Linux");
 
     private final String message;
 
