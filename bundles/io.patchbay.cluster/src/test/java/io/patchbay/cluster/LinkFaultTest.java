@@ -210,8 +210,10 @@ class LinkFaultTest {
     @Test
     void rejoinsWithNewChannelsAfterResumeTimeout() {
         startPair("resume.timeout.ms", "0");
-        cutAndAwaitSuspension();
+        atB.pauseReading(); // leaves the messages unacknowledged
         sendBothWays(3);
+
+        cut(a, b);
 
         atA.awaitClosed();
         atB.awaitClosed();
@@ -299,9 +301,7 @@ class LinkFaultTest {
         var otherAtB = new RecordingProtocol("other", 1);
         a.fixture.withProtocol(otherAtA);
         b.fixture.withProtocol(otherAtB);
-        CompletableFuture.runAsync(
-                        () -> atB.connection().setReading(false), atB.connection().loop())
-                .join();
+        atB.pauseReading();
 
         sendBothWays(10_000);
         otherAtA.nextChannel().send(new byte[1]);

@@ -12,6 +12,7 @@ import io.patchbay.wamp.Uri;
 
 import java.util.Arrays;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -93,6 +94,11 @@ final class RecordingProtocol implements ClusterProtocol {
 
         byte[] next() {
             return take(received);
+        }
+
+        void pauseReading() {
+            CompletableFuture.runAsync(() -> connection.setReading(false), connection.loop())
+                    .join();
         }
 
         void awaitSuspended(boolean expected) {
