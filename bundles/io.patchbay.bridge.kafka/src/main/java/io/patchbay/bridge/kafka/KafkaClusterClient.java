@@ -9,7 +9,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +22,9 @@ import java.util.concurrent.ExecutionException;
 final class KafkaClusterClient implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaClusterClient.class);
     private static final int REQUEST_TIMEOUT_MS = 5000;
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+
+    /** About one minute of probes. */
+    private static final int MAX_FAILED_PROBES = 20;
 
     /** Bondy settings that are accepted but are unnecessary or have no equivalent. */
     private static final List<String> IGNORED_BONDY_SETTINGS =
@@ -36,7 +37,7 @@ final class KafkaClusterClient implements AutoCloseable {
 
     private final Map<String, Object> clientConfig;
     private final boolean autoCreateTopics;
-    private final Admin admin;
+
     private final KafkaHealthCheck healthCheck;
 
     /**
@@ -52,8 +53,10 @@ final class KafkaClusterClient implements AutoCloseable {
                 LOG.warn("Ignoring unsupported Kafka setting {}", settings.get(key));
             }
         }
-        this.admin = KafkaClientFactory.create(() -> Admin.create(clientConfig));
-        this.healthCheck = new KafkaHealthCheck(admin);
+        this.healthCheck =
+                new KafkaHealthCheck(
+                        () -> KafkaClientFactory.create(() -> Admin.create(clientConfig)),
+                        MAX_FAILED_PROBES);
     }
 
     /** Reads the settings without creating a client. */
@@ -87,7 +90,10 @@ final class KafkaClusterClient implements AutoCloseable {
     /** Throws unless all topics exist. Blocks like {@link #isTopicMissing}. */
     void requireTopics(Collection<String> topics) throws Exception {
         try {
-            admin.describeTopics(topics, new DescribeTopicsOptions().timeoutMs(REQUEST_TIMEOUT_MS))
+            healthCheck
+                    .admin()
+                    .describeTopics(
+                            topics, new DescribeTopicsOptions().timeoutMs(REQUEST_TIMEOUT_MS))
                     .allTopicNames()
                     .get();
         } catch (ExecutionException e) {
@@ -100,7 +106,7 @@ final class KafkaClusterClient implements AutoCloseable {
 
     List<Map<String, Object>> resetOffsets(ConsumerSettings settings, ConfigReader position)
             throws Exception {
-        return new OffsetReset(admin, settings, position).run();
+        return new OffsetReset(healthCheck.admin(), settings, position).run();
     }
 
     Optional<String> currentError() {
@@ -109,6 +115,6 @@ final class KafkaClusterClient implements AutoCloseable {
 
     @Override
     public void close() {
-        admin.close(CLOSE_TIMEOUT);
+        healthCheck.close();
     }
 }

@@ -2,27 +2,54 @@ package io.patchbay.bridge.kafka;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
  * Checks whether a Kafka cluster is reachable. A query returns the result of the last probe and
  * starts the next one asynchronously if it is due.
+ *
+ * <p>The admin client does not report that its thread has died; its requests only time out. It is
+ * therefore replaced after a series of failed probes. Thread-safe.
  */
-final class KafkaHealthCheck {
+final class KafkaHealthCheck implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(KafkaHealthCheck.class);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
     private static final long PROBE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(3);
     private static final int REQUEST_TIMEOUT_MS = 10_000;
 
-    private final Admin admin;
+    private final Supplier<Admin> factory;
+    private final int maxFailures;
+    private final AtomicInteger failures = new AtomicInteger();
+    private volatile Admin admin;
+    private boolean isClosed;
     private final AtomicLong nextProbeNanos = new AtomicLong(System.nanoTime());
     private volatile Optional<String> currentError = Optional.of("not connected yet");
 
-    KafkaHealthCheck(Admin admin) {
-        this.admin = admin;
+    /**
+     * Creates the admin client and starts the first probe.
+     *
+     * @param maxFailures the number of consecutive failed probes after which the client is replaced
+     */
+    KafkaHealthCheck(Supplier<Admin> factory, int maxFailures) {
+        this.factory = factory;
+        this.maxFailures = maxFailures;
+        this.admin = factory.get();
         probe();
+    }
+
+    /** Returns the current admin client. */
+    Admin admin() {
+        return admin;
     }
 
     Optional<String> currentError() {
@@ -43,5 +70,29 @@ final class KafkaHealthCheck {
 
     private void onProbed(@Nullable Throwable failure) {
         currentError = Optional.ofNullable(failure).map(KafkaErrorClassifier::describe);
+        if (failure == null) {
+            failures.set(0);
+        } else if (failures.incrementAndGet() % maxFailures == 0) {
+            Thread.ofPlatform().daemon().name("kafka-admin-replacement").start(this::replaceClient);
+        }
+    }
+
+    private synchronized void replaceClient() {
+        if (isClosed) {
+            return;
+        }
+        try {
+            Admin previous = admin;
+            admin = factory.get();
+            previous.close(Duration.ZERO);
+        } catch (KafkaException e) {
+            LOG.debug("Failed to replace the Kafka admin client; keeping the previous one", e);
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        admin.close(CLOSE_TIMEOUT);
     }
 }
