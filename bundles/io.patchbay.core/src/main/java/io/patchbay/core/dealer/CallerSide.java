@@ -86,12 +86,10 @@ final class CallerSide {
                         caller, detached.length(), () -> CalleeSide.invoke(call, callee, detached));
     }
 
+    /** Ignores the callee's features, because wampy.js sends progress without announcing it. */
     private static boolean receivesProgress(PendingCall call) {
         return call.options.receivesProgress()
-                && call.caller.supports(ClientRole.CALLER, Feature.PROGRESSIVE_CALL_RESULTS)
-                && call.callee
-                        .session()
-                        .supports(ClientRole.CALLEE, Feature.PROGRESSIVE_CALL_RESULTS);
+                && call.caller.supports(ClientRole.CALLER, Feature.PROGRESSIVE_CALL_RESULTS);
     }
 
     /** Dispatches a further chunk of a progressive call. */

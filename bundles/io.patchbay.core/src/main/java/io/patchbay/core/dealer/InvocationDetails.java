@@ -1,6 +1,8 @@
 package io.patchbay.core.dealer;
 
 import io.patchbay.api.realm.DisclosurePolicy;
+import io.patchbay.api.realm.Feature;
+import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.SessionDetails;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
@@ -49,7 +51,8 @@ final class InvocationDetails {
         } else {
             details.remove(SESSION_INFO); // prevents spoofing by the caller
         }
-        if (call.receivesProgress) {
+        if (call.receivesProgress
+                && callee.session().supports(ClientRole.CALLEE, Feature.PROGRESSIVE_CALL_RESULTS)) {
             details.put("receive_progress", true);
         }
         if (forwardsTimeout) {

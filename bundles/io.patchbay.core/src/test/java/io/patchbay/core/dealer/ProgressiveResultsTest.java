@@ -151,6 +151,22 @@ class ProgressiveResultsTest {
     }
 
     @Test
+    void forwardsRequestedProgressOfCalleeThatDidNotAnnounceIt() {
+        TestClient callee = join(0, Set.of(), Set.of());
+        callee.register(PROCEDURE);
+        TestClient caller = kit.join(1);
+        caller.call(PROCEDURE, RECEIVE, emptyPayload());
+        long invocation = callee.next(Message.Invocation.class).request();
+
+        callee.yieldProgress(invocation);
+        callee.yield(invocation);
+
+        assertThat(caller.received(Message.Result.class))
+                .extracting(result -> result.details().bool("progress", false))
+                .containsExactly(true, false);
+    }
+
+    @Test
     void ignoresProgressiveResultsAfterCallHasEnded() {
         TestClient callee = kit.join(1);
         callee.register(PROCEDURE);
