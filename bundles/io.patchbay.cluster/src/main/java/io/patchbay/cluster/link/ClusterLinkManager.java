@@ -410,10 +410,7 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
         await(ProtocolChannels.closeGracefully(links.values(), protocol -> true));
         swim.close();
         // A node disconnects when it learns of the departure.
-        var disconnects =
-                links.values().stream()
-                        .filter(link -> link.node() != null)
-                        .map(link -> link.paths.disconnected());
+        var disconnects = links.values().stream().map(link -> link.paths.disconnected());
         await(CompletableFuture.allOf(disconnects.toArray(CompletableFuture<?>[]::new)));
         synchronized (this) {
             for (NodeLink link : links.values()) {
