@@ -206,6 +206,7 @@ public final class SpecRepository<T> implements ReadyCheck {
         if (all().containsKey(name)) {
             throw error(ManagementError.ALREADY_EXISTS, name, "already exists");
         }
+        checkModifiable(name);
         var changes = new ArrayList<>(List.of(Change.put(map, name, Json.write(json))));
         Stream.of(relatedMaps).forEach(each -> changes.add(Change.remove(each, name)));
         return store.commit(changes);
