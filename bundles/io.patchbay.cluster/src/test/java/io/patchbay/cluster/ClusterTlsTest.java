@@ -23,9 +23,9 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 @Timeout(300)
 class ClusterTlsTest {
@@ -106,14 +106,19 @@ class ClusterTlsTest {
         nodes.remove(a);
         node.modify("seeds", c.address());
         c.awaitReachable(node);
-        Map.of("node", "b.crt", "ca", "cluster-ca.crt")
-                .forEach(
-                        (label, file) ->
-                                assertThat(
-                                                node.count(
-                                                        "patchbay_cluster_certificate_expiry_seconds",
-                                                        label))
-                                        .isEqualTo(expirySeconds(file)));
+
+        // The listener reloads the files independently of the dialer.
+        String metric = "patchbay_cluster_certificate_expiry_seconds";
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(
+                        () -> {
+                            assertThat(node.count(metric, "node"))
+                                    .isEqualTo(expirySeconds("b.crt"));
+                            assertThat(node.count(metric, "ca"))
+                                    .isEqualTo(expirySeconds("cluster-ca.crt"));
+                        });
+        // No node knows a's new address, so it can only join by an inbound connection.
+        start(trustedBase, "a", "a", node.address()).awaitReachable(node, c);
     }
 
     @Test
