@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
 
 /** Tests what applications do with their libraries beyond single requests. */
 @ExtendWith(InteropFixture.Extension.class)
@@ -38,6 +39,7 @@ class ApplicationPatternsIT {
         try (var proxy = new TcpProxy(fixture.router().port("http-public"));
                 Client client = fixture.joinReconnecting(variant(library, "json"), proxy);
                 Client peer = join(Library.AUTOBAHN_JS)) {
+            long firstSession = client.session();
             client.subscribe(uri);
             Payload subscription = peer.call("wamp.subscription.lookup", Payload.of(uri));
             peer.subscribe(uri);
@@ -45,18 +47,21 @@ class ApplicationPatternsIT {
 
             proxy.dropConnections();
 
-            awaitSubscriber(peer, subscription.args().getFirst());
+            awaitSubscriber(
+                    peer, subscription.args().getFirst(), Set.of(firstSession, peer.session()));
             client.call("wamp.session.count", Payload.EMPTY);
             peer.publish(uri, HELLO);
             assertThat(client.event().payload()).isEqualTo(HELLO);
         }
     }
 
-    private static void awaitSubscriber(Client observer, Object subscription) {
+    /** Ignores the given sessions, whose meta events may still be on their way. */
+    private static void awaitSubscriber(Client observer, Object subscription, Set<Long> ignored) {
         List<Object> args;
         do {
             args = observer.event().payload().args();
-        } while (!args.get(1).equals(subscription));
+        } while (!args.get(1).equals(subscription)
+                || ignored.contains(Agent.number(args.getFirst())));
     }
 
     @Test
