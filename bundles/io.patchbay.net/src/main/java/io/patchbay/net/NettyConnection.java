@@ -44,6 +44,8 @@ public abstract class NettyConnection implements Connection {
     /** Is charged for connections that carry no session of this router, such as relay links. */
     private static final Uri NO_REALM = Uri.of("(none)");
 
+    private static final Duration CONGESTION_PAUSE = Duration.ofMillis(10);
+
     private static final int MIN_BATCH_BYTES = 512;
 
     /**
@@ -65,6 +67,7 @@ public abstract class NettyConnection implements Connection {
     private boolean awaitingDrain;
     private boolean handlerReading = true;
     private boolean pausedByTransport;
+    private boolean pausedByCongestion;
     private boolean reading = true;
     private int readStateChanges;
     private boolean resumeScheduled;
@@ -308,6 +311,24 @@ public abstract class NettyConnection implements Connection {
         updateReading();
     }
 
+    /** Returns whether large messages must wait until the event loops' queues have drained. */
+    public final boolean isCongested() {
+        return NodeMemory.SHARED.isCongested();
+    }
+
+    /** Pauses reading briefly, after which {@link #drainBacklog} is called. */
+    public final void pauseForCongestion() {
+        if (!pausedByCongestion) {
+            setPausedByCongestion(true);
+            loop.schedule(() -> setPausedByCongestion(false), CONGESTION_PAUSE);
+        }
+    }
+
+    private void setPausedByCongestion(boolean paused) {
+        pausedByCongestion = paused;
+        updateReading();
+    }
+
     @Override
     public final void close(CloseReason reason) {
         if (closing) {
@@ -435,7 +456,7 @@ public abstract class NettyConnection implements Connection {
     }
 
     private void updateReading() {
-        boolean enabled = closing || (handlerReading && !pausedByTransport);
+        boolean enabled = closing || (handlerReading && !pausedByTransport && !pausedByCongestion);
         if (enabled == reading) {
             return;
         }

@@ -27,7 +27,7 @@ public final class LoopState {
     private final IncrementalTaskQueue incrementalTasks;
     private final AtomicLong backlog = new AtomicLong();
     private final MemoryAccount excess =
-            NodeMemory.SHARED.internal().openUnsheddable("an event loop's queue");
+            NodeMemory.SHARED.handOffs().openUnsheddable("an event loop's queue");
 
     public LoopState(EventLoopExecutor loop) {
         this.loop = loop;

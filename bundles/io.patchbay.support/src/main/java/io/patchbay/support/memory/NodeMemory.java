@@ -34,6 +34,8 @@ public final class NodeMemory {
     private final MemoryBudget root = new MemoryBudget("the node", null, this::limit, 1);
     private final MemoryBudget internal =
             new MemoryBudget("cluster links and hand-offs", root, this::limit, RESERVE_WEIGHT);
+    private final MemoryBudget handOffs =
+            new MemoryBudget("the event loops' queues", internal, this::limit, RESERVE_WEIGHT);
     private final MemoryBudget bridges =
             new MemoryBudget("the bridges", root, () -> limit() / 2, RESERVE_WEIGHT);
     private final Map<Uri, WeakReference<RealmMemory>> realms = new ConcurrentHashMap<>();
@@ -70,6 +72,16 @@ public final class NodeMemory {
     /** Returns the reserve for cluster links and for tasks queued between event loops. */
     public MemoryBudget internal() {
         return internal;
+    }
+
+    /** Returns the part of {@link #internal} for tasks queued by senders that were then paused. */
+    public MemoryBudget handOffs() {
+        return handOffs;
+    }
+
+    /** Returns whether the event loops' queues are too large to accept another large message. */
+    public boolean isCongested() {
+        return handOffs.used() > limit / 8;
     }
 
     /** Returns the budget for the buffers of bridge mappings and of their broker clients. */

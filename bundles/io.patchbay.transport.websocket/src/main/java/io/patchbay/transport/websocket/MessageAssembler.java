@@ -14,6 +14,9 @@ import java.util.zip.DataFormatException;
 final class MessageAssembler {
     private static final byte[] EMPTY = {};
 
+    /** The size up to which a message is decompressed even while the node is congested. */
+    private static final int SMALL_MESSAGE_BYTES = 64 * 1024;
+
     private final WebSocketConnection connection;
     private final int opcode;
     private final @Nullable PerMessageDeflate compression;
@@ -25,6 +28,9 @@ final class MessageAssembler {
     private boolean fragmented;
     private boolean compressed;
     private boolean ascii;
+
+    /** A compressed message that waits for the end of congestion. */
+    private byte @Nullable [] deferred;
 
     /**
      * Creates the assembler.
@@ -46,13 +52,24 @@ final class MessageAssembler {
         this.frameLimit = settings.frameLimitBytes();
     }
 
-    /** Returns whether an earlier batch must be delivered first. */
+    /** Returns whether an earlier message or batch must be delivered first. */
     boolean hasBacklog() {
-        return batchDispatcher != null && batchDispatcher.hasBacklog();
+        return deferred != null || (batchDispatcher != null && batchDispatcher.hasBacklog());
     }
 
-    /** Resumes delivery of a buffered batch. Returns whether nothing remains. */
+    /** Resumes delivery of a buffered message or batch. Returns whether nothing remains. */
     boolean drainBacklog() {
+        byte[] message = deferred;
+        if (message != null && !connection.isClosing()) {
+            if (connection.isCongested()) {
+                connection.pauseForCongestion();
+                return false;
+            }
+            deferred = null;
+            completeMessage(message, 0, message.length);
+            return !hasBacklog();
+        }
+        deferred = null;
         return batchDispatcher == null || batchDispatcher.drainBacklog();
     }
 
@@ -61,9 +78,13 @@ final class MessageAssembler {
         return fragmented;
     }
 
-    /** Returns the bytes held for an incomplete message or a partially delivered batch. */
+    /**
+     * Returns the bytes held for an incomplete or deferred message or a partially delivered batch.
+     */
     long capacity() {
-        return fragments.length + (batchDispatcher == null ? 0 : batchDispatcher.capacity());
+        return fragments.length
+                + (deferred == null ? 0 : deferred.length)
+                + (batchDispatcher == null ? 0 : batchDispatcher.capacity());
     }
 
     void reset() {
@@ -159,9 +180,19 @@ final class MessageAssembler {
     }
 
     private void inflate(PerMessageDeflate codec, byte[] data, int offset, int length) {
+        // A sender is paused only after its message is queued for another event loop. Compressed
+        // messages are so small that a single round of reads could otherwise fill the heap.
+        boolean onlySmall = messageLimit() > SMALL_MESSAGE_BYTES && connection.isCongested();
+        if (onlySmall && codec.contextTakeover()) {
+            defer(data, offset, length); // a trial would corrupt the context
+            return;
+        }
         try {
-            int inflated = codec.inflate(data, offset, length, messageLimit());
-            if (inflated == MessageInflater.TOO_BIG) {
+            int limit = onlySmall ? SMALL_MESSAGE_BYTES : messageLimit();
+            int inflated = codec.inflate(data, offset, length, limit);
+            if (inflated == MessageInflater.TOO_BIG && onlySmall) {
+                defer(data, offset, length);
+            } else if (inflated == MessageInflater.TOO_BIG) {
                 connection.reserveMemory(2L * messageLimit()); // the inflater keeps its buffer
 
                 rejectTooBig();
@@ -175,6 +206,11 @@ final class MessageAssembler {
         } finally {
             codec.inflater().releaseLargeBuffer();
         }
+    }
+
+    private void defer(byte[] data, int offset, int length) {
+        deferred = Arrays.copyOfRange(data, offset, offset + length);
+        connection.pauseForCongestion();
     }
 
     private void deliver(byte[] data, int offset, int length, boolean isAscii) {

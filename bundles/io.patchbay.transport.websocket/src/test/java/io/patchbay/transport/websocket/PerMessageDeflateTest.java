@@ -9,6 +9,8 @@ import static io.patchbay.transport.websocket.WsClient.frame;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.testkit.RecordingConnectionHandler;
 
 import org.junit.jupiter.api.Test;
@@ -235,6 +237,40 @@ class PerMessageDeflateTest extends WsTest {
 
             client.assertCloses(CloseCode.PROTOCOL_ERROR);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void defersLargeMessagesWhileNodeIsCongested(boolean takeover) throws IOException {
+        configure("compression.context.takeover", String.valueOf(takeover));
+        byte[] large = new byte[200_000];
+        byte[] small = {1};
+        MemoryAccount queued = NodeMemory.SHARED.handOffs().openUnsheddable("a queue");
+        try (WsClient client = connect("msgpack", OFFER)) {
+            RecordingConnectionHandler peer = router.nextHandler();
+            queued.reserve(NodeMemory.SHARED.limit() / 4);
+
+            client.write(
+                    WsClient.concat(
+                            takeover ? frame(FIN | BINARY, small) : compressedFrame(small),
+                            compressedFrame(large),
+                            frame(FIN | BINARY, small)));
+
+            assertThat(peer.nextMessage()).isEqualTo(small);
+            int delivered = peer.onLoop(connection -> peer.queuedMessages());
+            assertThat(delivered).isZero();
+            queued.close();
+            assertThat(peer.nextMessage()).isEqualTo(large);
+            assertThat(peer.nextMessage()).isEqualTo(small);
+            client.write(compressedFrame(large));
+            assertThat(peer.nextMessage()).isEqualTo(large);
+        } finally {
+            queued.close();
+        }
+    }
+
+    private static byte[] compressedFrame(byte[] message) {
+        return frame(FIN | BINARY | RSV1, deflate(new Deflater(6, true), message));
     }
 
     private static byte[] deflate(Deflater deflater, byte[] data) {
