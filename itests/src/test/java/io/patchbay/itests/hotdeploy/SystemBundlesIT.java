@@ -244,7 +244,7 @@ class SystemBundlesIT {
             try (var traffic = startTraffic();
                     Caller caller = join("bob")) {
                 assertNothingLost(traffic);
-                caller.result("com.example.hook");
+                awaitHook(caller);
             }
             assertUnaffected(load);
         }
@@ -310,14 +310,19 @@ class SystemBundlesIT {
                     for (String bundle : List.of("cluster", "store")) {
                         deploy("update", bundle);
                         awaitReady();
-                        eventually().until(() -> remote.call("com.example.hook").error() == null);
+                        awaitHook(remote);
                     }
                     assertUnaffected(load);
                 }
                 deploy("update", "core");
-                eventually().until(() -> remote.call("com.example.hook").error() == null);
+                awaitHook(remote);
             }
         }
+    }
+
+    /** The RPC gateway registers its procedures asynchronously. */
+    private static void awaitHook(Caller caller) {
+        eventually().untilAsserted(() -> caller.result("com.example.hook"));
     }
 
     private static void configure(String name, String content) throws IOException {
