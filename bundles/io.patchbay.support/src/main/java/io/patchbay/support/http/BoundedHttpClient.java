@@ -6,10 +6,12 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 
 import javax.net.ssl.SSLContext;
@@ -53,7 +55,12 @@ public final class BoundedHttpClient implements AutoCloseable {
      */
     public CompletableFuture<HttpResponse<byte[]>> send(
             HttpRequest request, Duration timeout, int maxBytes, LongConsumer onData) {
-        return exchange(request, timeout, info -> new BoundedBodySubscriber(maxBytes, onData));
+        // A pooled connection keeps the handler of its first exchange. If the callback referenced
+        // this client, neither could ever be collected, even after the client is closed.
+        var callback = new AtomicReference<>(onData);
+        LongConsumer forward = bytes -> Objects.requireNonNull(callback.get()).accept(bytes);
+        return exchange(request, timeout, info -> new BoundedBodySubscriber(maxBytes, forward))
+                .whenComplete((response, failure) -> callback.set(bytes -> {}));
     }
 
     /** Sends a request and discards the response body, regardless of its size. */
