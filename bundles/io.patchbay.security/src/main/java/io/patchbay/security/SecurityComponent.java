@@ -206,6 +206,10 @@ public final class SecurityComponent
         @AttributeDefinition(
                 description = "Maximum number of OAuth 2 grants (client and device pairs) per user")
         int oauth2_grants_per_user_max() default 25;
+
+        @AttributeDefinition(
+                description = "Maximum concurrent client_credentials tokens per client")
+        int oauth2_tokens_per_client_max() default 1000;
     }
 
     private final Store store;

@@ -88,7 +88,8 @@ record SecuritySettings(
                 new OAuthSettings(
                         settings.getInt("oauth2.access.lifetime.s", 1, MAX_VALUE),
                         settings.getInt("oauth2.refresh.lifetime.s", 1, MAX_VALUE),
-                        settings.getInt("oauth2.grants.per.user.max", 1, MAX_VALUE)));
+                        settings.getInt("oauth2.grants.per.user.max", 1, MAX_VALUE),
+                        settings.getInt("oauth2.tokens.per.client.max", 1, MAX_VALUE)));
     }
 
     /** Only the default realm file may be absent. */

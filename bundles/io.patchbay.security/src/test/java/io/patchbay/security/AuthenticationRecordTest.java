@@ -96,7 +96,7 @@ class AuthenticationRecordTest {
                     operations,
                     kit.repository(),
                     keys,
-                    new OAuthSettings(900, 1000, 10),
+                    new OAuthSettings(900, 1000, 10, 10),
                     () -> now);
 
     @AfterEach

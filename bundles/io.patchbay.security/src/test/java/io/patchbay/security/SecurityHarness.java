@@ -78,7 +78,7 @@ final class SecurityHarness implements SessionTerminator, AutoCloseable {
                         executor,
                         realms.repository(),
                         keys,
-                        new OAuthSettings(900, 1000, 100),
+                        new OAuthSettings(900, 1000, 100, 100),
                         () -> now);
         logins =
                 new LoginService(

@@ -137,6 +137,20 @@ class TokenSessionTest {
     }
 
     @Test
+    void replicasOfOneClientKeepTheirSessions() {
+        for (int i = 0; i < 2; i++) {
+            var grant = new Grant(joe.identity(), "joe", "", false);
+            login(
+                    "joe",
+                    "oauth2",
+                    done(node.tokens.grant(REALM, grant)).orElseThrow().accessToken());
+        }
+        node.settle();
+
+        assertThat(node.sessions).hasSize(3);
+    }
+
+    @Test
     void refreshKeepsSessionAndReuseOfRefreshTokenClosesIt() {
         var issued =
                 done(node.tokens.grant(REALM, new Grant(joe.identity(), "app", "", true)))

@@ -20,8 +20,9 @@ import java.util.concurrent.CompletionStage;
 @ProviderType
 public interface AccessTokens {
     /**
-     * Issues tokens for a user and client, replacing any that were issued for the same user, client
-     * and device.
+     * Issues tokens for a user and client. If the grant names a device, they replace the tokens of
+     * the same user, client and device. Otherwise earlier tokens stay valid, up to a configured
+     * number.
      *
      * @return the tokens, or empty if there is no such user
      */
@@ -96,7 +97,7 @@ public interface AccessTokens {
     record CodeBinding(String redirectUri, String challenge) {}
 
     /**
-     * The subject of a token grant. A user has one grant per client and device.
+     * The subject of a token grant.
      *
      * @param user the identity of the session that authenticated the user. The tokens are limited
      *     to its roles; none are issued if the account or its credentials have changed since

@@ -16,7 +16,6 @@ import org.slf4j.LoggerFactory;
 
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -95,9 +94,7 @@ record AuthorizationEndpoint(Uri realm, AccessTokens tokens, PasswordAuthenticat
                 .authenticateOwner(realm, fields.get("username"), fields.get("password"), request)
                 .thenCompose(
                         owner -> {
-                            // A new device ID keeps the user's other grants valid.
-                            String device = UUID.randomUUID().toString();
-                            var grant = new Grant(owner, authorization.client, device, true);
+                            var grant = new Grant(owner, authorization.client, "", true);
                             return tokens.issueCode(realm, grant, authorization.binding);
                         })
                 .thenApply(code -> withParameter(redirectUri, "code", code.orElseThrow()))

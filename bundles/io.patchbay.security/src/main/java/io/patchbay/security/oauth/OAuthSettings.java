@@ -5,7 +5,9 @@ package io.patchbay.security.oauth;
  *
  * @param accessLifetimeS the access token lifetime, in seconds
  * @param refreshLifetimeS the refresh token lifetime, in seconds
- * @param maxGrantsPerUser the maximum number of client and device pairs for which a user may have
- *     tokens
+ * @param maxGrantsPerUser the maximum number of a user's grants that have a refresh token
+ * @param maxTokensPerClient the maximum number of a client's concurrent {@code client_credentials}
+ *     tokens, which have no refresh token
  */
-public record OAuthSettings(int accessLifetimeS, int refreshLifetimeS, int maxGrantsPerUser) {}
+public record OAuthSettings(
+        int accessLifetimeS, int refreshLifetimeS, int maxGrantsPerUser, int maxTokensPerClient) {}

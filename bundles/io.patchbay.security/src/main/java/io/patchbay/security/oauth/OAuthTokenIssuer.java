@@ -21,6 +21,7 @@ import io.patchbay.support.crypto.Hashes;
 import io.patchbay.wamp.Uri;
 
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Issues, verifies and revokes the OAuth 2 tokens of all realms. A grant is stored while any of its
@@ -125,12 +127,13 @@ public final class OAuthTokenIssuer implements AccessTokens {
             return CompletableFuture.completedStage(Optional.empty());
         }
         long now = now();
+        String id = UUID.randomUUID().toString();
         var stored =
                 new StoredOAuthGrant(
-                        UUID.randomUUID().toString(),
+                        id,
                         account.get().username(),
                         grant.client(),
-                        grant.device(),
+                        grant.device().isEmpty() ? id : grant.device(),
                         0,
                         now,
                         now + lifetimeS,
@@ -145,18 +148,37 @@ public final class OAuthTokenIssuer implements AccessTokens {
                 .thenCompose(done -> next.apply(account.get(), stored));
     }
 
-    /** Removes the user's expired grants, and the oldest ones above the per-user limit. */
+    /** Removes the user's expired grants, and those above the limit for the added grant's kind. */
     private void evictGrants(RecordTransaction transaction, Uri realm, StoredOAuthGrant added) {
-        List<StoredOAuthGrant> others = findStored(transaction, realm, added.username());
-        others.removeIf(other -> other.id().equals(added.id()));
-        others.sort(Comparator.comparingLong(other -> -other.issuedAt()));
-        for (int i = 0; i < others.size(); i++) {
-            boolean isUnused =
-                    others.get(i).expiresAt() <= now() && !directory.keepsExpiredSessions(realm);
-            if (i >= settings.maxGrantsPerUser() - 1 || isUnused) {
-                transaction.remove(others.get(i).recordId(realm));
+        boolean keepsExpired = directory.keepsExpiredSessions(realm);
+        long now = now();
+        var competing = new ArrayList<StoredOAuthGrant>();
+        for (StoredOAuthGrant other : findStored(transaction, realm, added.username())) {
+            if (other.id().equals(added.id())) {
+                continue;
+            }
+            if (other.expiresAt() <= now && !keepsExpired) {
+                transaction.remove(other.recordId(realm));
+            } else if (other.isRefreshable() == added.isRefreshable()) {
+                competing.add(other);
             }
         }
+        int limit =
+                added.isRefreshable() ? settings.maxGrantsPerUser() : settings.maxTokensPerClient();
+        // Repeated logins through one client must not displace the grants of other clients.
+        Map<String, Long> perClient =
+                competing.stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        StoredOAuthGrant::client, Collectors.counting()));
+        competing.stream()
+                .sorted(
+                        Comparator.comparing((StoredOAuthGrant other) -> other.expiresAt() > now)
+                                .thenComparingLong(
+                                        other -> -perClient.getOrDefault(other.client(), 0L))
+                                .thenComparingLong(StoredOAuthGrant::issuedAt))
+                .limit(Math.max(0, competing.size() + 1 - limit))
+                .forEach(other -> transaction.remove(other.recordId(realm)));
     }
 
     private static List<StoredOAuthGrant> findStored(RecordView view, Uri realm, String username) {

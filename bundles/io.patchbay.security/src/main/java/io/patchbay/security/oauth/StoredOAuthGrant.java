@@ -12,6 +12,7 @@ import java.util.Map;
  * The stored token grant for a user and client. Contains no usable credentials.
  *
  * @param id the grant ID that identifies the tokens
+ * @param device the device that the client named, or else the grant ID; part of the record key
  * @param generation the refresh count; refresh tokens of other generations are invalid
  * @param issuedAt the issue time, in seconds since the epoch
  * @param expiresAt the expiry time of the longest-lived token

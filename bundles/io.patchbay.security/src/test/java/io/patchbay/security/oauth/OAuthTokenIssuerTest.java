@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -40,7 +41,7 @@ class OAuthTokenIssuerTest {
                     executor,
                     fixture.repository(),
                     new SigningKeyProvider(fixture.directory(), executor),
-                    new OAuthSettings(900, 10_000, 3),
+                    new OAuthSettings(900, 10_000, 3, 5),
                     () -> now);
 
     @AfterEach
@@ -170,6 +171,60 @@ class OAuthTokenIssuerTest {
         }
 
         assertThat(tokens.verifyAccessToken(REALM, first.accessToken())).isEmpty();
+        assertThat(fixture.store().map(RecordId.TOKENS).size()).isEqualTo(3);
+    }
+
+    private TokenResponse clientToken() {
+        var grant = new Grant(fixture.authenticated(REALM, "joe"), "joe", "", false);
+        return tokens.grant(REALM, grant).toCompletableFuture().join().orElseThrow();
+    }
+
+    private boolean isValid(TokenResponse response) {
+        return tokens.verifyAccessToken(REALM, response.accessToken()).isPresent();
+    }
+
+    @Test
+    void grantsWithoutDeviceAreIndependent() {
+        TokenResponse first = clientToken();
+        TokenResponse second = clientToken();
+        TokenResponse login = grant("app", "");
+        grant("app", "");
+        assertThat(List.of(first, second, login)).allMatch(this::isValid);
+
+        tokens.revoke(REALM, "joe", second.accessToken()).toCompletableFuture().join();
+
+        assertThat(isValid(first)).isTrue();
+        assertThat(isValid(second)).isFalse();
+    }
+
+    @Test
+    void boundsClientTokensSeparatelyAndRemovesExpiredOnes() {
+        TokenResponse login = grant("app", "d1");
+        var issued = new ArrayList<TokenResponse>();
+        for (int i = 0; i < 7; i++) {
+            now = now.plusSeconds(1);
+            issued.add(clientToken());
+        }
+
+        assertThat(issued.subList(0, 2)).noneMatch(this::isValid);
+        assertThat(issued.subList(2, 7)).allMatch(this::isValid);
+        assertThat(isValid(login)).isTrue();
+        assertThat(fixture.store().map(RecordId.TOKENS).size()).isEqualTo(6);
+
+        now = now.plusSeconds(900);
+        clientToken();
+        assertThat(fixture.store().map(RecordId.TOKENS).size()).isEqualTo(2);
+    }
+
+    @Test
+    void repeatedLoginsDoNotEvictGrantOfOtherClient() {
+        TokenResponse other = grant("web", "");
+        for (int i = 0; i < 5; i++) {
+            now = now.plusSeconds(1);
+            grant("app", "");
+        }
+
+        assertThat(isValid(other)).isTrue();
         assertThat(fixture.store().map(RecordId.TOKENS).size()).isEqualTo(3);
     }
 
