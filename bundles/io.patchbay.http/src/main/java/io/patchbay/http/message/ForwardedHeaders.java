@@ -42,6 +42,7 @@ public record ForwardedHeaders(TrustedProxies proxies, boolean useRfc7239) {
                     "x-forwarded-host",
                     "x-forwarded-port",
                     "x-forwarded-proto",
+                    "x-envoy-external-address",
                     "x-real-ip");
 
     /** Headers that reveal a proxy, in addition to {@link #HEADERS}. */
