@@ -21,6 +21,9 @@ public final class StoreException extends RuntimeException {
     public enum Reason {
         /** The write queue is full. Nothing was changed, and the operation can be retried. */
         OVERLOADED,
+
+        /** The records have reached a size limit. The message may be shown to clients. */
+        QUOTA_EXCEEDED,
         /** A backup could not be written or read; nothing was changed. */
         BACKUP,
         /**

@@ -188,9 +188,12 @@ final class ManagementDispatcher {
     /** Omits the store's own message, which contains file names. */
     private static WampException storeUnavailable(StoreException cause) {
         String reason =
-                cause.reason() == StoreException.Reason.OVERLOADED
-                        ? "the store is overloaded"
-                        : "the store of this node cannot be written, for example because its disk is full";
+                switch (cause.reason()) {
+                    case OVERLOADED -> "the store is overloaded";
+                    case QUOTA_EXCEEDED -> String.valueOf(cause.getMessage());
+                    default ->
+                            "the store of this node cannot be written, for example because its disk is full";
+                };
         return ManagementError.exception(
                 WampError.UNAVAILABLE, "the change was not saved: " + reason);
     }

@@ -43,6 +43,7 @@ public final class SecurityRepository implements RecordView {
     private final RandomGenerator random;
     private final OrphanCleaner cleaner;
     private final ChangeFeed feed;
+    private final RecordQuota quota;
     private final AtomicReference<CompletableFuture<?>> lastCommit =
             new AtomicReference<>(CompletableFuture.completedFuture(true));
 
@@ -60,6 +61,7 @@ public final class SecurityRepository implements RecordView {
         this.random = random;
         this.cleaner = new OrphanCleaner(stored, clock, this::transact);
         this.feed = new ChangeFeed(store, stored, cleaner::suspect);
+        this.quota = new RecordQuota(store, clock, Runtime.getRuntime().maxMemory() / 4);
     }
 
     public Store store() {
@@ -131,6 +133,16 @@ public final class SecurityRepository implements RecordView {
         List<Change> writes = transaction.writes();
         if (writes.isEmpty()) {
             return CompletableFuture.completedStage(true);
+        }
+        Optional<Uri> fullRealm =
+                transaction.origin() == WriteOrigin.USER ? quota.admit(writes) : Optional.empty();
+        if (fullRealm.isPresent()) {
+            String message =
+                    "memory limit reached: the stored records of realm "
+                            + fullRealm.get()
+                            + " have exhausted their share of the heap";
+            return CompletableFuture.failedStage(
+                    new StoreException(StoreException.Reason.QUOTA_EXCEEDED, message, null));
         }
         List<Change> reads = transaction.reads();
         var done = new CompletableFuture<Boolean>();

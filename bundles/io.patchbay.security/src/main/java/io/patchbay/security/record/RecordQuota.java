@@ -1,0 +1,143 @@
+package io.patchbay.security.record;
+
+import io.patchbay.api.realm.RealmDirectory;
+import io.patchbay.api.store.Change;
+import io.patchbay.api.store.Store;
+import io.patchbay.support.memory.NodeMemory;
+import io.patchbay.support.memory.PressureAction;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Limits the heap that the stored records of a realm use. Each realm may use half of what the other
+ * realms leave of the total. The master realm is exempt. Thread-safe.
+ *
+ * <p>The sizes are estimates: local writes are added as they are admitted, and an occasional scan
+ * of the store includes those of other nodes.
+ */
+final class RecordQuota {
+    private static final int RECORD_OVERHEAD_BYTES = 200;
+
+    /** A revocation adds merge metadata, so small changes may exceed the limit by a quarter. */
+    private static final int SMALL_CHANGE_BYTES = 2048;
+
+    private static final Set<String> MAPS_WITH_REVOCATIONS =
+            Set.of(RecordId.GRANTS, RecordId.CREDENTIAL_CHANGES);
+    private static final List<String> MAPS =
+            Stream.concat(Stream.of(RecordId.REALMS), RecordId.REALM_CONTENT_MAPS.stream())
+                    .toList();
+    private static final Duration MIN_SCAN_INTERVAL = Duration.ofSeconds(1);
+
+    private final Store store;
+    private final InstantSource clock;
+    private final long totalLimit;
+    private final Map<String, Long> bytesByRealm = new HashMap<>();
+    private long totalBytes;
+    private long growthSinceScan;
+    private @Nullable Instant lastScan;
+
+    RecordQuota(Store store, InstantSource clock, long totalLimit) {
+        this.store = store;
+        this.clock = clock;
+        this.totalLimit = totalLimit;
+    }
+
+    /** Admits the writes of a transaction, or returns the realm that has no room for them. */
+    synchronized Optional<Uri> admit(List<Change> writes) {
+        var growth = new HashMap<String, Long>();
+        boolean isCreation = false;
+        for (Change write : writes) {
+            if (MAPS.contains(write.map())) {
+                byte[] old = store.map(write.map()).get(write.key()).orElse(null);
+                byte[] value = write.value();
+                long delta = sizeOf(write.key(), value) - sizeOf(write.key(), old);
+                growth.merge(realmOf(write.key()), delta, Long::sum);
+                isCreation |=
+                        old == null
+                                && value != null
+                                && !MAPS_WITH_REVOCATIONS.contains(write.map());
+            }
+        }
+        if (lastScan == null || growthSinceScan > totalLimit / 32) {
+            scan();
+        }
+        for (Map.Entry<String, Long> entry : growth.entrySet()) {
+            boolean isSmall = !isCreation && entry.getValue() <= SMALL_CHANGE_BYTES;
+            String realm = entry.getKey();
+            if (!fits(realm, entry.getValue(), isSmall)
+                    && !(rescan() && fits(realm, entry.getValue(), isSmall))) {
+                Uri uri = Uri.of(realm);
+                NodeMemory.SHARED
+                        .realm(uri)
+                        .report(PressureAction.REFUSE, "a writer of stored records");
+                return Optional.of(uri);
+            }
+        }
+        growth.forEach(this::add);
+        return Optional.empty();
+    }
+
+    private boolean fits(String realm, long growth, boolean isSmall) {
+        long bytes = bytesByRealm.getOrDefault(realm, 0L);
+        long limit = (totalLimit - (totalBytes - bytes)) / 2;
+        // Other realms may have lowered the limit below what this realm already holds.
+        boolean fitsReserve =
+                isSmall
+                        && bytes + growth <= totalLimit / 8 * 5
+                        && totalBytes + growth <= totalLimit / 4 * 5;
+        return growth <= 0
+                || fitsReserve
+                || bytes + growth <= limit
+                || realm.equals(RealmDirectory.MASTER.toString());
+    }
+
+    private void add(String realm, long bytes) {
+        bytesByRealm.merge(realm, bytes, Long::sum);
+        totalBytes += bytes;
+        growthSinceScan += Math.max(0, bytes);
+    }
+
+    /** Scans again unless that was just done, and returns whether it did. */
+    private boolean rescan() {
+        boolean isDue =
+                lastScan == null
+                        || Duration.between(lastScan, clock.instant())
+                                        .abs()
+                                        .compareTo(MIN_SCAN_INTERVAL)
+                                >= 0;
+        if (isDue) {
+            scan();
+        }
+        return isDue;
+    }
+
+    private void scan() {
+        bytesByRealm.clear();
+        totalBytes = 0;
+        for (String map : MAPS) {
+            store.map(map).forEach("", (key, value) -> add(realmOf(key), sizeOf(key, value)));
+        }
+        growthSinceScan = 0;
+        lastScan = clock.instant();
+    }
+
+    private static String realmOf(String key) {
+        int end = key.indexOf('\0');
+        return end < 0 ? key : key.substring(0, end);
+    }
+
+    private static long sizeOf(String key, byte @Nullable [] value) {
+        return value == null ? 0 : (long) RECORD_OVERHEAD_BYTES + key.length() + value.length;
+    }
+}
