@@ -11,14 +11,18 @@ import io.patchbay.bridge.support.JsonValues;
 import io.patchbay.bridge.support.SecretFilter;
 import io.patchbay.expression.ExpressionCompiler;
 import io.patchbay.expression.InvalidExpressionException;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.UriRule;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -73,6 +77,7 @@ record SpecValidator(
         } catch (InvalidExpressionException e) {
             throw new ConfigException("mapping " + mapping.name() + ": " + e.getMessage());
         }
+        validateUris(mapping);
         validateOptions(mapping, link);
         validateConverters(mapping);
     }
@@ -104,20 +109,76 @@ record SpecValidator(
         }
     }
 
-    void validateOptions(MappingSpec mapping, @Nullable LinkSpec link) {
-        if (link != null && mapping.from() != null) {
-            check(link, mapping.sourceOptions(), BridgeConnector::validateSourceOptions);
-        } else if (link != null) {
+    /** Rejects constant URIs that no realm accepts. */
+    private static void validateUris(MappingSpec mapping) {
+        MappingSpec.Match match = mapping.match();
+        if (match == null) {
             ConfigReader action = mapping.reader("/action", mapping.action());
-            var options =
-                    new LinkedHashMap<String, @Nullable Object>(action.get("options").asMap());
-            EncodingSpec.KEYS.forEach(options::remove);
-            options.remove("tombstones");
-            // Only the name of an option can be checked if its value is a template.
-            options.replaceAll((key, value) -> String.valueOf(value).contains("{{") ? null : value);
-            ConfigReader reader = mapping.reader("/action/options", options);
-            check(link, reader, BridgeConnector::validateSinkOptions);
+            requireUri(action.get("realm"));
+            findConstant(action.get("topic")).ifPresent(SpecValidator::requireUri);
+            findConstant(action.get("procedure")).ifPresent(SpecValidator::requireUri);
+            return;
         }
+        ConfigReader section = mapping.reader("", mapping.json()).get("match");
+        requireUri(section.get("realm"));
+        if (!match.topic().isEmpty() && !Uri.of(match.topic()).isValidPattern(UriRule.LOOSE)) {
+            throw section.invalid("topic", "a valid URI or URI pattern");
+        }
+    }
+
+    private static void requireUri(ConfigReader uri) {
+        if (uri.value() instanceof String text && !Uri.of(text).isValid(UriRule.LOOSE)) {
+            throw uri.invalid("a valid URI");
+        }
+    }
+
+    /** Returns the template if it is text without expressions or quotes. */
+    private static Optional<ConfigReader> findConstant(ConfigReader template) {
+        return template.value() instanceof String text
+                        && !text.contains("{{")
+                        && !text.contains("\"")
+                ? Optional.of(template)
+                : Optional.empty();
+    }
+
+    void validateOptions(MappingSpec mapping, @Nullable LinkSpec link) {
+        if (link == null) {
+            return;
+        }
+        Map<String, Object> resolved = secretResolver.resolveAvailable(link.settings());
+        ConfigReader settings = ConfigReader.of("link " + link.name(), resolved);
+        ConfigReader action = mapping.reader("/action", mapping.action());
+        ConfigReader deadLetterTopic =
+                mapping.reader("", mapping.json()).getSection("dead_letters").get("topic");
+        boolean isInbound = mapping.from() != null;
+        ConfigReader options = isInbound ? mapping.sourceOptions() : sinkOptions(mapping, action);
+        check(
+                link,
+                options,
+                isInbound
+                        ? BridgeConnector::validateSourceOptions
+                        : BridgeConnector::validateSinkOptions);
+        Consumer<BridgeConnector> validation =
+                connector -> {
+                    findConstant(deadLetterTopic).ifPresent(connector::validateTopic);
+                    if (isInbound) {
+                        connector.validateSource(
+                                settings, options, mapping.shards(), action.has("reply"));
+                    } else {
+                        findConstant(action.get("topic")).ifPresent(connector::validateTopic);
+                        connector.validateSink(settings, options);
+                    }
+                };
+        check(link, validation);
+    }
+
+    private static ConfigReader sinkOptions(MappingSpec mapping, ConfigReader action) {
+        var options = new LinkedHashMap<String, @Nullable Object>(action.get("options").asMap());
+        EncodingSpec.KEYS.forEach(options::remove);
+        options.remove("tombstones");
+        // Only the name of an option can be checked if its value is a template.
+        options.replaceAll((key, value) -> String.valueOf(value).contains("{{") ? null : value);
+        return mapping.reader("/action/options", options);
     }
 
     private void validateConverter(EncodingSpec encoding) {
@@ -129,14 +190,18 @@ record SpecValidator(
 
     private void check(
             LinkSpec link, ConfigReader reader, BiConsumer<BridgeConnector, ConfigReader> read) {
-        Map<String, Object> resolved = secretResolver.resolveAvailable(link.settings());
-        Set<String> declared = bridges.secretSettings(link.connector()).orElse(resolved.keySet());
-        bridges.validate(
-                link.connector(),
-                new SecretFilter(link.settings(), resolved, declared),
+        check(
+                link,
                 connector -> {
                     read.accept(connector, reader);
                     reader.rejectUnknownKeys();
                 });
+    }
+
+    private void check(LinkSpec link, Consumer<BridgeConnector> validation) {
+        Map<String, Object> resolved = secretResolver.resolveAvailable(link.settings());
+        Set<String> declared = bridges.secretSettings(link.connector()).orElse(resolved.keySet());
+        var secrets = new SecretFilter(link.settings(), resolved, declared);
+        bridges.validate(link.connector(), secrets, validation);
     }
 }

@@ -14,6 +14,7 @@ import io.patchbay.support.spec.UnknownKeyPolicy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -61,6 +62,28 @@ class BridgeComponentTest {
         }
 
         @Override
+        public void validateTopic(ConfigReader topic) {
+            if (topic.asString().contains("#")) {
+                throw topic.invalid("no wildcard");
+            }
+        }
+
+        @Override
+        public void validateSink(ConfigReader settings, ConfigReader options) {
+            if (options.has("ttl") && !settings.has("url")) {
+                throw options.invalid("ttl", "a link with a URL");
+            }
+        }
+
+        @Override
+        public void validateSource(
+                ConfigReader settings, ConfigReader options, int shards, boolean answersRequests) {
+            if (shards > 1 || answersRequests) {
+                throw options.error("is not supported");
+            }
+        }
+
+        @Override
         public BrokerConnection open(String name, ConfigReader settings) throws IOException {
             throw new IOException("unreachable");
         }
@@ -97,6 +120,42 @@ class BridgeComponentTest {
             assertThat(component.unmetCondition()).isEmpty();
             assertThat(component.specs().linkRepository().require("erp").settings())
                     .isEqualTo(Map.of("url", "valid"));
+        } finally {
+            component.deactivate();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            textBlock =
+                    """
+                    /match/realm; `match`: {`realm`: `a b`}, `action`: {}
+                    /match/topic; `match`: {`realm`: `a`, `topic`: `a b`}, `action`: {}
+                    /action/topic; `match`: {`realm`: `a`}, `action`: {`topic`: `a#`}
+                    /action/options/ttl; `match`: {`realm`: `a`}, `action`: {`options`: {`ttl`: 1}}
+                    /action/realm; `from`: {}, `action`: {`realm`: `a b`}
+                    /action/topic; `from`: {}, `action`: {`realm`: `a`, `topic`: `a..b`}
+                    /action/procedure; `from`: {}, `action`: {`type`: `wamp_call`, `realm`: `a`, `procedure`: `a b`}
+                    /dead_letters/topic; `from`: {}, `action`: {`realm`: `a`}, `dead_letters`: {`topic`: `a#`}
+                    /from; `from`: {}, `action`: {`realm`: `a`}, `shards`: 2
+                    /from; `from`: {}, `action`: {`type`: `wamp_call`, `realm`: `a`, `procedure`: `a`, `authid`: `u`, `reply`: {`topic_prefix`: `r`}}
+                    """)
+    void rejectsMappingThatCanNeverDeliver(String pointer, String members) throws IOException {
+        Files.createDirectories(base.resolve("etc"));
+        Files.writeString(base.resolve("etc/bridges.json"), "invalid");
+        var realm = new FakeRealm();
+        var component = new BridgeComponent(context(), Map.of(), realm, realm);
+        try {
+            component.addConnector(new UrlConnector(), Map.of(BridgeConnector.NAME, "erp"));
+
+            reload(
+                    component,
+                    "{`links`: [{`name`: `erp`}], `subscriptions`: [{`bridge`: `erp`, "
+                            + members
+                            + "}]}");
+
+            assertThat(component.unmetCondition().orElseThrow()).contains(pointer + " is ");
         } finally {
             component.deactivate();
         }

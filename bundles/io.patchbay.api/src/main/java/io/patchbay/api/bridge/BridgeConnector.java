@@ -105,4 +105,31 @@ public interface BridgeConnector {
     default void validateSourceOptions(ConfigReader options) {
         options.asMap();
     }
+
+    /**
+     * Checks an outbound mapping against its link, after {@link #validateSinkOptions}. Must not
+     * block. The default accepts everything.
+     *
+     * @param settings the link settings
+     * @throws ConfigException if the link does not support the options
+     */
+    default void validateSink(ConfigReader settings, ConfigReader options) {}
+
+    /**
+     * Like {@link #validateSink}, for an inbound mapping.
+     *
+     * @param shards the number of sources that the mapping opens in the cluster
+     * @param answersRequests the value of {@link RecordHandler#answersRequests}
+     */
+    default void validateSource(
+            ConfigReader settings, ConfigReader options, int shards, boolean answersRequests) {}
+
+    /**
+     * Checks a constant topic to which a mapping sends records or dead letters. Must not block. The
+     * default accepts everything.
+     *
+     * @param topic a reader whose value is the topic name
+     * @throws ConfigException if the broker's protocol does not allow the name
+     */
+    default void validateTopic(ConfigReader topic) {}
 }

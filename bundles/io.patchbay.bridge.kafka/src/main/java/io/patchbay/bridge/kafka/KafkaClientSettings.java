@@ -3,6 +3,11 @@ package io.patchbay.bridge.kafka;
 import io.patchbay.api.config.ConfigReader;
 
 import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
@@ -10,6 +15,7 @@ import org.apache.kafka.common.security.oauthbearer.ClientJwtValidator;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,8 +25,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -32,7 +40,9 @@ final class KafkaClientSettings {
     /** Clients reconnect indefinitely, so a long backoff limits the load. */
     private static final int RECONNECT_BACKOFF_MAX_MS = 5000;
 
-    private static final Pattern ENDPOINT = Pattern.compile("\\S+:[0-9]{1,5}");
+    private static final Pattern ENDPOINT = Pattern.compile("[^\\s@]+:([0-9]{1,5})");
+
+    private static final int MAX_PORT = 65_535;
 
     /** Matches an endpoint in Bondy's syntax, for example {@code [{"127.0.0.1", 9092}]}. */
     private static final Pattern BONDY_ENDPOINT =
@@ -50,8 +60,54 @@ final class KafkaClientSettings {
         config.put(
                 CommonClientConfigs.SECURITY_PROTOCOL_CONFIG,
                 (sasl ? "SASL_" : "") + (tls ? "SSL" : "PLAINTEXT"));
-        config.putAll(settings.getSection("properties").asMap());
+        config.putAll(properties(settings));
         return Map.copyOf(config);
+    }
+
+    /** Converts numbers to text, because Kafka accepts only one number class per property. */
+    private static Map<String, Object> properties(ConfigReader settings) {
+        var properties = new HashMap<>(settings.getSection("properties").asMap());
+        properties.values().removeIf(Objects::isNull);
+        properties.replaceAll((name, value) -> value instanceof Number ? value.toString() : value);
+        return properties;
+    }
+
+    /** Checks the properties that Kafka defines. Others may belong to a plug-in of the client. */
+    static void validateProperties(ConfigReader settings) {
+        Map<String, Object> properties = properties(settings);
+        if (properties.isEmpty()) {
+            return;
+        }
+        ConfigReader section = settings.getSection("properties");
+        // The definitions load their default classes through the context class loader.
+        KafkaClientFactory.create(
+                        () ->
+                                Stream.of(
+                                        AdminClientConfig.configDef(),
+                                        ProducerConfig.configDef(),
+                                        ConsumerConfig.configDef()))
+                .flatMap(definition -> definition.configKeys().values().stream())
+                .filter(key -> properties.containsKey(key.name))
+                .forEach(
+                        key ->
+                                validateProperty(
+                                        key, properties.get(key.name), section.get(key.name)));
+    }
+
+    private static void validateProperty(
+            ConfigDef.ConfigKey key, @Nullable Object value, ConfigReader property) {
+        try {
+            Object parsed = ConfigDef.parseType(key.name, value, key.type);
+            if (key.validator != null) {
+                key.validator.ensureValid(key.name, parsed);
+            }
+        } catch (ConfigException e) {
+            String type = "a value of type " + key.type.name().toLowerCase(Locale.ROOT);
+            String expected = key.validator == null ? type : type + ": " + key.validator;
+            throw key.type.isSensitive()
+                    ? property.invalidSecret(expected)
+                    : property.invalid(expected);
+        }
     }
 
     private static List<String> endpoints(ConfigReader settings) {
@@ -60,10 +116,18 @@ final class KafkaClientSettings {
             Stream<MatchResult> matches = BONDY_ENDPOINT.matcher(text).results();
             endpoints = matches.map(match -> match.group(1) + ":" + match.group(2)).toList();
         }
-        if (endpoints.isEmpty() || !endpoints.stream().allMatch(ENDPOINT.asMatchPredicate())) {
-            throw settings.invalid("endpoints", "broker addresses such as kafka.example.com:9092");
+        if (endpoints.isEmpty() || !endpoints.stream().allMatch(KafkaClientSettings::isEndpoint)) {
+            String expected = "broker addresses such as kafka.example.com:9092";
+            throw String.valueOf(settings.value("endpoints")).contains("@")
+                    ? settings.get("endpoints").invalidSecret(expected + ", without credentials")
+                    : settings.invalid("endpoints", expected);
         }
         return endpoints;
+    }
+
+    private static boolean isEndpoint(String text) {
+        Matcher matcher = ENDPOINT.matcher(text);
+        return matcher.matches() && Integer.parseInt(matcher.group(1)) <= MAX_PORT;
     }
 
     private static boolean configureTls(ConfigReader settings, Map<String, Object> config) {

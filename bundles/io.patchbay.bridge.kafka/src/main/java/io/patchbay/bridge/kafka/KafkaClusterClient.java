@@ -62,6 +62,7 @@ final class KafkaClusterClient implements AutoCloseable {
     /** Reads the settings without creating a client. */
     static void validate(ConfigReader settings) {
         KafkaClientSettings.of("", settings);
+        KafkaClientSettings.validateProperties(settings);
         settings.getBoolean("allow_topic_auto_creation", false);
         IGNORED_BONDY_SETTINGS.forEach(settings::value);
     }

@@ -6,6 +6,7 @@ import io.patchbay.api.config.ConfigReader;
 
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.config.SslConfigs;
+import org.apache.kafka.common.internals.Topic;
 import org.osgi.service.component.annotations.Component;
 
 import java.util.LinkedHashMap;
@@ -17,6 +18,7 @@ import java.util.stream.Collectors;
 @Component(property = BridgeConnector.NAME + "=kafka")
 public final class KafkaConnector implements BridgeConnector {
     private static final String CLIENTS = "clients";
+    private static final String TOPIC_NAME = "up to 249 letters, digits and . _ - per topic name";
 
     @Override
     public Set<String> secretSettings() {
@@ -57,7 +59,20 @@ public final class KafkaConnector implements BridgeConnector {
     @Override
     public void validateSourceOptions(ConfigReader options) {
         options.findString("client_id");
-        ConsumerSettings.of("", 0, options, Map.of());
+        ConsumerSettings consumer = ConsumerSettings.of("", 0, options, Map.of());
+        if (!consumer.topics().stream().allMatch(Topic::isValid)) {
+            throw options.invalid("topics", TOPIC_NAME);
+        }
+        if (consumer.group().isBlank()) {
+            throw options.invalid("group", "a non-empty name");
+        }
+    }
+
+    @Override
+    public void validateTopic(ConfigReader topic) {
+        if (!Topic.isValid(topic.asString())) {
+            throw topic.invalid(TOPIC_NAME);
+        }
     }
 
     @Override

@@ -61,16 +61,7 @@ final class MqttBrokerConnection implements BrokerConnection {
     public Source source(String mapping, int shard, ConfigReader options, RecordHandler handler)
             throws Exception {
         var parsed = SourceOptions.of(options);
-        if (shard > 0 && parsed.group().isEmpty()) {
-            throw options.invalid(
-                    "group", "a shared subscription name when the mapping has multiple shards");
-        }
-        if (shard > 0 && parsed.clientId() != null) {
-            throw options.invalid("client_id", "no client ID when the mapping has multiple shards");
-        }
-        if (handler.answersRequests() && !broker.isMqtt5()) {
-            throw options.error("cannot receive requests: replies require a link with MQTT 5");
-        }
+        parsed.requireSupported(options, shard > 0, handler.answersRequests() && !broker.isMqtt5());
         var session =
                 new MqttSessionOptions(
                         broker.clientId(parsed.clientId(), mapping + "-" + shard),

@@ -36,6 +36,33 @@ public final class MqttConnector implements BridgeConnector {
     }
 
     @Override
+    public void validateSink(ConfigReader settings, ConfigReader options) {
+        if (isMqtt3(settings)) {
+            SinkOptions.rejectMqtt5Options(options);
+        }
+    }
+
+    @Override
+    public void validateSource(
+            ConfigReader settings, ConfigReader options, int shards, boolean answersRequests) {
+        SourceOptions.of(options)
+                .requireSupported(options, shards > 1, answersRequests && isMqtt3(settings));
+    }
+
+    /** Does not validate the setting, which may be a reference to an unavailable secret. */
+    private static boolean isMqtt3(ConfigReader settings) {
+        return "3.1.1".equals(settings.value("version"));
+    }
+
+    @Override
+    public void validateTopic(ConfigReader topic) {
+        String name = topic.asString();
+        if (!TopicFilters.isValidName(name) || !MqttStringValidator.isValid(name)) {
+            throw topic.invalid("a topic name without wildcards or control characters");
+        }
+    }
+
+    @Override
     public BrokerConnection open(String name, ConfigReader settings) throws Exception {
         return new MqttBrokerConnection(MqttBrokerSettings.of(name, settings), subscriptions);
     }

@@ -51,6 +51,20 @@ record SourceOptions(
         return parsed;
     }
 
+    /** Rejects combinations with the mapping's shards and replies that MQTT does not support. */
+    void requireSupported(ConfigReader options, boolean isSharded, boolean repliesOverMqtt3) {
+        if (isSharded && group.isEmpty()) {
+            throw options.invalid(
+                    "group", "a shared subscription name when the mapping has multiple shards");
+        }
+        if (isSharded && clientId != null) {
+            throw options.invalid("client_id", "no client ID when the mapping has multiple shards");
+        }
+        if (repliesOverMqtt3) {
+            throw options.error("cannot receive requests: replies require a link with MQTT 5");
+        }
+    }
+
     private static boolean isValid(String filter) {
         return TopicFilters.isValidFilter(filter) && MqttStringValidator.isValid(filter);
     }

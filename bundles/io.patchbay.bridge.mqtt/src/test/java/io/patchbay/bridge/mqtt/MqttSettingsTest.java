@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -66,5 +67,25 @@ class MqttSettingsTest {
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining(key.equals("tls") ? "because TLS is configured" : key)
                 .hasMessageNotContaining("hunter2");
+    }
+
+    @Test
+    void rejectsMappingThatTheLinkCannotRun() {
+        ConfigReader mqtt3 = ConfigReader.of(Map.of("version", "3.1.1"));
+        ConfigReader mqtt5 = ConfigReader.of(Map.of());
+        ConfigReader from = ConfigReader.of(Map.of("topics", "a/#"));
+        ConfigReader expiry = ConfigReader.of(Map.of("message_expiry", "5s"));
+
+        connector.validateSink(mqtt5, expiry);
+        connector.validateSource(mqtt5, from, 1, true);
+        connector.validateSource(mqtt3, from, 1, false);
+        assertThatThrownBy(() -> connector.validateSink(mqtt3, expiry))
+                .hasMessageContaining("MQTT 5");
+        assertThatThrownBy(() -> connector.validateSource(mqtt3, from, 1, true))
+                .hasMessageContaining("MQTT 5");
+        assertThatThrownBy(() -> connector.validateSource(mqtt5, from, 2, false))
+                .hasMessageContaining("/group");
+        assertThatThrownBy(() -> connector.validateTopic(from.get("topics")))
+                .hasMessageContaining("without wildcards");
     }
 }

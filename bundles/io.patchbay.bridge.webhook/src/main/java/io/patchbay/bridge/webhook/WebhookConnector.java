@@ -69,6 +69,11 @@ public final class WebhookConnector implements BridgeConnector {
     }
 
     @Override
+    public void validateSourceOptions(ConfigReader options) {
+        throw options.error("is not supported: the http connector only sends");
+    }
+
+    @Override
     public BrokerConnection open(String name, ConfigReader settings) {
         String url = settings.getString("url");
         if (!url.startsWith("http://") && !url.startsWith("https://")) {

@@ -193,4 +193,12 @@ class WebhookConnectorTest {
         assertThatThrownBy(() -> new WebhookConnector().validateSettings(settings))
                 .hasMessageContaining("/timeout is 10, expected a duration");
     }
+
+    @Test
+    void rejectsInboundMapping() {
+        ConfigReader from = ConfigReader.of(Map.of());
+
+        assertThatThrownBy(() -> new WebhookConnector().validateSourceOptions(from))
+                .hasMessageContaining("only sends");
+    }
 }

@@ -1,0 +1,68 @@
+package io.patchbay.bridge.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
+
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.HashMap;
+import java.util.Map;
+
+class KafkaValidationTest {
+    private final KafkaConnector connector = new KafkaConnector();
+
+    @ParameterizedTest
+    @CsvSource({
+        "link, endpoints, a:99999",
+        "link, endpoints, user:hunter2@a:9092",
+        "link, endpoints, user:hunter2@a",
+        "property, acks, 7",
+        "property, max.poll.records, 0",
+        "property, request.timeout.ms, soon",
+        "property, security.protocol, x",
+        "from, topics, a b",
+        "from, group, ''",
+        "action, topic, a/b"
+    })
+    void rejectsInvalidSettingWithoutConnecting(String section, String key, String value) {
+        var values = new HashMap<String, Object>(Map.of("topics", "a"));
+        values.put(key, value);
+        ConfigReader reader = ConfigReader.of(values);
+
+        assertThatThrownBy(
+                        () -> {
+                            switch (section) {
+                                case "link" ->
+                                        connector.validateSettings(
+                                                ConfigReader.of(Map.of(key, value)));
+                                case "property" ->
+                                        connector.validateSettings(link(Map.of(key, value)));
+                                case "from" -> connector.validateSourceOptions(reader);
+                                default -> connector.validateTopic(reader.get(key));
+                            }
+                        })
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("/" + key)
+                .hasMessageNotContaining("hunter2");
+    }
+
+    @Test
+    void acceptsNumericAndCustomProperties() {
+        ConfigReader link = link(Map.of("request.timeout.ms", 5000L, "acks", 1L, "custom", "a"));
+
+        connector.validateSettings(link);
+
+        var config = new AdminClientConfig(KafkaClientSettings.of("link", link));
+        assertThat(config.getInt("request.timeout.ms")).isEqualTo(5000);
+    }
+
+    private static ConfigReader link(Map<String, Object> properties) {
+        return ConfigReader.of(Map.of("endpoints", "a:9092", "properties", properties));
+    }
+}
