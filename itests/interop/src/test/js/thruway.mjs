@@ -56,7 +56,8 @@ class Session {
 serve(
     ({ session, url, realm }) =>
         new Promise((resolve, reject) => {
-            const client = new thruway.Client(url, realm, { retryOptions: { initialRetryDelay: 50 } });
+            // 100 ms after a failure, the library closes its current socket, even if that is a new one.
+            const client = new thruway.Client(url, realm, { retryOptions: { initialRetryDelay: 500 } });
             // The connection lasts as long as something observes it.
             const keepOpen = client.onOpen.subscribe(
                 ({ welcomeMsg }) => resolve(Object.assign(new Session(session, client, welcomeMsg), { keepOpen })),
