@@ -120,11 +120,12 @@ class MqttIT {
 
     /** Starts the router and waits until every inbound mapping has a subscription. */
     private static void startRouter() throws IOException {
+        int earlier = Files.readString(mqtt.log()).length();
         router.start();
         eventually()
                 .until(
                         () -> {
-                            String log = Files.readString(mqtt.log());
+                            String log = Files.readString(mqtt.log()).substring(earlier);
                             return List.of(
                                             "any5/in/+/#",
                                             "any3/in/+/#",

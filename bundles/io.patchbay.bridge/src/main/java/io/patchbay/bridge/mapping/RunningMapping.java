@@ -144,7 +144,8 @@ public abstract class RunningMapping implements AutoCloseable {
                 throw e;
             } catch (Exception | Error e) {
                 recordFailure(ErrorMessages.describe(e), e);
-                attempts++;
+                // Nothing signals the arrival of a serializer, so that delay must not grow.
+                attempts = isSerializerUnavailable(e) ? 1 : attempts + 1;
                 if (canUseLink()) {
                     backOff(Backoff.RECONNECT.jitteredDelayNanos(attempts));
                 }
@@ -197,11 +198,14 @@ public abstract class RunningMapping implements AutoCloseable {
         }
     }
 
+    private static boolean isSerializerUnavailable(Throwable e) {
+        return e instanceof SerializerUnavailableException
+                || e.getCause() instanceof SerializerUnavailableException;
+    }
+
     final void recordFailure(String cause, Throwable e) {
         LOG.debug("Mapping {} failed", spec.name(), e);
-        if (e instanceof SerializerUnavailableException
-                || e.getCause() instanceof SerializerUnavailableException
-                || converters.currentError().isPresent()) {
+        if (isSerializerUnavailable(e) || converters.currentError().isPresent()) {
             // Mappings start in the component's constructor, before plug-ins are bound.
             currentError = "waiting because " + e.getMessage();
             return;
