@@ -341,7 +341,7 @@ class DeploymentIT {
                                 admin.call("bondy.bundle.remove", name)
                                         .args()
                                         .toString()
-                                        .contains("patchbay.deploy"));
+                                        .contains("is not granted"));
         assertRejected(
                 admin, NOT_AUTHORIZED, "", "bondy.bundle.install", (Object) jar("1", "work"));
         assertRejected(admin, NOT_AUTHORIZED, "", "bondy.bundle.rollback", name);
