@@ -42,10 +42,15 @@ final class AdminClient {
      *
      * @param credentials {@code username:password}, a ticket, or an empty string for none
      * @param body the bytes of a jar, the value to send as JSON, or {@code null} for none
+     * @param headers alternating names and values of further headers
      */
-    HttpResponse<String> send(String method, String path, String credentials, Object body)
+    HttpResponse<String> send(
+            String method, String path, String credentials, Object body, String... headers)
             throws IOException, InterruptedException {
         var request = HttpRequest.newBuilder(URI.create(baseUrl + path));
+        if (headers.length > 0) {
+            request.headers(headers);
+        }
         if (credentials.contains(":")) {
             byte[] pair = credentials.getBytes(StandardCharsets.UTF_8);
             request.header("authorization", "Basic " + Base64.getEncoder().encodeToString(pair));

@@ -243,6 +243,7 @@ class AdminPathsIT {
         addUser("ann2");
         assertThat(listField(users, "username")).contains("ann", "ann2");
         assertThat(listField(users + "?after=ann&limit=1", "username")).containsExactly("ann2");
+        assertThat(listField(users + "?search=NN2", "username")).containsExactly("ann2");
         admin.sendOk("PUT", ann, Map.of("meta", Map.of("floor", 3)));
         assertThat(getObject(ann).get("meta")).hasToString("{floor=3}");
 
@@ -515,6 +516,10 @@ class AdminPathsIT {
                     .containsExactly(registration);
             assertThat(getList(path + "/registrations?after=" + registration + "&limit=5"))
                     .isEmpty();
+            assertThat(getList(path + "/registrations?search=ROUTED.proc")).hasSize(1);
+            assertThat(getList(path + "/registrations?search=topic")).isEmpty();
+            assertThat(listField(path + "/subscriptions?search=routed.topic", "entry_id"))
+                    .containsExactly(subscription);
             assertThat(getObject(path + "/registrations/" + registration).get("uri"))
                     .isEqualTo("com.routed.procedure");
             Map<?, ?> summary = getObject(path + "/registrations_summary");
@@ -542,6 +547,74 @@ class AdminPathsIT {
             assertProblem(400, "invalid_data", "x", "GET", path + "/" + kind + "/x", null);
             assertProblem(400, "invalid_value", "0", "GET", path + "/" + kind + "/0", null);
         }
+    }
+
+    @Test
+    @Exercises({
+        "GET /realms/{realm}/sessions",
+        "GET /realms/{realm}/sessions_summary",
+        "GET /realms/{realm}/sessions/{session}",
+        "DELETE /realms/{realm}/sessions/{session}"
+    })
+    void searchesAndKillsSessions() throws Exception {
+        String path = "/realms/com.joined";
+        expect(201, admin.send("POST", "/realms", ADMIN, realm("com.joined")));
+        expect(201, admin.send("POST", path + "/users", ADMIN, Map.of("username", "joe")));
+        expect(201, admin.send("POST", path + "/users", ADMIN, Map.of("username", "sue")));
+        try (Caller joe = caller("com.joined", "joe");
+                Caller sue = caller("com.joined", "sue")) {
+            assertThat(getObject(path + "/sessions_summary").get("sessions")).hasToString("2");
+            assertThat(listField(path + "/sessions?search=JOE", "authid")).containsExactly("joe");
+            Object id = listField(path + "/sessions?search=joe&limit=1", "session").get(0);
+            assertThat(getObject(path + "/sessions/" + id).get("authid")).isEqualTo("joe");
+
+            admin.sendOk("DELETE", path + "/sessions/" + id + "?message=maintenance");
+
+            assertThat(joe.awaitClosed()).isTrue();
+            assertThat(sue.result("bondy.ping")).isEqualTo("pong");
+        }
+        expect(404, admin.send("DELETE", path + "/sessions/1"));
+    }
+
+    @Test
+    @Exercises("GET /realms/{realm}/permission_check")
+    void explainsInheritedGrantAndDisabledSecurity() throws Exception {
+        var grant = Map.of("roles", "all", "permissions", List.of("wamp.subscribe"), "uri", "a.");
+        var prototype = Map.of("uri", "com.base", "is_prototype", true, "grants", List.of(grant));
+        var users = List.of(Map.of("username", "joe"));
+        var realm = Map.of("uri", "com.derived", "prototype_uri", "com.base", "users", users);
+        expect(201, admin.send("POST", "/realms", ADMIN, prototype));
+        expect(201, admin.send("POST", "/realms", ADMIN, realm));
+        String check = "/realms/com.derived/permission_check?authid=joe&permission=wamp.subscribe";
+
+        Map<?, ?> allowed = getObject(check + "&uri=a.b.&match=prefix");
+        assertThat(allowed.get("reason")).isEqualTo("allow_grant");
+        assertThat(allowed.get("grants")).asString().contains("realm=com.base");
+        assertThat(getObject(check + "&uri=a&match=prefix").get("reason")).isEqualTo("no_grant");
+
+        admin.sendOk("DELETE", "/realms/com.derived/security_enabled");
+        assertThat(getObject(check + "&uri=b").get("reason")).isEqualTo("security_disabled");
+    }
+
+    @Test
+    @Exercises({"POST /login", "DELETE /login"})
+    void browserLoginNeedsCookieAndCsrfTokenUntilLogout() throws Exception {
+        var login = admin.send("POST", "/login");
+        String token = (String) expectObject(200, login).get("csrf_token");
+        String setCookie = login.headers().firstValue("set-cookie").orElseThrow();
+        String cookie = setCookie.substring(0, setCookie.indexOf(';'));
+        String[] both = {"cookie", cookie, "x-csrf-token", token};
+        assertThat(setCookie).contains("HttpOnly", "SameSite=Strict");
+
+        expect(200, admin.send("GET", "/realms", "", null, both));
+        expect(401, admin.send("GET", "/realms", "", null, "cookie", cookie));
+        expect(401, admin.send("GET", "/realms", "", null, "x-csrf-token", token));
+
+        expect(204, admin.send("DELETE", "/login", "", null, both));
+        var rejected = admin.send("GET", "/realms", "", null, both);
+        expect(401, rejected);
+        assertThat(rejected.headers().firstValue("www-authenticate"))
+                .hasValue("Bearer realm=\"Patchbay\"");
     }
 
     @Test

@@ -374,6 +374,69 @@ class RealmManagementIT {
     }
 
     @Test
+    @Exercises("bondy.rbac.explain")
+    void explainNamesTheDecidingGrant() throws IOException {
+        try (Caller operator = router.operator()) {
+            assertThat(explain(operator, "limited", "bondy.user.list"))
+                    .containsEntry("allowed", false)
+                    .containsEntry("reason", "deny_grant")
+                    .containsEntry("roles", List.of("operators"))
+                    .containsEntry(
+                            "message",
+                            "the grant to user/limited on 'bondy.user.' (prefix) denies wamp.call"
+                                    + " on 'bondy.user.list'");
+            assertThat(explain(operator, "limited", "com.explained"))
+                    .containsEntry("allowed", true)
+                    .hasEntrySatisfying(
+                            "grants",
+                            grants -> assertThat(grants).asString().contains("group/operators"));
+            assertThat(explain(operator, "guest", "com.explained"))
+                    .containsEntry("reason", "no_grant");
+            assertThat(explain(operator, "guest", "bondy.ping"))
+                    .containsEntry("reason", "implicit_grant");
+
+            operator.result("bondy.user.add", Map.of("username", "dormant", "enabled", false));
+            assertThat(explain(operator, "dormant", "bondy.ping"))
+                    .containsEntry("reason", "user_disabled");
+            operator.result("bondy.user.delete", "dormant");
+        }
+    }
+
+    private static Map<String, Object> explain(Caller operator, String authid, String procedure)
+            throws IOException {
+        return Caller.dict(operator.result("bondy.rbac.explain", authid, "wamp.call", procedure));
+    }
+
+    @Test
+    @Exercises({
+        "bondy.session.list",
+        "bondy.session.summary",
+        "bondy.session.get",
+        "bondy.session.kill"
+    })
+    void managesSessionsOfOwnRealmOnly() throws IOException {
+        try (Caller operator = router.operator();
+                Caller guest = router.caller("com.acme", "limited");
+                Caller admin = router.admin()) {
+            Object id = Caller.dict(guest.result("bondy.session.self")).get("session");
+            Object adminId = Caller.dict(admin.result("bondy.session.self")).get("session");
+
+            assertThat(Caller.list(operator.result("bondy.session.list")))
+                    .extracting(entry -> Caller.dict(entry).get("session"))
+                    .contains(id)
+                    .doesNotContain(adminId);
+            assertThat(Caller.dict(operator.result("bondy.session.summary")))
+                    .containsOnlyKeys("sessions");
+            assertThat(Caller.dict(operator.result("bondy.session.get", id)))
+                    .containsEntry("authid", "limited");
+            assertRejected(operator, "bondy.error.not_found", "", "bondy.session.kill", adminId);
+
+            operator.result("bondy.session.kill", id);
+            assertThat(guest.awaitClosed()).isTrue();
+        }
+    }
+
+    @Test
     void authorizeReportsMissingPermission() throws IOException {
         try (Caller operator = router.operator()) {
             String authorize = "bondy.rbac.authorize";

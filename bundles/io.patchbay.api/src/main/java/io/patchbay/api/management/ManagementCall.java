@@ -13,7 +13,9 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * An authorized call of a management procedure, with typed access to its arguments.
@@ -125,6 +127,20 @@ public record ManagementCall(
             case String text -> text;
             default -> throw invalidKwarg(keyword, "a string");
         };
+    }
+
+    /**
+     * Returns a predicate that tests whether a text contains the keyword argument {@code search},
+     * ignoring case. It accepts every text if the argument was omitted.
+     */
+    public Predicate<String> searchFilter() {
+        return searchFilter(stringKwarg("search", ""));
+    }
+
+    /** Returns a predicate that tests whether a text contains a search term, ignoring case. */
+    public static Predicate<String> searchFilter(String term) {
+        String lowerCase = term.toLowerCase(Locale.ROOT);
+        return text -> text.toLowerCase(Locale.ROOT).contains(lowerCase);
     }
 
     /**

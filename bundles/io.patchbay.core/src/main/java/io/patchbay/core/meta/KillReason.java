@@ -12,7 +12,7 @@ import io.patchbay.wamp.WampError;
  * and {@code message}.
  */
 record KillReason(Uri reason, Dict details) {
-    private static final int MAX_MESSAGE_LENGTH = 1000;
+    static final int MAX_MESSAGE_LENGTH = 1000;
 
     static KillReason of(MetaCall call) {
         return new KillReason(reason(call), details(call));

@@ -41,7 +41,7 @@ record LocalRegistryQueries(Realm realm) {
      * Runs a query off the event loop. If it fails, no response is sent and the requesting node
      * times out.
      */
-    private static MetaProcedure async(Function<MetaCall, List<Long>> query) {
+    static MetaProcedure async(Function<MetaCall, List<?>> query) {
         return call ->
                 CompletableFuture.supplyAsync(() -> query.apply(call))
                         .thenAcceptAsync(call::respondWith, call.caller().loop());

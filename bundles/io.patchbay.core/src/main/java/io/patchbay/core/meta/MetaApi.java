@@ -43,6 +43,7 @@ public final class MetaApi implements RealmMetaApi {
         this.testaments = new Testaments(realm);
         var reflection = new ReflectionProcedures(realm);
         nodeQueries.putAll(new LocalRegistryQueries(realm).nodeQueries());
+        nodeQueries.putAll(new LocalSessionQueries(realm).nodeQueries());
         nodeQueries.putAll(reflection.nodeQueries());
         nodeQueries.put(Testaments.REPLICATE, testaments::storeReplica);
         add(Feature.SESSION_META_API, "wamp.session.", new SessionProcedures(realm).byName());

@@ -176,9 +176,11 @@ record RegistryReports(Realm realm, ManagementCall call, RouterSession caller) {
     }
 
     /** Returns one page in ascending ID order. Concurrent changes may or may not be reflected. */
-    private <E> Stream<E> page(UriRegistry<E> registry, Predicate<E> filter) {
+    private <E extends RegistryEntry> Stream<E> page(UriRegistry<E> registry, Predicate<E> filter) {
         int limit = call.limit();
+        Predicate<String> search = call.searchFilter();
         return registry.streamFrom(call.longKwarg("after", Ids.MAX, 0) + 1)
+                .filter(entry -> search.test(entry.uri().toString()))
                 .filter(filter)
                 .limit(limit);
     }

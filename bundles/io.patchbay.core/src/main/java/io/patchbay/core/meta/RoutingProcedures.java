@@ -39,6 +39,10 @@ public final class RoutingProcedures implements ManagementProcedures {
     public Collection<ManagementProcedure> procedures() {
         return List.of(
                 ofSession("session.self", this::self),
+                inRealm("session.list", call -> sessions(call).list()),
+                inRealm("session.summary", call -> sessions(call).summary()),
+                inRealm("session.get", call -> sessions(call).get(), "session"),
+                inRealm("session.kill", call -> sessions(call).kill(), "session"),
                 inRealm("quota.usage", this::quotaUsage),
                 inRealm("registration.list", call -> views(call).registrations()),
                 inRealm("registration.get", call -> views(call).registration(), "registration"),
@@ -60,6 +64,10 @@ public final class RoutingProcedures implements ManagementProcedures {
 
     private RegistryReports views(ManagementCall call) {
         return new RegistryReports(realm(call), call, caller(call));
+    }
+
+    private ClusterSessions sessions(ManagementCall call) {
+        return new ClusterSessions(realm(call), call, caller(call));
     }
 
     private Realm realm(ManagementCall call) {

@@ -49,6 +49,11 @@ class ManagementAcrossNodesTest {
     }
 
     private CompletableFuture<Payload> callAsync(String name, Map<String, Object> arguments) {
+        return callAsync(name, arguments, Map.of());
+    }
+
+    private CompletableFuture<Payload> callAsync(
+            String name, Map<String, Object> arguments, Map<String, Object> keywords) {
         nodes.settle();
         ManagementProcedure procedure =
                 new RoutingProcedures(nodes.get(0).realms())
@@ -56,12 +61,16 @@ class ManagementAcrossNodesTest {
                                 .filter(item -> item.name().equals(name))
                                 .findFirst()
                                 .orElseThrow();
-        var call = new ManagementCall(operator, Uri.of(RouterKit.REALM), arguments, Map.of());
+        var call = new ManagementCall(operator, Uri.of(RouterKit.REALM), arguments, keywords);
         return procedure.handler().handle(call).toCompletableFuture();
     }
 
     private Payload call(String name, Map<String, Object> arguments) {
-        CompletableFuture<Payload> result = callAsync(name, arguments);
+        return call(name, arguments, Map.of());
+    }
+
+    private Payload call(String name, Map<String, Object> arguments, Map<String, Object> keywords) {
+        CompletableFuture<Payload> result = callAsync(name, arguments, keywords);
         await().atMost(Duration.ofSeconds(60))
                 .until(
                         () -> {
@@ -91,6 +100,38 @@ class ManagementAcrossNodesTest {
             assertThat(Set.copyOf(listed)).isEqualTo(Set.copyOf(expected));
             assertThat(result.kwargs()).isEmpty();
         }
+    }
+
+    private List<Long> sessionIds(Map<String, Object> keywords) {
+        List<?> page = (List<?>) call("session.list", Map.of(), keywords).args().get(0);
+        return page.stream().map(entry -> dict(entry).integer("session", 0)).toList();
+    }
+
+    @Test
+    void paginatesAndSearchesSessionsOfAllNodes() {
+        List<Long> all = sessionIds(Map.of());
+        long remote = clients.get(2).session();
+
+        assertThat(all).isSorted().containsAll(clients.stream().map(TestClient::session).toList());
+        assertThat(sessionIds(Map.of("limit", 2L))).isEqualTo(all.subList(0, 2));
+        assertThat(sessionIds(Map.of("after", all.get(1)))).isEqualTo(all.subList(2, all.size()));
+        assertThat(sessionIds(Map.of("search", "N3", "limit", 1L))).containsExactly(remote);
+        assertThat(call("session.summary", Map.of()).args())
+                .containsExactly(Map.of("sessions", (long) all.size()));
+    }
+
+    @Test
+    void killsSessionOnAnotherNode() {
+        Map<String, Object> target = Map.of("session", clients.get(2).session());
+        assertThat(dict(call("session.get", target).args().get(0)).get("node")).isEqualTo("n3");
+
+        call("session.kill", target, Map.of("message", "maintenance"));
+        nodes.settle();
+
+        assertThat(clients.get(2).next(Message.Goodbye.class).details().get("message"))
+                .isEqualTo("maintenance");
+        assertThatThrownBy(() -> call("session.kill", Map.of("session", 1L)))
+                .hasMessageContaining("not_found");
     }
 
     @Test

@@ -30,6 +30,7 @@ final class AuditLog {
     private static final Set<String> READ_ONLY_VERBS =
             Set.of(
                     "authorize",
+                    "explain",
                     "get",
                     "grants",
                     "is_enabled",
@@ -79,6 +80,8 @@ final class AuditLog {
         if (value instanceof Map<?, ?> data) {
             data.forEach((key, field) -> addIfIdentifying(details, String.valueOf(key), field));
             details.put("fields", data.keySet().stream().map(String::valueOf).sorted().toList());
+        } else if (name.equals("session") && value instanceof Long) {
+            details.put("target_session", value);
         } else {
             addIfIdentifying(details, name, value);
         }

@@ -85,7 +85,8 @@ public record GrantOperations(OperationExecutor executor) {
                 .toList();
     }
 
-    private static Map<String, Object> view(GrantRecord grant) {
+    /** Returns a grant in the format of the management API. */
+    public static Map<String, Object> view(GrantRecord grant) {
         var view = new LinkedHashMap<>(grant.toJson());
         Map<String, Object> resource = new LinkedHashMap<>();
         resource.put("uri", view.remove("uri"));

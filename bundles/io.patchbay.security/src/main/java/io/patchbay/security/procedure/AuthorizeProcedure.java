@@ -9,6 +9,7 @@ import io.patchbay.api.permission.AuthorizationRequest;
 import io.patchbay.api.realm.JoinDecision;
 import io.patchbay.api.session.Identity;
 import io.patchbay.security.realm.Account;
+import io.patchbay.security.realm.GrantEvaluation;
 import io.patchbay.security.realm.StoredRealmSecurity;
 import io.patchbay.security.record.GrantRecord;
 import io.patchbay.security.record.PrincipalNames;
@@ -27,9 +28,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One call to {@code bondy.rbac.authorize}, which checks whether a session of a user would
- * currently have a permission. The context may restrict the roles and set the resource's match
- * policy.
+ * One call to {@code bondy.rbac.authorize} or {@code bondy.rbac.explain}, which check whether a
+ * session of a user would currently have a permission. The context may restrict the roles and set
+ * the resource's match policy.
  */
 record AuthorizeProcedure(StoredRealmSecurity security, ManagementCall call) {
     private static final String CONTEXT = "context";
@@ -37,18 +38,45 @@ record AuthorizeProcedure(StoredRealmSecurity security, ManagementCall call) {
     private static final String MATCH = "match";
     private static final Set<String> CONTEXT_FIELDS = Set.of("authrole", ROLES, MATCH);
 
+    /** Responds with whether the permission is granted. The context is the last argument. */
     CompletionStage<Payload> execute() {
-        String permission = call.stringArg("permission");
-        if (!GrantRecord.isPermission(permission)) {
-            throw invalid("permission", permission, "a URI such as wamp.call");
-        }
+        String permission = permission();
         Uri resource = Uri.of(call.stringArg("resource"));
-        Dict context = context();
+        Dict context = context(call.has(CONTEXT) ? call.dictArg(CONTEXT) : Map.of());
         MatchPolicy match = match(context);
         Optional<Identity> identity = identity(context);
         return identity.map(found -> authorize(found, permission, resource, match))
                 .orElseGet(() -> CompletableFuture.completedStage(false))
                 .thenApply(isGranted -> toResult(isGranted, permission, resource));
+    }
+
+    /** Responds with the decision and its reason. The keyword arguments are the context. */
+    CompletionStage<Payload> explain() {
+        String permission = permission();
+        Uri resource = Uri.of(call.stringArg("resource"));
+        Dict context = context(call.keywords());
+        MatchPolicy match = match(context);
+        var report =
+                new PermissionReport(
+                        security.policy(), call.stringArg("authid"), permission, resource);
+        Identity identity = identity(context).orElse(null);
+        if (identity == null) {
+            return CompletableFuture.completedStage(Payload.of(report.userDisabled()));
+        }
+        GrantEvaluation evaluation = security.evaluate(identity, permission, resource, match);
+        CompletionStage<Boolean> decision =
+                evaluation.outcome().isAllowed()
+                        ? authorize(identity, permission, resource, match)
+                        : CompletableFuture.completedStage(false);
+        return decision.thenApply(isAllowed -> Payload.of(report.of(evaluation, isAllowed)));
+    }
+
+    private String permission() {
+        String permission = call.stringArg("permission");
+        if (!GrantRecord.isPermission(permission)) {
+            throw invalid("permission", permission, "a URI such as wamp.call");
+        }
+        return permission;
     }
 
     private static Payload toResult(boolean isGranted, String permission, Uri resource) {
@@ -74,11 +102,7 @@ record AuthorizeProcedure(StoredRealmSecurity security, ManagementCall call) {
                 .check(new AuthorizationRequest(action, resource, match, Dict.EMPTY, 0, null));
     }
 
-    private Dict context() {
-        if (!call.has(CONTEXT)) {
-            return Dict.EMPTY;
-        }
-        Map<String, Object> context = call.dictArg(CONTEXT);
+    private static Dict context(Map<String, Object> context) {
         for (String field : context.keySet()) {
             if (!CONTEXT_FIELDS.contains(field)) {
                 throw invalid(CONTEXT, field, "one of the fields " + new TreeSet<>(CONTEXT_FIELDS));

@@ -10,7 +10,6 @@ import io.patchbay.security.operation.SourceOperations;
 import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.realm.StoredRealmSecurity;
 import io.patchbay.support.net.Cidr;
-import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
@@ -41,7 +40,9 @@ record SourceAndGrantProcedures(
                 .runs(call -> grants.revoke(call.realm(), call.dictArg("data")));
         table.inRealm("rbac.authorize", "authid", "permission", "resource")
                 .optional("context")
-                .handledBy(this::authorize);
+                .handledBy(call -> authorization(call).execute());
+        table.inRealm("rbac.explain", "authid", "permission", "resource")
+                .handledBy(call -> authorization(call).explain());
     }
 
     private static List<String> usernames(ManagementCall call) {
@@ -69,11 +70,11 @@ record SourceAndGrantProcedures(
         }
     }
 
-    private CompletionStage<Payload> authorize(ManagementCall call) {
+    private AuthorizeProcedure authorization(ManagementCall call) {
         Uri realm = call.realm();
         StoredRealmSecurity security =
                 directory.find(realm).orElseThrow(() -> notFound("realm", realm));
-        return new AuthorizeProcedure(security, call).execute();
+        return new AuthorizeProcedure(security, call);
     }
 
     static WampException invalid(String argument, Object value, String expected) {

@@ -17,6 +17,7 @@ import io.patchbay.wamp.WampError;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** The {@code bondy.user.*} procedures. */
@@ -66,7 +67,10 @@ record UserProcedures(UserOperations users, GrantOperations grants) {
 
     /** Lists users with pagination, as a realm may have millions. */
     private CompletionStage<Payload> list(ManagementCall call) {
-        List<?> page = users.list(call.realm(), call.stringKwarg("after", ""), call.limit());
+        Predicate<String> search = call.searchFilter();
+        String after = call.stringKwarg("after", "");
+        List<?> page =
+                users.list(call.realm(), after, call.limit(), user -> search.test(user.username()));
         return CompletableFuture.completedStage(call.listResult(page));
     }
 

@@ -6,6 +6,8 @@ import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -15,9 +17,15 @@ import java.util.stream.Stream;
  *
  * @param actions a bit mask indexed by {@link io.patchbay.api.permission.Action#ordinal}
  * @param customPermissions the permissions that do not correspond to an action
+ * @param source the stored grant, or {@code null} for an implicit one
  */
 record CompiledGrant(
-        boolean denies, int actions, Set<String> customPermissions, Uri uri, MatchPolicy match) {
+        boolean denies,
+        int actions,
+        Set<String> customPermissions,
+        Uri uri,
+        MatchPolicy match,
+        @Nullable GrantRecord source) {
     private static final int CALL = 1 << Action.CALL.ordinal();
 
     /** Grants that allow every session to ping the router unless that is explicitly denied. */
@@ -27,7 +35,7 @@ record CompiledGrant(
                     .toList();
 
     CompiledGrant(boolean denies, int actions, Uri uri, MatchPolicy match) {
-        this(denies, actions, Set.of(), uri, match);
+        this(denies, actions, Set.of(), uri, match, null);
     }
 
     static CompiledGrant of(GrantRecord record) {
@@ -36,7 +44,17 @@ record CompiledGrant(
                 record.actions(),
                 record.customPermissions(),
                 record.uri(),
-                record.match());
+                record.match(),
+                record);
+    }
+
+    /** Returns whether this grant allows all, or denies any, of the URIs that a pattern matches. */
+    boolean decides(String permission, Uri pattern, MatchPolicy policy) {
+        boolean hasPermission =
+                GrantRecord.action(permission)
+                        .map(action -> (actions & 1 << action.ordinal()) != 0)
+                        .orElseGet(() -> customPermissions.contains(permission));
+        return hasPermission && (denies ? intersects(pattern, policy) : covers(pattern, policy));
     }
 
     boolean covers(Uri candidate) {

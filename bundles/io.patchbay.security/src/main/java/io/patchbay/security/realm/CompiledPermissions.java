@@ -93,6 +93,11 @@ final class CompiledPermissions {
         return evaluate(grant -> grant.customPermissions().contains(permission), uri, match);
     }
 
+    /** Returns the grants that decide a permission on a URI or pattern, in no particular order. */
+    List<CompiledGrant> decidingGrants(String permission, Uri uri, MatchPolicy match) {
+        return grants.stream().filter(grant -> grant.decides(permission, uri, match)).toList();
+    }
+
     private boolean evaluate(Predicate<CompiledGrant> filter, Uri pattern, MatchPolicy match) {
         boolean isGranted = false;
         for (CompiledGrant grant : grants) {

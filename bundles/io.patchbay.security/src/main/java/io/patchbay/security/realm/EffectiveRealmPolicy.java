@@ -122,6 +122,14 @@ public final class EffectiveRealmPolicy {
         return state;
     }
 
+    /** Returns the realm that stores a grant of this policy: this realm or its prototype. */
+    public Uri definingRealm(GrantRecord grant) {
+        RealmRecord realm = state.realm();
+        return state.grants().contains(grant)
+                ? realm.uri()
+                : Objects.requireNonNullElse(realm.prototypeUri(), realm.uri());
+    }
+
     public RealmRules rules() {
         return rules;
     }

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -379,11 +380,25 @@ public final class StoredRealmSecurity implements RealmSecurity {
      */
     public boolean isGranted(Identity identity, String permission, Uri uri, MatchPolicy match) {
         EffectiveRealmPolicy policy = currentPolicy;
-        CompiledPermissions permissions =
-                identity.authprovider().equals(Identity.REALM_USER)
-                        ? userPermissions(policy, identity)
-                        : externalPermissions(policy, identity);
-        return !policy.isSecured() || permissions.isAllowed(permission, uri, match);
+        return !policy.isSecured() || grantsOf(policy, identity).isAllowed(permission, uri, match);
+    }
+
+    /** Returns the grants that decide a permission of an identity, ignoring dynamic authorizers. */
+    public GrantEvaluation evaluate(
+            Identity identity, String permission, Uri uri, MatchPolicy match) {
+        EffectiveRealmPolicy policy = currentPolicy;
+        var roles = new TreeSet<>(activeRoles(policy, identity));
+        roles.addAll(policy.expandGroups(roles));
+        return GrantEvaluation.of(
+                policy.isSecured(),
+                List.copyOf(roles),
+                grantsOf(policy, identity).decidingGrants(permission, uri, match));
+    }
+
+    private CompiledPermissions grantsOf(EffectiveRealmPolicy policy, Identity identity) {
+        return identity.authprovider().equals(Identity.REALM_USER)
+                ? userPermissions(policy, identity)
+                : externalPermissions(policy, identity);
     }
 
     /**

@@ -78,7 +78,7 @@ public final class AdminApi implements HttpRoute {
         try {
             return dispatch(request).exceptionally(failure -> errorResponse(request, failure));
         } catch (AdminApiException e) {
-            return CompletableFuture.completedStage(e.toResponse());
+            return CompletableFuture.completedStage(e.toResponse(request));
         }
     }
 
@@ -91,6 +91,12 @@ public final class AdminApi implements HttpRoute {
         if (path.equals(GenericCallRequest.PATH) && request.method().equals("POST")) {
             return runInSession(
                     request, session -> GenericCallRequest.of(request).execute(session));
+        }
+        if (path.equals(BrowserLogin.PATH) && request.method().equals("POST")) {
+            return runInSession(request, session -> BrowserLogin.logIn(session, request));
+        }
+        if (path.equals(BrowserLogin.PATH) && request.method().equals("DELETE")) {
+            return runInSession(request, session -> BrowserLogin.logOut(session, request));
         }
         Map<String, Match<AdminOperation>> matches = AdminOperations.find(path);
         Match<AdminOperation> match = matches.get(request.method());
@@ -113,13 +119,14 @@ public final class AdminApi implements HttpRoute {
 
     private static HttpResponse handleUnmatched(
             HttpRequest request, String path, Set<String> operationMethods) {
-        Stream<String> methods =
-                path.equals(GenericCallRequest.PATH)
-                        ? Stream.of("POST")
-                        : path.equals(AdminOpenApi.PATH)
-                                ? Stream.of("GET")
-                                : operationMethods.stream();
-        var allowed = new TreeSet<>(methods.toList());
+        Set<String> methods =
+                switch (path) {
+                    case GenericCallRequest.PATH -> Set.of("POST");
+                    case AdminOpenApi.PATH -> Set.of("GET");
+                    case BrowserLogin.PATH -> Set.of("POST", "DELETE");
+                    default -> operationMethods;
+                };
+        var allowed = new TreeSet<>(methods);
         if (allowed.isEmpty()) {
             return request.exchange().isDuringDeployment()
                     ? unavailable()
@@ -169,7 +176,9 @@ public final class AdminApi implements HttpRoute {
     private CompletionStage<HttpResponse> runInSession(
             HttpRequest request, Function<LocalSession, CompletionStage<HttpResponse>> task) {
         HttpCredentials credentials =
-                HttpCredentials.of(request).orElseThrow(AdminApi::authenticationRequired);
+                BrowserLogin.credentials(request)
+                        .or(() -> HttpCredentials.of(request))
+                        .orElseThrow(AdminApi::authenticationRequired);
         return sessions.join(
                         MASTER_REALM,
                         credentials.hello(),
@@ -225,8 +234,8 @@ public final class AdminApi implements HttpRoute {
                     when request.exchange().isDuringDeployment()
                             && DEPLOYMENT_ERRORS.contains(wampError.error()) ->
                     unavailable();
-            case WampException wampError -> AdminApiException.of(wampError).toResponse();
-            case AdminApiException apiError -> apiError.toResponse();
+            case WampException wampError -> AdminApiException.of(wampError).toResponse(request);
+            case AdminApiException apiError -> apiError.toResponse(request);
             case null, default -> {
                 LOG.error("Admin API request failed unexpectedly; responding with 500", cause);
                 yield error(500, "internal_error", "internal server error");

@@ -1,5 +1,6 @@
 package io.patchbay.management.rest.api;
 
+import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.WampException;
 import io.patchbay.support.http.ErrorStatuses;
@@ -69,10 +70,18 @@ final class AdminApiException extends ProblemException {
     }
 
     HttpResponse toResponse() {
-        HttpResponse response = toResponse("application/json", Map.of());
+        return toResponse("application/json", Map.of());
+    }
+
+    /** Adds a challenge to a 401. For a page, Basic would open the browser's login dialog. */
+    HttpResponse toResponse(HttpRequest request) {
+        HttpResponse response = toResponse();
+        String challenge =
+                BrowserLogin.isFromPage(request)
+                        ? "Bearer realm=\"Patchbay\""
+                        : "Basic realm=\"Patchbay\", charset=\"UTF-8\"";
         return response.status() == 401
-                ? response.withHeader(
-                        "www-authenticate", "Basic realm=\"Patchbay\", charset=\"UTF-8\"")
+                ? response.withHeader("www-authenticate", challenge)
                 : response;
     }
 }

@@ -73,6 +73,7 @@ final class AdminOpenApi {
         paths.put("/metrics", object("get", publicOperation("Get metrics in Prometheus format")));
         paths.put(PATH, object("get", publicOperation("Get this OpenAPI document")));
         paths.put(GenericCallRequest.PATH, object("post", genericCall()));
+        paths.put(BrowserLogin.PATH, browserLogin());
         for (AdminOperation operation : AdminOperations.ALL) {
             paths.computeIfAbsent(operation.path().toOpenApiPath(), path -> object())
                     .put(operation.method().toLowerCase(Locale.ROOT), describe(operation));
@@ -85,6 +86,29 @@ final class AdminOpenApi {
         Object responses =
                 object("default", object("description", "The status code indicates the result"));
         return object("summary", summary, "security", List.of(), "responses", responses);
+    }
+
+    private static Map<String, Object> browserLogin() {
+        Object logIn =
+                object(
+                        "summary", "Exchange credentials for a cookie and a CSRF token",
+                        "operationId", "post_login",
+                        "responses", operationResponses("200", reference("schemas", "Login")));
+        Object loggedOut =
+                object(
+                        "204", object("description", "Success with no content"),
+                        "default", reference("responses", "Problem"));
+        Object logOut =
+                object(
+                        "summary",
+                        "Revoke the cookie and the CSRF token",
+                        "operationId",
+                        "delete_login",
+                        "parameters",
+                        List.of(parameter(BrowserLogin.TOKEN_HEADER, "header", "string")),
+                        "responses",
+                        loggedOut);
+        return object("post", logIn, "delete", logOut);
     }
 
     private static Map<String, Object> genericCall() {

@@ -131,6 +131,11 @@ record AdminOperation(
         return keyword("limit", "integer").keyword("after", cursorType);
     }
 
+    /** Returns a copy that accepts the parameter {@code search}. */
+    AdminOperation searchable() {
+        return keyword("search", "string");
+    }
+
     AdminOperation schema(String name) {
         return new AdminOperation(method, path, procedure, summary, inputs, keywords, name, status);
     }

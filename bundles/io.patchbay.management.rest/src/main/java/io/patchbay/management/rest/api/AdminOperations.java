@@ -49,6 +49,7 @@ final class AdminOperations {
         all.addAll(groups());
         all.addAll(access());
         all.addAll(tokens());
+        all.addAll(sessions());
         all.addAll(routing());
         all.addAll(apis());
         all.addAll(backups());
@@ -99,7 +100,7 @@ final class AdminOperations {
         String users = REALM + "/users";
         String password = "bondy.user.change_password";
         return List.of(
-                get(users, "bondy.user.list", "List the users").paginated("string"),
+                get(users, "bondy.user.list", "List the users").paginated("string").searchable(),
                 post(users, "bondy.user.add", "Add a user").body("User").created(),
                 get(USER, "bondy.user.get", "Get a user"),
                 put(USER, "bondy.user.update", "Update a user").body("User"),
@@ -157,6 +158,12 @@ final class AdminOperations {
                 get(grants, "bondy.realm.grants", "List the grants"),
                 post(grants, "bondy.grant.create", "Grant permissions").body("Grant").created(),
                 put(grants, "bondy.grant.revoke", "Revoke permissions").body("Grant"),
+                get(REALM + "/permission_check", "bondy.rbac.explain", "Explain a permission")
+                        .query("authid")
+                        .query("permission")
+                        .query("uri")
+                        .keyword("match", "string")
+                        .keyword("authrole", "string"),
                 get(sources, "bondy.source.list", "List the authentication sources"),
                 post(sources, "bondy.source.add", "Add an authentication source")
                         .body("Source")
@@ -190,13 +197,28 @@ final class AdminOperations {
                         "Delete an OAuth2 resource owner"));
     }
 
+    private static List<AdminOperation> sessions() {
+        String sessions = REALM + "/sessions";
+        String session = sessions + "/:session";
+        return List.of(
+                get(sessions, "bondy.session.list", "List the sessions")
+                        .paginated("integer")
+                        .searchable(),
+                get(sessions + "_summary", "bondy.session.summary", "Count the sessions"),
+                get(session, "bondy.session.get", "Get a session").lastAsId(),
+                delete(session, "bondy.session.kill", "Kill a session")
+                        .lastAsId()
+                        .keyword("message", "string"));
+    }
+
     private static List<AdminOperation> routing() {
         String registrations = REALM + "/registrations";
         String subscriptions = REALM + "/subscriptions";
         String callees = REALM + "/callees";
         return List.of(
                 get(registrations, "bondy.registration.list", "List the registrations")
-                        .paginated("integer"),
+                        .paginated("integer")
+                        .searchable(),
                 get(
                         registrations + "_summary",
                         "bondy.registration.summary",
@@ -220,7 +242,8 @@ final class AdminOperations {
                         .lastAsId()
                         .keyword("limit", "integer"),
                 get(subscriptions, "bondy.subscription.list", "List the subscriptions")
-                        .paginated("integer"),
+                        .paginated("integer")
+                        .searchable(),
                 get(
                         subscriptions + "_summary",
                         "bondy.subscription.summary",

@@ -1,0 +1,107 @@
+package io.patchbay.management.rest.api;
+
+import io.patchbay.api.http.HttpRequest;
+import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.session.LocalSession;
+import io.patchbay.http.spi.HttpCredentials;
+import io.patchbay.management.rest.JsonResponse;
+import io.patchbay.support.crypto.RandomSecrets;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Exchanges a browser's credentials for a ticket, which is split in two: the signature is an {@code
+ * HttpOnly} cookie, and the rest is a CSRF token that the page sends in a header.
+ *
+ * <p>Neither part authenticates alone. Scripts cannot read the cookie, and other sites cannot send
+ * the token. This also makes it harmless that browsers send the cookie to all ports of the host.
+ */
+final class BrowserLogin {
+    static final String PATH = "/login";
+    static final String TOKEN_HEADER = "x-csrf-token";
+
+    private static final Duration LIFETIME = Duration.ofHours(8);
+    private static final int DEVICE_ID_BYTES = 12;
+
+    private BrowserLogin() {}
+
+    /** Returns whether a page sent the request and prompts for credentials itself. */
+    static boolean isFromPage(HttpRequest request) {
+        return request.headers().containsKey(TOKEN_HEADER);
+    }
+
+    /** Returns the credentials of the ticket, or empty unless the request has both parts. */
+    static Optional<HttpCredentials> credentials(HttpRequest request) {
+        return ticket(request).flatMap(HttpCredentials::token);
+    }
+
+    private static Optional<String> ticket(HttpRequest request) {
+        List<String> token = request.header(TOKEN_HEADER);
+        String signature = request.cookies().get(cookieName(request));
+        return token.size() == 1 && signature != null
+                ? Optional.of(token.getFirst() + "." + signature)
+                : Optional.empty();
+    }
+
+    /** Issues a ticket for a new device, so that the user's other logins stay valid. */
+    static CompletionStage<HttpResponse> logIn(LocalSession session, HttpRequest request) {
+        Map<String, Object> keywords =
+                Map.of(
+                        "expiry_time_secs",
+                        LIFETIME.toSeconds(),
+                        "allow_sso",
+                        false,
+                        "device_id",
+                        "browser-" + RandomSecrets.base64Url(DEVICE_ID_BYTES));
+        String authid = session.identity().authid();
+        return call(session, "bondy.ticket.issue", Payload.of(List.of(), keywords))
+                .thenApply(result -> Dict.copyOf((Map<?, ?>) result.args().getFirst()))
+                .thenApply(issued -> loginResponse(request, authid, issued));
+    }
+
+    private static HttpResponse loginResponse(HttpRequest request, String authid, Dict issued) {
+        String ticket = issued.string("ticket", "");
+        int split = ticket.lastIndexOf('.');
+        Map<String, Object> body =
+                Map.of(
+                        "authid", authid,
+                        "csrf_token", ticket.substring(0, split),
+                        "expires_at", issued.integer("expires_at", 0));
+        return JsonResponse.of(200, body)
+                .withHeader("cache-control", "no-store")
+                .withHeader("set-cookie", cookie(request, ticket.substring(split + 1), LIFETIME));
+    }
+
+    /** Revokes the ticket and deletes the cookie. */
+    static CompletionStage<HttpResponse> logOut(LocalSession session, HttpRequest request) {
+        String ticket =
+                ticket(request).orElseThrow(() -> AdminApiException.missing("the login cookie"));
+        HttpResponse loggedOut =
+                HttpResponse.of(204).withHeader("set-cookie", cookie(request, "", Duration.ZERO));
+        return call(session, "bondy.ticket.revoke", Payload.of(ticket))
+                .thenApply(result -> loggedOut);
+    }
+
+    private static CompletionStage<Payload> call(
+            LocalSession session, String procedure, Payload arguments) {
+        return session.call(Uri.of(procedure), AdminApi.DEFAULT_CALL_OPTIONS, arguments);
+    }
+
+    private static String cookie(HttpRequest request, String value, Duration maxAge) {
+        String secure = request.target().scheme().equals("https") ? "; Secure" : "";
+        return "%s=%s; Max-Age=%s; Path=/; HttpOnly; SameSite=Strict%s"
+                .formatted(cookieName(request), value, maxAge.toSeconds(), secure);
+    }
+
+    /** Includes the port, because routers on one host share the browser's cookies. */
+    private static String cookieName(HttpRequest request) {
+        return "patchbay_login_" + request.target().port();
+    }
+}
