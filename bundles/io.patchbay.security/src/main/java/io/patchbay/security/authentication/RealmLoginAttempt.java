@@ -337,11 +337,21 @@ final class RealmLoginAttempt implements LoginAttempt {
     }
 
     private void recordSuccess(Identity identity) {
-        if (authid != null && isGuessable(identity.authmethod())) {
+        if (authid != null && isGuessable(identity.authmethod()) && provesAuthid(identity)) {
             service.authidThrottle.reset(authidKey(identity.authid()));
             service.authidThrottle.reset(authidKey(authid));
             service.successfulLogins.add(authidKey(authid));
         }
+    }
+
+    /**
+     * Returns whether a login proves the authid in HELLO. Otherwise it must not reset that authid's
+     * throttle, which would let a client continue to guess another user's password.
+     */
+    private boolean provesAuthid(Identity identity) {
+        return !identity.authmethod().equals(PrincipalNames.ANONYMOUS)
+                && account.map(found -> found.username().equalsIgnoreCase(identity.authid()))
+                        .orElse(true);
     }
 
     /**

@@ -17,6 +17,7 @@ import io.patchbay.wamp.Dict;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.net.InetAddress;
@@ -235,6 +236,25 @@ class RealmLoginAttemptTest {
         assertThat(metrics())
                 .containsEntry("patchbay_logins_failed_total[]", 6.0)
                 .containsEntry("patchbay_logins_throttled_total[scope, authid]", 4.0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "joe, anonymous, anonymous",
+        "nobody, anonymous, anonymous",
+        "joe, guest, password"
+    })
+    void loginAsAnotherIdentityDoesNotResetThrottleOfClaimedAuthid(
+            String claimed, String role, String method) {
+        login(claimed).recordFailure("password");
+        login(claimed).recordFailure("password");
+
+        var other = new Identity("eve", role, method, "dynamic", Dict.EMPTY);
+        assertThat(login(claimed).authorizeJoin(other, Dict.EMPTY))
+                .isInstanceOf(JoinDecision.Admitted.class);
+        login(claimed).recordFailure("password");
+
+        assertThat(login(claimed).rejection("password")).isPresent();
     }
 
     private static void assertThrottled(JoinDecision.Rejected rejected) {
