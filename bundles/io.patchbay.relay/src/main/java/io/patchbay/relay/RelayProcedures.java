@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -100,12 +101,15 @@ record RelayProcedures(
     }
 
     private CompletionStage<Payload> status(ManagementCall call) {
-        return call.has(NAME)
-                ? result(relays.status(requireSpec(call)))
-                : result(specs.all().values().stream().map(relays::status).toList());
+        if (call.has(NAME)) {
+            return result(relays.status(requireSpec(call)));
+        }
+        var byName = new TreeMap<String, Object>();
+        specs.all().values().forEach(spec -> byName.put(spec.name(), relays.status(spec)));
+        return result(byName);
     }
 
     private static Map<String, Object> redact(RelaySpec spec) {
-        return SecretReferences.redact(spec.json());
+        return SecretReferences.redact(spec.view());
     }
 }

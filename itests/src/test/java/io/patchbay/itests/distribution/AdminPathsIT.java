@@ -427,6 +427,12 @@ class AdminPathsIT {
         addUser("may");
         Map<String, Object> source =
                 Map.of(
+                        "type",
+                        "source",
+                        "version",
+                        "1.1",
+                        "username",
+                        "may",
                         "usernames",
                         List.of("may"),
                         "authmethod",

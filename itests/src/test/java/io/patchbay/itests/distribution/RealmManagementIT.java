@@ -284,6 +284,12 @@ class RealmManagementIT {
         try (Caller operator = router.operator()) {
             Map<String, Object> source =
                     Map.of(
+                            "type",
+                            "source",
+                            "version",
+                            "1.1",
+                            "username",
+                            "guest",
                             "usernames",
                             List.of("guest"),
                             "authmethod",
@@ -297,6 +303,10 @@ class RealmManagementIT {
             assertThat(operator.result("bondy.source.get", "guest", "10.0.0.0/8"))
                     .isEqualTo(List.of(source));
             assertThat(Caller.list(operator.result("bondy.source.match", "guest"))).hasSize(2);
+            try (Caller admin = router.admin()) {
+                assertThat(admin.result("bondy.source.match", "com.acme"))
+                        .isEqualTo(operator.result("bondy.source.match", "all"));
+            }
             assertThat(operator.result("bondy.source.match", "com.acme", "guest", "10.1.1.1"))
                     .isEqualTo(List.of(source));
             operator.result("bondy.source.delete", List.of("guest"), "10.0.0.0/8");

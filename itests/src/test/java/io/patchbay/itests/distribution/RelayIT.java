@@ -93,7 +93,9 @@ class RelayIT {
             startGreeter(core);
             Map<String, Object> spec = spec(port);
             try (Caller admin = edge.admin()) {
-                assertThat(admin.result(BRIDGE + "check_spec", spec)).isEqualTo(spec);
+                assertThat(Caller.dict(admin.result(BRIDGE + "check_spec", spec)))
+                        .containsEntry("endpoint", spec.get("endpoint"))
+                        .containsEntry("connect_timeout", 5000L);
                 assertRejected(
                         admin,
                         "bondy.error.invalid_value",
@@ -133,6 +135,7 @@ class RelayIT {
 
                 admin.result(BRIDGE + "stop", "core");
                 assertThat(realmStatus(admin)).containsEntry("status", "stopped");
+                assertThat(Caller.dict(admin.result(BRIDGE + "status"))).containsKey("core");
                 try (Caller caller = edge.operator()) {
                     assertThat(caller.call(Greeter.PROCEDURE).error())
                             .isEqualTo("wamp.error.no_such_procedure");

@@ -478,7 +478,7 @@ class PartitionMergeTest {
 
         assertThat(b.directory.enabledAccount(REALM, "bob")).isEmpty();
         assertThat(b.users.get(REALM, "bob"))
-                .doesNotContainKey("sso_realm_uri")
+                .containsEntry("sso_realm_uri", null)
                 .containsEntry("has_password", false);
     }
 

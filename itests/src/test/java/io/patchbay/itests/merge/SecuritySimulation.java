@@ -308,6 +308,7 @@ final class SecuritySimulation implements AutoCloseable {
             }
             if (Boolean.FALSE.equals(realm.inheritable().securityEnabled())) {
                 names.add("unsecured");
+                node.sources.match(uri, "all", null).forEach(source -> names.add("any address"));
             }
             realm.inheritable().authmethods().forEach(method -> names.add("method " + method));
             for (GroupRecord group : node.records.groups(uri).values()) {
@@ -338,7 +339,9 @@ final class SecuritySimulation implements AutoCloseable {
         user.authorizedKeys().forEach(key -> names.add("key " + key));
         user.aliases().forEach(alias -> names.add("alias " + alias));
         node.grants.list(realm, "user/" + user.username()).forEach(grant -> names.add("grant"));
-        node.sources.match(realm, user.username(), null).forEach(source -> names.add("source"));
+        node.sources.match(realm, user.username(), null).stream()
+                .filter(source -> source.get("username").equals(user.username()))
+                .forEach(source -> names.add("source"));
         String ticketPrefix = RecordId.userPrefix(realm, user.username());
         names.addAll(
                 node.records.findAll(

@@ -25,6 +25,7 @@ class ProcedureNameResolverTest {
         "bondy.api_gateway.fetch_resource_owner, oauth2.resource_owner.get",
         "bondy.api_gateway.list_clients, oauth2.client.list",
         "bondy.api_gateway.list_resource_owners, oauth2.resource_owners.list",
+        "bondy.oauth2.lookup_token, oauth2.token.get",
         "bondy.oauth2.revoke_token, oauth2.token.revoke",
         "bondy.callee.list, registration.callee.list",
         "bondy.security.nothing, nothing",

@@ -16,6 +16,7 @@ import java.util.Map;
  *
  * @param base the directory against which relative file names are resolved
  * @param json the original specification
+ * @param view the specification with the defaults of omitted settings, as management calls show it
  */
 public record RelaySpec(
         String name,
@@ -25,7 +26,8 @@ public record RelaySpec(
         Outage outage,
         List<RealmSpec> realms,
         Path base,
-        Map<String, Object> json) {
+        Map<String, Object> json,
+        Map<String, Object> view) {
     /** Whether the reconnect delay is randomized. */
     public enum BackoffType {
         JITTER,

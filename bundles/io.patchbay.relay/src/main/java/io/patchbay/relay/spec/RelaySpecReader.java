@@ -13,10 +13,12 @@ import io.patchbay.support.spec.WhenAbsent;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Parses and validates relay specifications. The nested records mirror Bondy's relay configuration
@@ -128,7 +130,69 @@ public final class RelaySpecReader {
                 relay.outage,
                 relay.realms,
                 base,
-                source.asMap());
+                source.asMap(),
+                withDefaults(relay, source));
+    }
+
+    /** Adds the omitted settings that Bondy reports and that have an effect here. */
+    private static Map<String, Object> withDefaults(Document relay, ConfigReader source) {
+        Map<String, Object> view =
+                withFallback(
+                        source,
+                        Map.of(
+                                "enabled",
+                                relay.enabled,
+                                "transport",
+                                relay.transport.name().toLowerCase(Locale.ROOT),
+                                "max_frame_size",
+                                relay.maxFrameSize,
+                                "tls_opts",
+                                Map.of()));
+        putUnlessAliased(view, "connect_timeout", "timeout", relay.timeout.toMillis());
+        Map<String, Object> ping =
+                withFallback(
+                        source.get("ping"),
+                        Map.of(
+                                "enabled",
+                                relay.ping.enabled,
+                                "timeout",
+                                relay.ping.timeout.toMillis()));
+        putUnlessAliased(ping, "idle_timeout", "interval", relay.ping.interval.toMillis());
+        putUnlessAliased(ping, "max_attempts", "max_retries", (long) relay.ping.maxRetries);
+        view.put("ping", ping);
+        RelaySpec.Reconnect reconnect = relay.reconnect;
+        view.put(
+                "reconnect",
+                withFallback(
+                        source.get("reconnect"),
+                        Map.of(
+                                "enabled", reconnect.enabled(),
+                                "max_retries", (long) reconnect.maxRetries(),
+                                "backoff_min", reconnect.backoffMin().toMillis(),
+                                "backoff_max", reconnect.backoffMax().toMillis(),
+                                "backoff_type",
+                                        reconnect.backoffType().name().toLowerCase(Locale.ROOT))));
+        Map<String, Object> noRoutes = Map.of("procedures", List.of(), "topics", List.of());
+        view.put(
+                "realms",
+                source.get("realms").items("a list of realms").stream()
+                        .map(realm -> withFallback(realm, noRoutes))
+                        .toList());
+        return view;
+    }
+
+    private static Map<String, Object> withFallback(
+            ConfigReader given, Map<String, Object> defaults) {
+        var merged = new LinkedHashMap<>(given.asMap());
+        new TreeMap<>(defaults).forEach(merged::putIfAbsent);
+        return merged;
+    }
+
+    private static void putUnlessAliased(
+            Map<String, Object> view, String key, String alias, long value) {
+        if (!view.containsKey(alias)) {
+            view.putIfAbsent(key, value);
+        }
     }
 
     private ConnectOptions connectOptions(Document relay, ConfigReader source) {

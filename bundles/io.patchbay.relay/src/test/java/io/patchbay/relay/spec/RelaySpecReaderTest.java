@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 
 class RelaySpecReaderTest {
     private static final String VALID_SPEC =
@@ -53,6 +54,18 @@ class RelaySpecReaderTest {
         assertThat(route.isStatic()).isTrue();
     }
 
+    @Test
+    void viewShowsDefaultsAndDescribesTheSameRelay() {
+        RelaySpec spec = read(VALID_SPEC);
+
+        RelaySpec sentBack = new RelaySpecReader(Path.of("/base")).read(spec.view());
+
+        assertThat(spec.view()).containsEntry("enabled", false).containsKeys("ping", "reconnect");
+        assertThat(sentBack.connectOptions()).isEqualTo(spec.connectOptions());
+        assertThat(sentBack.reconnect()).isEqualTo(spec.reconnect());
+        assertThat(sentBack.realms()).isEqualTo(spec.realms());
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -71,6 +84,20 @@ class RelaySpecReaderTest {
         assertThatThrownBy(() -> read(VALID_SPEC.replace(original, replacement)))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining(expectedMessage);
+    }
+
+    @Test
+    void acceptsPrivateKeyFollowedByItsPublicKey() throws Exception {
+        String seed = "01".repeat(32);
+        String pubkey = "ab".repeat(32);
+        Optional<String> none = Optional.empty();
+
+        var spec = new CryptosignKeySpec(pubkey, none, none, Optional.of(seed + pubkey));
+
+        assertThat(spec.loadKey(Path.of(""))).isEqualTo(seed);
+        assertThatThrownBy(
+                        () -> new CryptosignKeySpec(pubkey, none, none, Optional.of(seed + seed)))
+                .hasMessageContaining("public key");
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.patchbay.api.store.Change;
 import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.security.record.BlockingPasswordHasher;
 import io.patchbay.security.record.RealmDefinition;
+import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SecurityRepository;
@@ -115,6 +116,20 @@ public final class RealmFileWatcher {
         markBaseline();
         List<Uri> realms = definitions.stream().map(each -> each.realm().uri()).toList();
         LOG.info("Loaded realm file {}: {}", file, realms);
+        definitions.forEach(each -> warnIfUnreachable(each.realm()));
+    }
+
+    /** Bondy ignores sources while security is disabled, so its files may have none. */
+    private void warnIfUnreachable(RealmRecord realm) {
+        if (Boolean.FALSE.equals(realm.inheritable().securityEnabled())
+                && !realm.isPrototype()
+                && realm.prototypeUri() == null
+                && repository.sources(realm.uri()).isEmpty()) {
+            LOG.warn(
+                    "Realm {} has security disabled but no sources, so no client can join it; add"
+                            + " a source or call bondy.realm.security.disable",
+                    realm.uri());
+        }
     }
 
     private void markBaseline() {

@@ -105,7 +105,7 @@ public record GrantOperations(OperationExecutor executor) {
                 .grants(requireRealm(records, realm), RequestData.reader(data));
     }
 
-    private static SecurityEvent event(Uri realm, String eventType, GrantRecord grant) {
+    static SecurityEvent event(Uri realm, String eventType, GrantRecord grant) {
         return new SecurityEvent(
                 realm, "bondy.grant." + eventType, List.of(realm.toString(), grant.role()));
     }

@@ -33,7 +33,7 @@ public record GroupOperations(OperationExecutor executor) {
                     }
                     put(transaction, realm, group);
                     events.add(event(realm, "added", group.name()));
-                    return group.toJson();
+                    return Views.group(group);
                 });
     }
 
@@ -77,7 +77,7 @@ public record GroupOperations(OperationExecutor executor) {
                     transaction.reassert(
                             RecordId.group(realm, group.name()), "groups", removedGroups);
                     events.add(event(realm, "updated", group.name()));
-                    return group.toJson();
+                    return Views.group(group);
                 });
     }
 
@@ -104,13 +104,13 @@ public record GroupOperations(OperationExecutor executor) {
     }
 
     public Map<String, Object> get(Uri realm, String name) {
-        return find(executor.records(), realm, name).toJson();
+        return Views.group(find(executor.records(), realm, name));
     }
 
     public List<Map<String, Object>> list(Uri realm) {
         RecordView records = executor.records();
         requireRealm(records, realm);
-        return records.groups(realm).values().stream().map(GroupRecord::toJson).toList();
+        return records.groups(realm).values().stream().map(Views::group).toList();
     }
 
     private static GroupRecord find(RecordView records, Uri realm, String name) {
@@ -130,7 +130,7 @@ public record GroupOperations(OperationExecutor executor) {
         transaction.put(RecordId.group(realm, group.name()), group.toJson());
     }
 
-    private static SecurityEvent event(Uri realm, String eventType, String name) {
+    static SecurityEvent event(Uri realm, String eventType, String name) {
         return new SecurityEvent(
                 realm, "bondy.group." + eventType, List.of(realm.toString(), name));
     }

@@ -7,7 +7,9 @@ import static io.patchbay.security.operation.OperationRejectedException.INVALID_
 
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.security.key.KeyRing;
+import io.patchbay.security.record.GroupRecord;
 import io.patchbay.security.record.InheritableSettings;
+import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.RealmDefinition;
 import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RealmRecord;
@@ -49,6 +51,7 @@ public record RealmOperations(OperationExecutor executor, AsyncPasswordHasher ha
                 (transaction, events) -> {
                     RealmRecord realm = put(transaction, readNew(transaction, data), hashes);
                     events.add(event("created", realm.uri()));
+                    UnsecuredRealmSources.update(transaction, events, realm, data);
                     return RequestData.checkDerived(data, DERIVED_FIELDS, view(transaction, realm));
                 });
     }
@@ -103,27 +106,99 @@ public record RealmOperations(OperationExecutor executor, AsyncPasswordHasher ha
         return realm;
     }
 
-    /** Updates the given realm settings and leaves the others unchanged. */
+    /**
+     * Updates the given realm settings and leaves the others unchanged. Listed users and groups are
+     * added or updated, and listed sources and grants are added. Nothing is removed.
+     */
     public CompletionStage<Map<String, Object>> update(Uri uri, Map<String, Object> data) {
+        if (!data.containsKey("users")) {
+            return update(uri, data, Map.of());
+        }
+        return RequestData.prepare(() -> hashPasswords(readUpdate(executor.records(), uri, data)))
+                .thenCompose(hashes -> update(uri, data, hashes));
+    }
+
+    private CompletionStage<Map<String, Object>> update(
+            Uri uri, Map<String, Object> data, Map<String, Map<String, Object>> hashes) {
         return executor.submit(
                 (transaction, events) -> {
-                    RealmRecord previous = requireRealm(transaction, uri);
-                    Map<String, Object> fields = updateFields(previous, data);
-                    ConfigReader merged =
-                            RequestData.merge(previous.toJson(), fields, IMMUTABLE_FIELDS);
-                    checkSecured(uri, merged);
-                    RealmRecord parsed = new RealmReader(transaction).realm(merged).realm();
-                    RealmRecord realm = SigningKeyProvider.ensureKey(parsed);
-                    rejectContentFields(merged);
+                    RealmDefinition definition = readUpdate(transaction, uri, data);
+                    RealmRecord realm = SigningKeyProvider.ensureKey(definition.realm());
                     transaction.put(RecordId.realm(uri), realm.toJson());
                     for (String field : ACCESS_FIELDS) {
                         if (isRestriction(field, data.get(field))) {
                             transaction.reassert(RecordId.realm(uri), field);
                         }
                     }
+                    putContents(transaction, events, definition, data, hashes);
+                    UnsecuredRealmSources.update(transaction, events, realm, data);
                     events.add(event("updated", uri));
                     return RequestData.checkDerived(data, DERIVED_FIELDS, view(transaction, realm));
                 });
+    }
+
+    private static RealmDefinition readUpdate(
+            RecordView records, Uri uri, Map<String, Object> data) {
+        RealmRecord previous = requireRealm(records, uri);
+        Map<String, Object> fields = updateFields(previous, data);
+        List<ConfigReader> groups =
+                RequestData.reader(data).get("groups").optionalItems("an array of groups");
+        if (!groups.isEmpty()) {
+            fields.put(
+                    "groups",
+                    groups.stream().map(group -> withStoredFields(records, uri, group)).toList());
+        }
+        ConfigReader merged = RequestData.merge(previous.toJson(), fields, IMMUTABLE_FIELDS);
+        checkSecured(uri, merged);
+        return new RealmReader(records).realm(merged);
+    }
+
+    /** Completes a group definition with the omitted fields of the stored group. */
+    private static Map<String, Object> withStoredFields(
+            RecordView records, Uri realm, ConfigReader group) {
+        var fields = new LinkedHashMap<String, Object>(group.asMap());
+        records.find(RecordId.group(realm, GroupRecord.read(group).name()), GroupRecord::read)
+                .ifPresent(stored -> stored.toJson().forEach(fields::putIfAbsent));
+        return fields;
+    }
+
+    /** Stores the listed records, each after those that it refers to. */
+    private void putContents(
+            RecordTransaction transaction,
+            List<SecurityEvent> events,
+            RealmDefinition definition,
+            Map<String, Object> data,
+            Map<String, Map<String, Object>> hashes) {
+        Uri uri = definition.realm().uri();
+        Map<RecordId, Map<String, Object>> records = definition.policyRecords();
+        for (GroupRecord group : definition.groups()) {
+            RecordId id = RecordId.group(uri, group.name());
+            String change = transaction.contains(id) ? "updated" : "added";
+            events.add(GroupOperations.event(uri, change, group.name()));
+            transaction.put(id, group.toJson());
+            records.remove(id);
+        }
+        putUsers(transaction, events, uri, data, hashes);
+        records.forEach(transaction::put);
+        definition
+                .sources()
+                .forEach(each -> events.add(SourceOperations.event(uri, "added", each)));
+        definition.grants().forEach(each -> events.add(GrantOperations.event(uri, "added", each)));
+    }
+
+    private void putUsers(
+            RecordTransaction transaction,
+            List<SecurityEvent> events,
+            Uri realm,
+            Map<String, Object> data,
+            Map<String, Map<String, Object>> hashes) {
+        var users = new UserOperations(executor, hasher).forCaller(0, RealmRecord.MASTER);
+        for (ConfigReader item :
+                RequestData.reader(data).get("users").optionalItems("an array of users")) {
+            String name = PrincipalNames.normalize(item.get("username").asString());
+            users.upsertOperation(realm, name, item.asMap(), hashes.getOrDefault(name, Map.of()))
+                    .run(transaction, events);
+        }
     }
 
     private static boolean isRestriction(String field, @Nullable Object value) {
@@ -138,6 +213,8 @@ public record RealmOperations(OperationExecutor executor, AsyncPasswordHasher ha
     private static Map<String, Object> updateFields(
             RealmRecord previous, Map<String, Object> data) {
         Map<String, Object> fields = RequestData.withoutFields(data, DERIVED_FIELDS);
+        // Sending back a view must not turn the defaults into settings.
+        fields.remove("password_opts", previous.effectivePasswordOpts());
         if (fields.get("info") instanceof Map<?, ?> info) {
             fields.put("info", withSecrets(info, previous.info()));
         }
@@ -161,15 +238,6 @@ public record RealmOperations(OperationExecutor executor, AsyncPasswordHasher ha
             }
         }
         return result;
-    }
-
-    /** Rejects users, groups, sources and grants, which have their own operations. */
-    private static void rejectContentFields(ConfigReader data) {
-        for (String field : List.of("users", "groups", "sources", "grants")) {
-            if (data.has(field)) {
-                throw data.get(field).invalid("no value (allowed only when creating a realm)");
-            }
-        }
     }
 
     private static void checkSecured(Uri uri, ConfigReader data) {
@@ -260,6 +328,7 @@ public record RealmOperations(OperationExecutor executor, AsyncPasswordHasher ha
         view.put("public_keys", KeyRing.of(realm.uri(), realm.keys().signing()).publicKeys());
         view.remove("encryption_keys");
         view.remove("security_enabled");
+        view.put("password_opts", realm.effectivePasswordOpts());
         view.put("info", withoutSecrets(realm.info()));
         view.put("security_status", isSecured(records, realm) ? "enabled" : "disabled");
         return view;

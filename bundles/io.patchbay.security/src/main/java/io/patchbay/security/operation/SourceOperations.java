@@ -6,6 +6,7 @@ import static io.patchbay.security.operation.OperationRejectedException.NOT_FOUN
 
 import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.RealmReader;
+import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SourceRecord;
@@ -19,6 +20,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
@@ -38,7 +40,7 @@ public record SourceOperations(OperationExecutor executor) {
                         transaction.put(RecordId.source(realm, source), source.toJson());
                         events.add(event(realm, "added", source));
                     }
-                    return sources.stream().map(SourceRecord::toJson).toList();
+                    return sources.stream().map(Views::source).toList();
                 });
     }
 
@@ -67,7 +69,7 @@ public record SourceOperations(OperationExecutor executor) {
     /** Returns the sources with the given usernames and CIDR range. */
     public List<Map<String, Object>> get(Uri realm, Collection<String> usernames, String cidr) {
         return find(executor.records(), realm, usernames, cidr).stream()
-                .map(SourceRecord::toJson)
+                .map(Views::source)
                 .toList();
     }
 
@@ -89,7 +91,7 @@ public record SourceOperations(OperationExecutor executor) {
     }
 
     public List<Map<String, Object>> list(Uri realm) {
-        return loadAll(executor.records(), realm).map(SourceRecord::toJson).toList();
+        return loadAll(executor.records(), realm).map(Views::source).toList();
     }
 
     /**
@@ -104,8 +106,20 @@ public record SourceOperations(OperationExecutor executor) {
                 .filter(source -> source.appliesTo(name))
                 .filter(source -> address == null || source.cidr().contains(address))
                 .sorted(Comparator.comparingInt(source -> -source.cidr().prefixLength()))
-                .map(SourceRecord::toJson)
+                .map(Views::source)
                 .toList();
+    }
+
+    /**
+     * Returns the realm that a lone argument of {@code source.match} names. Bondy's form names a
+     * realm there, so this applies in the master realm unless it has a user of that name.
+     */
+    public Optional<Uri> realmNamedBy(Uri current, String argument) {
+        RecordView records = executor.records();
+        String name = PrincipalNames.normalize(argument);
+        return current.equals(RealmRecord.MASTER) && !records.hasUser(current, name)
+                ? records.realm(Uri.of(name)).map(RealmRecord::uri)
+                : Optional.empty();
     }
 
     private static Stream<SourceRecord> loadAll(RecordView records, Uri realm) {
@@ -113,7 +127,7 @@ public record SourceOperations(OperationExecutor executor) {
         return records.sources(realm).values().stream();
     }
 
-    private static SecurityEvent event(Uri realm, String eventType, SourceRecord source) {
+    static SecurityEvent event(Uri realm, String eventType, SourceRecord source) {
         return new SecurityEvent(
                 realm, "bondy.source." + eventType, List.of(realm.toString(), source.username()));
     }

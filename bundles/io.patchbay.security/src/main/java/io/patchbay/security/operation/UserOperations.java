@@ -103,24 +103,37 @@ public record UserOperations(
 
     /** Adds a user, and also creates it in its SSO realm if it does not exist there. */
     public CompletionStage<Map<String, Object>> add(Uri realm, Map<String, Object> data) {
-        return hashPassword(realm, data).thenCompose(hash -> add(realm, data, hash));
+        return hashPassword(realm, data)
+                .thenCompose(hash -> executor.submit(addOperation(realm, data, hash)));
     }
 
-    private CompletionStage<Map<String, Object>> add(
+    private Operation<Map<String, Object>> addOperation(
             Uri realm, Map<String, Object> data, Map<String, Object> passwordHash) {
         Map<String, Object> fields = RequestData.withoutFields(data, DERIVED_FIELDS);
-        return executor.submit(
-                (transaction, events) -> {
-                    UserDefinition user = read(transaction, realm, RequestData.reader(fields));
-                    String name = user.username();
-                    if (transaction.hasUser(realm, name)) {
-                        throw OperationRejectedException.alreadyExists("user", name);
-                    }
-                    put(transaction, realm, user, passwordHash, user.hasCredentials());
-                    events.add(new SecurityEvent(realm, ADDED, List.of(name)));
-                    return RequestData.checkDerived(
-                            data, DERIVED_FIELDS, view(transaction, realm, name));
-                });
+        return (transaction, events) -> {
+            UserDefinition user = read(transaction, realm, RequestData.reader(fields));
+            String name = user.username();
+            if (transaction.hasUser(realm, name)) {
+                throw OperationRejectedException.alreadyExists("user", name);
+            }
+            put(transaction, realm, user, passwordHash, user.hasCredentials());
+            events.add(new SecurityEvent(realm, ADDED, List.of(name)));
+            return RequestData.checkDerived(data, DERIVED_FIELDS, view(transaction, realm, name));
+        };
+    }
+
+    /** Returns an operation that adds a user, or updates the given fields if the user exists. */
+    Operation<Map<String, Object>> upsertOperation(
+            Uri realm, String username, Map<String, Object> data, Map<String, Object> hash) {
+        return (transaction, events) ->
+                (transaction.hasUser(realm, username)
+                                ? updateOperation(
+                                        realm,
+                                        username,
+                                        RequestData.withoutFields(data, Set.of("username")),
+                                        hash)
+                                : addOperation(realm, data, hash))
+                        .run(transaction, events);
     }
 
     /** Updates the given fields and leaves the others unchanged. */
@@ -132,15 +145,19 @@ public record UserOperations(
 
     private Operation<Map<String, Object>> updateOperation(
             Uri realm, String username, Map<String, Object> data, Map<String, Object> hash) {
-        Map<String, Object> fields = RequestData.withoutFields(data, DERIVED_FIELDS);
         return (transaction, events) -> {
-            String name = find(transaction, realm, username).username();
+            UserRecord previous = find(transaction, realm, username);
+            String name = previous.username();
+            Map<String, Object> fields = RequestData.withoutFields(data, DERIVED_FIELDS);
+            // Sending back a view must not count as a change of credentials.
+            fields.remove(
+                    "authorized_keys", credentialOwner(transaction, previous).authorizedKeys());
             applyUpdate(transaction, realm, name, fields, hash);
             if (Boolean.FALSE.equals(data.get("enabled"))) {
                 transaction.reassert(RecordId.user(realm, name), "enabled");
             }
             events.add(event(realm, "updated", name));
-            if (changesCredentials(data)) {
+            if (changesCredentials(fields)) {
                 executor.markCredentialsChanged(transaction, realm, name);
                 events.add(event(realm, "credentials_changed", name));
             }
@@ -303,7 +320,7 @@ public record UserOperations(
                 });
     }
 
-    /** Returns the public view of a user, which contains no credentials. */
+    /** Returns the public view of a user, which contains no secrets. */
     public Map<String, Object> get(Uri realm, String username) {
         return view(executor.records(), realm, username);
     }
@@ -341,18 +358,20 @@ public record UserOperations(
         return view(records, find(records, realm, username));
     }
 
+    @SuppressWarnings("NullAway") // Bondy's result has a null sso_realm_uri.
     private static Map<String, Object> view(RecordView records, UserRecord user) {
         UserRecord credentialOwner = credentialOwner(records, user);
-        var view = new LinkedHashMap<String, Object>();
+        Map<String, Object> view = Views.ofType("user");
         view.put("username", user.username());
         view.put("enabled", user.isEnabled());
         view.put("groups", user.groups());
         view.put("aliases", user.aliases());
         view.put("meta", user.meta());
+        view.put("authorized_keys", credentialOwner.authorizedKeys());
         view.put("has_password", !credentialOwner.passwordHash().isEmpty());
         view.put("has_authorized_keys", !credentialOwner.authorizedKeys().isEmpty());
+        view.put("sso_realm_uri", Objects.toString(user.ssoRealmUri(), null));
         if (user.ssoRealmUri() != null) {
-            view.put("sso_realm_uri", user.ssoRealmUri().toString());
             view.put("sso_enabled", credentialOwner.isEnabled());
         }
         return view;

@@ -9,6 +9,7 @@ import io.patchbay.security.operation.GrantOperations;
 import io.patchbay.security.operation.SourceOperations;
 import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.realm.StoredRealmSecurity;
+import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.support.net.Cidr;
 import io.patchbay.wamp.Uri;
 
@@ -56,7 +57,11 @@ record SourceAndGrantProcedures(
 
     private List<?> matchSources(ManagementCall call) {
         String username = call.stringArg("username");
-        return sources.match(call.realm(), username, address(call.optionalStringArg("ip")));
+        InetAddress address = address(call.optionalStringArg("ip"));
+        return sources.realmNamedBy(call.realm(), username)
+                .filter(realm -> address == null)
+                .map(realm -> sources.match(realm, PrincipalNames.ALL, null))
+                .orElseGet(() -> sources.match(call.realm(), username, address));
     }
 
     private static @Nullable InetAddress address(@Nullable String ip) {

@@ -73,6 +73,10 @@ public final class EffectiveRealmPolicy {
         if (prototype != null) {
             inherit(prototype, allGroups);
         }
+        if (isSecured()) {
+            // The realm file, the prototype or a merge can enable security without removing them.
+            sources.removeIf(SourceRecord::requiresDisabledSecurity);
+        }
         allGroups.putAll(state.groups());
         roleAuthorizers.putAll(state.realm().dynamicAuth().roleAuthorizers());
         this.groupsForDenials = new GroupMembershipGraph(Map.copyOf(allGroups));
@@ -247,7 +251,7 @@ public final class EffectiveRealmPolicy {
     }
 
     /** Returns the given groups and their transitive parents, ignoring unknown groups. */
-    Set<String> expandGroups(Collection<String> names) {
+    public Set<String> expandGroups(Collection<String> names) {
         return groups.expand(names);
     }
 

@@ -4,6 +4,9 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.security.password.Kdf;
 import io.patchbay.security.password.PasswordOptions;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
+
 /** A parser for a realm's {@code password_opts}. */
 final class PasswordOptionsReader {
     private static final String CRA = "cra";
@@ -24,6 +27,25 @@ final class PasswordOptionsReader {
             case CRA -> params.value() == null ? defaults : cra(params, defaults);
             default -> throw options.get("protocol").invalid("\"cra\" or \"scram\"");
         };
+    }
+
+    /** Returns the effective values of valid options, in the format that {@link #read} accepts. */
+    static Map<String, Object> withDefaults(Map<String, Object> json) {
+        PasswordOptions options = read(ConfigReader.of(json));
+        var params = new LinkedHashMap<String, Object>();
+        boolean isCra = CRA.equals(json.get("protocol"));
+        if (options.craIterations() == PasswordOptions.CRA_VERBATIM) {
+            params.put("kdf", "none");
+        } else {
+            Kdf kdf = isCra ? Kdf.PBKDF2 : options.kdf();
+            params.put("kdf", kdf.wireName());
+            params.put(
+                    "iterations", (long) (isCra ? options.craIterations() : options.iterations()));
+            if (kdf == Kdf.ARGON2ID) {
+                params.put("memory", (long) options.memoryKib());
+            }
+        }
+        return Map.of("protocol", isCra ? CRA : SCRAM, "params", params);
     }
 
     private static PasswordOptions cra(ConfigReader params, PasswordOptions defaults) {

@@ -36,10 +36,12 @@ public final class RealmReader {
             Stream.concat(RealmRecord.FIELDS.stream(), CONTENT_FIELDS.stream())
                     .collect(Collectors.toUnmodifiableSet());
 
-    private static final List<String> BONDY_KEYS = List.of("type", "version");
+    /** The keys that the views of users, groups and sources contain and that input may repeat. */
+    private static final List<String> VIEW_KEYS = List.of("type", "version");
+
     private static final List<String> BONDY_REALM_KEYS = List.of("public_keys", "security_status");
     private static final List<String> BONDY_USER_KEYS =
-            List.of("has_password", "has_authorized_keys", "type", "version");
+            List.of("has_password", "has_authorized_keys");
     private static final List<String> BONDY_PASSWORD_KEYS =
             List.of("salt_length", "hash_function", "hash_length");
 
@@ -97,6 +99,24 @@ public final class RealmReader {
         object.rejectUnknownKeys(known);
     }
 
+    private static void checkEntityFields(
+            ConfigReader object, Set<String> fields, List<String> unusedBondyKeys) {
+        var known = new HashSet<>(fields);
+        known.addAll(VIEW_KEYS);
+        checkFields(object, known, unusedBondyKeys);
+    }
+
+    private static void warnIfAdminLoginDisabled(ConfigReader item, RealmRecord realm) {
+        List<String> methods = realm.inheritable().authmethods();
+        if (realm.uri().equals(RealmRecord.MASTER)
+                && methods != null
+                && !methods.contains("password")) {
+            LOG.warn(
+                    "{} lacks \"password\"; the admin API will reject HTTP Basic credentials",
+                    item.get("authmethods"));
+        }
+    }
+
     private void readRealm(ConfigReader item) {
         checkFields(item, FIELDS, BONDY_REALM_KEYS);
         RealmRecord realm = RealmRecord.read(item);
@@ -104,6 +124,7 @@ public final class RealmReader {
                 && Boolean.FALSE.equals(realm.inheritable().securityEnabled())) {
             throw item.invalid("security_enabled", "true (required for the master realm)");
         }
+        warnIfAdminLoginDisabled(item, realm);
         checkKeys(item.get("private_keys"));
         for (ConfigReader method : item.get("authmethods").optionalItems("an array of strings")) {
             AuthMethodNames.warnIfMisspelled(method, method.asString());
@@ -199,7 +220,7 @@ public final class RealmReader {
     private void readGroups(Uri realm, ConfigReader list) {
         Map<String, GroupRecord> parsed = new LinkedHashMap<>();
         for (ConfigReader item : list.optionalItems("an array of groups")) {
-            checkFields(item, GroupRecord.FIELDS, BONDY_KEYS);
+            checkEntityFields(item, GroupRecord.FIELDS, List.of());
             GroupRecord group = GroupRecord.read(item);
             if (parsed.putIfAbsent(group.name(), group) != null) {
                 throw item.invalid("name", "a unique group name");
@@ -235,7 +256,7 @@ public final class RealmReader {
 
     /** Parses a group for an existing realm. */
     public GroupRecord group(RealmRecord realm, ConfigReader item) {
-        checkFields(item, GroupRecord.FIELDS, BONDY_KEYS);
+        checkEntityFields(item, GroupRecord.FIELDS, List.of());
         GroupRecord group = GroupRecord.read(item);
 
         realms.put(realm.uri(), realm);
@@ -280,7 +301,7 @@ public final class RealmReader {
         }
 
         UserDefinition add(ConfigReader item, Map<String, GroupRecord> allGroups) {
-            checkFields(item, UserRecord.FIELDS, BONDY_USER_KEYS);
+            checkEntityFields(item, UserRecord.FIELDS, BONDY_USER_KEYS);
             if (!item.has("enabled") && item.asMap().containsKey("enabled")) {
                 throw item.get("enabled").error("is null, expected true or false");
             }
@@ -383,13 +404,13 @@ public final class RealmReader {
 
     /** Parses a source definition for an existing realm into one source per user. */
     public List<SourceRecord> sources(Uri realm, ConfigReader item) {
-        checkFields(item, SourceRecord.FIELDS, BONDY_KEYS);
+        checkEntityFields(item, SourceRecord.FIELDS, List.of());
         List<SourceRecord> parsed = SourceRecord.read(item);
         AuthMethodNames.warnIfMisspelled(item.get("authmethod"), item.getString("authmethod", ""));
         for (int i = 0; i < parsed.size(); i++) {
             String name = parsed.get(i).username();
             if (!isBuiltInRole(name) && !hasUser(realm, name)) {
-                ConfigReader username = item.get("usernames").oneOrMore().get(i);
+                ConfigReader username = SourceRecord.usernames(item).get(i);
                 throw new RecordReferenceException(
                         username, "a user of this realm", Reason.NO_SUCH_USERS);
             }

@@ -159,6 +159,11 @@ public record RealmRecord(
         return authmethods.contains("wampcra") ? options : options.withCra(0);
     }
 
+    /** Returns {@code password_opts} with the defaults filled in. */
+    public Map<String, Object> effectivePasswordOpts() {
+        return PasswordOptionsReader.withDefaults(passwordOpts);
+    }
+
     private static String description(ConfigReader reader) {
         String text = reader.asString("");
         if (text.getBytes(StandardCharsets.UTF_8).length > MAX_DESCRIPTION_BYTES) {

@@ -15,19 +15,38 @@ import java.util.Set;
  */
 public record SourceRecord(
         String username, String authmethod, Cidr cidr, Map<String, Object> meta) {
-    static final Set<String> FIELDS = Set.of("usernames", "authmethod", "cidr", "meta");
+    static final Set<String> FIELDS = Set.of("usernames", "username", "authmethod", "cidr", "meta");
     private static final int MAX_METHOD_LENGTH = 64;
+
+    /** The key in {@code meta} of a source that applies only while security is disabled. */
+    public static final String WHILE_SECURITY_DISABLED = "x_while_security_disabled";
 
     /** Parses a source definition into one source per user. */
     public static List<SourceRecord> read(ConfigReader source) {
         var sources = new ArrayList<SourceRecord>();
-        for (ConfigReader name : source.get("usernames").oneOrMore()) {
+        for (ConfigReader name : usernames(source)) {
             String username = username(name);
             String authmethod = authmethod(source.get("authmethod"));
             Cidr cidr = cidr(source.get("cidr"));
             sources.add(new SourceRecord(username, authmethod, cidr, source.get("meta").asMap()));
         }
         return sources;
+    }
+
+    /** Returns the users of a definition. A view has both keys, which must agree. */
+    static List<ConfigReader> usernames(ConfigReader source) {
+        if (!source.has("username")) {
+            return source.get("usernames").oneOrMore();
+        }
+        ConfigReader single = source.get("username");
+        if (source.has("usernames")
+                && !source.get("usernames").oneOrMore().stream()
+                        .map(SourceRecord::username)
+                        .toList()
+                        .equals(List.of(username(single)))) {
+            throw single.invalid("no value, or the only name in usernames");
+        }
+        return List.of(single);
     }
 
     /** Parses the output of {@link #toJson}. */
@@ -66,6 +85,10 @@ public record SourceRecord(
         String range = cidr.toString();
         return Map.of(
                 "usernames", usernames, "authmethod", authmethod, "cidr", range, "meta", meta);
+    }
+
+    public boolean requiresDisabledSecurity() {
+        return Boolean.TRUE.equals(meta.get(WHILE_SECURITY_DISABLED));
     }
 
     /** Returns whether this source applies to a user, or to {@code anonymous}. */

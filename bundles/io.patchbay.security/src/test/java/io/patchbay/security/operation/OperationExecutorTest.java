@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Identity;
+import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.RealmFixture;
 import io.patchbay.security.oauth.OAuthAccountOperations;
 import io.patchbay.security.record.RealmRecord;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -102,6 +104,141 @@ class OperationExecutorTest {
 
     private boolean mayCall(String username, String uri) {
         return permissions(username).isAllowed(Action.CALL, Uri.of(uri), MatchPolicy.EXACT);
+    }
+
+    @Test
+    void realmUpdateAddsContentsAndKeepsOmittedFields() {
+        join(groups.update(REALM, "ops", Map.of("meta", Map.of("floor", 1))));
+        var jim = Map.of("username", "jim", "password", "very secret", "groups", List.of("dev"));
+        var grant = Map.of("roles", "dev", "permissions", List.of("wamp.call"), "uri", "com.b");
+
+        join(
+                realms.update(
+                        REALM,
+                        Map.of(
+                                "groups", List.of(Map.of("name", "ops"), Map.of("name", "dev")),
+                                "users",
+                                        List.of(
+                                                jim,
+                                                Map.of(
+                                                        "username",
+                                                        "Joe",
+                                                        "meta",
+                                                        Map.of("a", "b"))),
+                                "sources",
+                                        List.of(
+                                                Map.of(
+                                                        "username",
+                                                        "jim",
+                                                        "authmethod",
+                                                        "password",
+                                                        "cidr",
+                                                        "::1/128")),
+                                "grants", List.of(grant))));
+
+        assertThat(mayCall("jim", "com.b")).isTrue();
+        assertThat(mayCall("joe", "com.a")).isTrue();
+        assertThat(events)
+                .contains(
+                        "com.realm bondy.group.added [com.realm, dev]",
+                        "com.realm bondy.source.added [com.realm, jim]",
+                        "com.realm bondy.grant.added [com.realm, group/dev]");
+        assertThat(users.get(REALM, "jim")).containsEntry("has_password", true);
+        assertThat(users.get(REALM, "joe"))
+                .containsEntry("has_password", true)
+                .containsEntry("meta", Map.of("a", "b"));
+        assertThat(groups.get(REALM, "ops"))
+                .containsEntry("type", "group")
+                .containsEntry("meta", Map.of("floor", 1));
+        assertThat(sources.match(REALM, "jim", null))
+                .anySatisfy(source -> assertThat(source).containsEntry("username", "jim"));
+    }
+
+    private boolean acceptsAnonymous(String realm, String address) {
+        var remote = new InetSocketAddress(address, 1);
+        var connection = new ConnectionInfo("test", "test", remote, false, List.of());
+        return fixture.security(realm).policy().hasSource("anonymous", "anonymous", connection);
+    }
+
+    @Test
+    void disablingSecurityOpensRealmWithoutSourcesUntilItIsEnabled() {
+        join(realms.setSecurityEnabled(REALM, false));
+
+        assertThat(acceptsAnonymous("com.realm", "192.0.2.1")).isTrue();
+        assertThat(acceptsAnonymous("com.realm", "2001:db8::1")).isTrue();
+
+        var own =
+                Map.<String, Object>of(
+                        "username", "all", "authmethod", "ticket", "cidr", "0.0.0.0/0");
+        join(sources.add(REALM, own));
+        join(realms.setSecurityEnabled(REALM, true));
+
+        assertThat(acceptsAnonymous("com.realm", "192.0.2.1")).isFalse();
+        assertThat(sources.list(REALM))
+                .singleElement()
+                .satisfies(each -> assertThat(each).containsAllEntriesOf(own));
+    }
+
+    @Test
+    void disablingSecurityKeepsAddressRestrictions() {
+        join(realms.setSecurityEnabled(REALM, false));
+        String lan = "10.0.0.0/8";
+        join(
+                sources.add(
+                        REALM,
+                        Map.of("username", "anonymous", "authmethod", "anonymous", "cidr", lan)));
+
+        join(realms.setSecurityEnabled(REALM, false));
+        assertThat(acceptsAnonymous("com.realm", "192.0.2.1")).isFalse();
+
+        join(sources.remove(REALM, List.of("anonymous"), lan));
+        join(realms.update(REALM, Map.of("description", "has no sources")));
+        assertThat(acceptsAnonymous("com.realm", "10.0.0.1")).isFalse();
+    }
+
+    @Test
+    void createsUnsecuredRealmOpenUnlessSourcesAreGiven() {
+        join(realms.create(Map.of("uri", "open", "security_enabled", false)));
+        join(
+                realms.create(
+                        Map.of("uri", "closed", "security_enabled", false, "sources", List.of())));
+
+        assertThat(acceptsAnonymous("open", "192.0.2.1")).isTrue();
+        assertThat(acceptsAnonymous("closed", "192.0.2.1")).isFalse();
+    }
+
+    @Test
+    void realmViewShowsDefaultPasswordOptionsWithoutStoringThem() {
+        Map<String, Object> view = realms.get(REALM);
+        join(realms.update(REALM, Map.of("password_opts", view.get("password_opts"))));
+
+        assertThat(Dict.of(view).dict("password_opts").dict("params").string("kdf"))
+                .isEqualTo("argon2id13");
+        assertThat(fixture.repository().realm(REALM).orElseThrow().passwordOpts()).isEmpty();
+        assertThat(join(realms.update(REALM, Map.of("password_opts", Map.of("protocol", "cra")))))
+                .containsEntry(
+                        "password_opts",
+                        Map.of(
+                                "protocol",
+                                "cra",
+                                "params",
+                                Map.of("kdf", "pbkdf2", "iterations", 10_000L)));
+    }
+
+    @Test
+    void sendingBackUserViewDoesNotChangeCredentials() {
+        List<String> keys = List.of("ab".repeat(32));
+        Map<String, Object> view =
+                join(users.update(REALM, "joe", Map.of("authorized_keys", keys)));
+        assertThat(view)
+                .containsEntry("authorized_keys", keys)
+                .containsEntry("type", "user")
+                .containsEntry("sso_realm_uri", null);
+        events.clear();
+
+        assertThat(join(users.update(REALM, "joe", view))).isEqualTo(view);
+
+        assertThat(events).noneMatch(event -> event.contains("credentials_changed"));
     }
 
     @Test
@@ -529,9 +666,7 @@ class OperationExecutorTest {
                 .containsEntry("uri_rule", "strict")
                 .containsEntry("security_status", "disabled");
         assertRejected(
-                () -> join(realms.update(uri, Map.of("users", List.of()))),
-                "invalid_data",
-                "/users");
+                () -> join(realms.update(uri, Map.of("users", "joe"))), "invalid_data", "/users");
         assertRejected(() -> join(realms.delete(uri, false)), "active_users", "com.new");
 
         join(realms.delete(uri, true));
@@ -647,10 +782,8 @@ class OperationExecutorTest {
         join(owners.add(REALM, Map.of("username", "jane", "sso_realm_uri", "com.sso")));
         assertRejected(
                 () -> join(owners.update(REALM, "jane", password)), "not_authorized", "com.sso");
-        assertRejected(
-                () -> join(owners.update(REALM, "jane", Map.of("authorized_keys", List.of()))),
-                "not_authorized",
-                "com.sso");
+        Map<String, Object> keys = Map.of("authorized_keys", List.of("17".repeat(32)));
+        assertRejected(() -> join(owners.update(REALM, "jane", keys)), "not_authorized", "com.sso");
         assertThat(stored(RecordId.user(sso, "jane"))).isEqualTo(ssoUser);
 
         join(owners.forCaller(1, RealmRecord.MASTER).update(REALM, "jane", password));

@@ -27,6 +27,11 @@ class EffectiveRealmPolicyTest {
                 {"usernames": ["anonymous"], "authmethod": "trust", "cidr": "::1/128"}]},
              {"uri": "com.open", "security_enabled": false, "authmethods": ["anonymous", "ticket"],
               "sources": []},
+             {"uri": "com.lan", "security_enabled": false, "sources": [
+                {"usernames": ["anonymous"], "authmethod": "anonymous", "cidr": "10.0.0.0/8"}]},
+             {"uri": "com.secured", "sources": [
+                {"usernames": ["anonymous"], "authmethod": "anonymous", "cidr": "0.0.0.0/0",
+                 "meta": {"x_while_security_disabled": true}}]},
              {"uri": "com.closed", "allow_connections": false}]
             """;
 
@@ -40,6 +45,22 @@ class EffectiveRealmPolicyTest {
                         method,
                         username,
                         new ConnectionInfo("test", "test", remote, false, List.of()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "com.open, 127.0.0.1, false",
+        "com.lan, 10.0.0.1, true",
+        "com.lan, 192.0.2.1, false",
+        "com.secured, 127.0.0.1, false"
+    })
+    void securitySettingAloneNeverAllowsAnAddress(String realm, String address, boolean accepts) {
+        var connection =
+                new ConnectionInfo(
+                        "test", "test", new InetSocketAddress(address, 1), false, List.of());
+
+        assertThat(fixture.security(realm).policy().hasSource("anonymous", "anonymous", connection))
+                .isEqualTo(accepts);
     }
 
     @ParameterizedTest

@@ -29,15 +29,20 @@ final class AdminOperations {
     private AdminOperations() {}
 
     /**
-     * Returns the operations at a percent-encoded path, by method. A path with an empty segment has
-     * none, so that an empty parameter cannot select another resource.
+     * Returns the operations at a percent-encoded path, by method. A trailing slash is ignored, but
+     * an empty parameter never selects another resource for deletion.
      */
     static Map<String, Match<AdminOperation>> find(String path) {
         var matches = new HashMap<String, Match<AdminOperation>>();
-        if (!path.contains("//") && !path.endsWith("/")) {
+        if (!path.contains("//")) {
             BY_METHOD.forEach(
-                    (method, trie) ->
-                            trie.find(path).ifPresent(match -> matches.put(method, match)));
+                    (method, trie) -> {
+                        boolean lacksParameter =
+                                path.endsWith("/") && trie.find(path + "_").isPresent();
+                        if (!(lacksParameter && method.equals("DELETE"))) {
+                            trie.find(path).ifPresent(match -> matches.put(method, match));
+                        }
+                    });
         }
         return matches;
     }

@@ -26,8 +26,14 @@ class AdminOperationsTest {
                 .isEqualTo("/realms/{realm}/users/{user}");
     }
 
+    @Test
+    void ignoresTrailingSlash() {
+        assertThat(AdminOperations.find("/realms/")).containsOnlyKeys("GET", "POST");
+        assertThat(AdminOperations.find("/realms/demo/security_enabled/")).containsKey("DELETE");
+    }
+
     @ParameterizedTest
-    @CsvSource({"/realms//users", "/realms/com.acme/users/", "/realms/com.acme/other", "/"})
+    @CsvSource({"/realms//users", "/realms/com.acme/other", "/"})
     void doesNotMatchEmptyOrUnknownSegments(String path) {
         assertThat(AdminOperations.find(path)).isEmpty();
     }
