@@ -30,8 +30,8 @@ public final class AccessTokenService implements AccessTokens {
 
     @Override
     public CompletionStage<Optional<TokenResponse>> refresh(
-            Uri realm, String client, String refreshToken) {
-        return tokens.refresh(realm, client, refreshToken);
+            Uri realm, String client, String refreshToken, TokenOptions options) {
+        return tokens.refresh(realm, client, refreshToken, options);
     }
 
     @Override

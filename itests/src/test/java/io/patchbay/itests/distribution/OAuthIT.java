@@ -55,9 +55,10 @@ class OAuthIT {
             """
             [{"id": "com.shop.api", "realm_uri": "com.shop", "versions": {"1": {
               "base_path": "/api/[v1]", "paths": {"/me": {
+                "cors": {"origins": ["https://*.test"]},
                 "security": {"type": "oauth2", "flow": "resource_owner_password_credentials"},
                 "get": {"action": {"type": "static"},
-                  "response": {"on_result": {"body": "{{security.authid}}"}}}}}}}}]
+                  "response": {"on_result": {"body": "{{security.authid}} of {{security.client_id}}"}}}}}}}}]
             """;
     private static final String JANE = "grant_type=password&username=jane&password=correct+horse";
     private static final String VERIFIER = "a-verifier-that-nobody-else-knows-0123456789";
@@ -76,7 +77,7 @@ class OAuthIT {
                 "login.failures.per.address.max = 0\nlogin.failures.per.authid.max = 0\n");
         Files.writeString(
                 router.etc("io.patchbay.identity.endpoints-shop.cfg"),
-                "realm = com.shop\nbase.path = /shop\n");
+                "realm = com.shop\nbase.path = /shop\ncors.origins = https://app.test\n");
         Files.writeString(router.etc("apis.json"), API);
         router.start();
         eventually().until(() -> post("token", "app:app secret", JANE).statusCode() == 200);
@@ -136,7 +137,7 @@ class OAuthIT {
         Map<?, ?> granted = tokens(JANE);
 
         assertThat(granted.get("token_type")).isEqualTo("bearer");
-        assertThat(granted.get("scope")).isEqualTo("resource_owners,ops");
+        assertThat(granted.get("scope")).isEqualTo("resource_owners ops");
         try (Client client =
                 Client.wrap(
                         RawSocketClientConnection.connect(
@@ -174,7 +175,7 @@ class OAuthIT {
         HttpResponse<String> response = me(api, "Bearer " + json(granted).get("access_token"));
 
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-        assertThat(response.body()).contains("jane");
+        assertThat(response.body()).contains("jane of app");
         assertThat(me(api, "Bearer a.b.c").statusCode()).isEqualTo(401);
     }
 
@@ -185,6 +186,52 @@ class OAuthIT {
             request.header("authorization", authorization);
         }
         return http.send(request.build(), BodyHandlers.ofString());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/shop", "/api", "/api/v1"})
+    void discoveredTokenEndpointServesAllowedOrigins(String base) throws Exception {
+        String origin = "http://127.0.0.1:" + router.port("http-public");
+        eventually().until(() -> me(origin + "/api", "").statusCode() == 401);
+        URI discovery = URI.create(origin + "/.well-known/oauth-authorization-server" + base);
+        Map<?, ?> metadata =
+                json(http.send(HttpRequest.newBuilder(discovery).build(), BodyHandlers.ofString()));
+        URI endpoint = URI.create((String) metadata.get("token_endpoint"));
+        String allowOrigin = "access-control-allow-origin";
+
+        assertThat(metadata.get("issuer")).isEqualTo(origin + base);
+        assertThat(
+                        fromOrigin("https://app.test", "OPTIONS", endpoint, "")
+                                .headers()
+                                .firstValue(allowOrigin))
+                .contains("https://app.test");
+        assertThat(
+                        fromOrigin("https://app.example", "OPTIONS", endpoint, "")
+                                .headers()
+                                .firstValue(allowOrigin))
+                .isEmpty();
+        String form = JANE + "&scope=ops&client_id=app&client_secret=app+secret";
+        HttpResponse<String> granted = fromOrigin("https://app.test", "POST", endpoint, form);
+        assertThat(granted.headers().firstValue(allowOrigin)).contains("https://app.test");
+        Map<?, ?> claims =
+                json(
+                        post(
+                                "introspect",
+                                "other:app secret",
+                                "token=" + json(granted).get("access_token")));
+        assertThat(claims.get("iss")).isEqualTo(origin + base);
+        assertThat(claims.get("scope")).isEqualTo("ops");
+    }
+
+    private static HttpResponse<String> fromOrigin(
+            String origin, String method, URI uri, String form) throws Exception {
+        HttpRequest request =
+                HttpRequest.newBuilder(uri)
+                        .header("origin", origin)
+                        .header("content-type", "application/x-www-form-urlencoded")
+                        .method(method, BodyPublishers.ofString(form))
+                        .build();
+        return http.send(request, BodyHandlers.ofString());
     }
 
     @Test

@@ -24,7 +24,8 @@ public interface AccessTokens {
      * the same user, client and device. Otherwise earlier tokens stay valid, up to a configured
      * number.
      *
-     * @return the tokens, or empty if there is no such user
+     * @return the tokens, or empty if there is no such user. Fails with {@link
+     *     InvalidScopeException} if the user has none of the requested scopes
      */
     CompletionStage<Optional<TokenResponse>> grant(Uri realm, Grant grant);
 
@@ -32,9 +33,19 @@ public interface AccessTokens {
      * Exchanges a client's single-use refresh token for new tokens. Reusing a refresh token revokes
      * its grant.
      *
-     * @return the new tokens, or empty if the refresh token is invalid
+     * @param options the scopes narrow only the new access token, not the grant
+     * @return the new tokens, or empty if the refresh token is invalid. Fails with {@link
+     *     InvalidScopeException}, without using up the refresh token, if the grant has none of the
+     *     requested scopes
      */
-    CompletionStage<Optional<TokenResponse>> refresh(Uri realm, String client, String refreshToken);
+    CompletionStage<Optional<TokenResponse>> refresh(
+            Uri realm, String client, String refreshToken, TokenOptions options);
+
+    /** Refreshes the tokens with the issuer and scopes of their grant. */
+    default CompletionStage<Optional<TokenResponse>> refresh(
+            Uri realm, String client, String refreshToken) {
+        return refresh(realm, client, refreshToken, TokenOptions.DEFAULT);
+    }
 
     /**
      * Revokes a client's access or refresh token, together with the other tokens of the same grant.
@@ -81,12 +92,20 @@ public interface AccessTokens {
     /**
      * The OAuth 2 attributes of a user.
      *
+     * @param username the canonical username, which an alias resolves to
      * @param isClient whether the user is an OAuth client (group {@code api_clients})
+     * @param isPublic whether the client may omit its secret (RFC 6749, section 2.1), because its
+     *     {@code meta} sets {@code token_endpoint_auth_method} to {@code none}
      * @param isOwner whether the user is a resource owner (group {@code resource_owners})
      * @param redirectUris the client's registered redirect URIs, from {@code redirect_uris} in its
      *     {@code meta}
      */
-    record AccountInfo(boolean isClient, boolean isOwner, List<String> redirectUris) {}
+    record AccountInfo(
+            String username,
+            boolean isClient,
+            boolean isPublic,
+            boolean isOwner,
+            List<String> redirectUris) {}
 
     /**
      * The values to which an authorization code is bound, checked when it is redeemed.
@@ -105,7 +124,43 @@ public interface AccessTokens {
      * @param device the client's device; empty for none
      * @param isRefreshable whether a refresh token is issued
      */
-    record Grant(Identity user, String client, String device, boolean isRefreshable) {}
+    record Grant(
+            Identity user,
+            String client,
+            String device,
+            boolean isRefreshable,
+            TokenOptions options) {
+        /** Creates a grant for all roles of the user. */
+        public Grant(Identity user, String client, String device, boolean isRefreshable) {
+            this(user, client, device, isRefreshable, TokenOptions.DEFAULT);
+        }
+    }
+
+    /**
+     * The properties that a request selects for its tokens.
+     *
+     * @param issuer the {@code iss} claim. If empty, a refresh keeps the previous issuer and a new
+     *     grant uses the realm URI
+     * @param scopes the names of the groups to which the tokens are limited; empty for no limit.
+     *     Groups that the user is not a member of are omitted
+     */
+    record TokenOptions(String issuer, List<String> scopes) {
+        /** The default issuer and no limit. */
+        public static final TokenOptions DEFAULT = new TokenOptions("", List.of());
+
+        public TokenOptions {
+            scopes = List.copyOf(scopes);
+        }
+    }
+
+    /** Indicates that none of the requested scopes can be granted. */
+    final class InvalidScopeException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        public InvalidScopeException() {
+            super("none of the requested scopes can be granted");
+        }
+    }
 
     /**
      * The tokens issued to a client.
@@ -113,7 +168,7 @@ public interface AccessTokens {
      * @param accessToken the access token; must be kept secret
      * @param lifetimeS the lifetime of the access token in seconds
      * @param refreshToken the refresh token, if any; must be kept secret
-     * @param scope the user's roles, separated by commas
+     * @param scope the roles of the access token, separated by spaces
      */
     record TokenResponse(
             String accessToken, long lifetimeS, Optional<String> refreshToken, String scope) {

@@ -13,6 +13,9 @@ import java.util.Map;
  */
 @ConsumerType
 public interface LoginEndpoints {
+    /** The prefix of well-known paths (RFC 8615). */
+    String WELL_KNOWN = "/.well-known/";
+
     /** Returns the {@code type} in a path's security settings, for example {@code oauth2}. */
     String type();
 
@@ -20,6 +23,9 @@ public interface LoginEndpoints {
      * Returns the handlers by path relative to the base path of the API version, for example {@code
      * /oauth/token}. A segment that starts with a colon matches any value. Called from any thread;
      * must not block.
+     *
+     * <p>A path that starts with {@link #WELL_KNOWN} is also mounted with the base path appended
+     * instead of prepended (RFC 8414, section 3.1).
      *
      * @param realm the realm of the API
      * @param security the security settings from the specification, including defaults

@@ -15,6 +15,7 @@ import io.patchbay.gateway.rest.spec.ApiVersion;
 import io.patchbay.gateway.rest.spec.CompiledApi;
 import io.patchbay.gateway.rest.spec.SecurityScheme;
 import io.patchbay.json.Json;
+import io.patchbay.support.http.CorsPolicy;
 import io.patchbay.support.http.PathPattern;
 import io.patchbay.support.plugin.PluginGuard;
 
@@ -24,8 +25,11 @@ import org.slf4j.LoggerFactory;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * Adds the resources, login endpoints and OpenAPI documents of APIs to a new route table. Not
@@ -103,9 +107,11 @@ final class ApiRouteTableBuilder {
             }
             try {
                 var endpoints = provider.endpoints(version.realm(), security.settings());
+                List<CorsPolicy> cors = corsPolicies(version, security.type());
                 for (var endpoint : endpoints.entrySet()) {
                     HttpHandler handler = PluginGuard.guard(HttpHandler.class, endpoint.getValue());
-                    addIfAbsent(api, version, endpoint.getKey(), handler);
+                    addLoginEndpoint(
+                            api, version, endpoint.getKey(), CorsPolicy.wrap(cors, handler));
                 }
             } catch (IllegalArgumentException e) {
                 errors.put(api.id(), "invalid security settings: " + e.getMessage());
@@ -113,6 +119,50 @@ final class ApiRouteTableBuilder {
                 PluginGuard.logFailure(
                         LOG, "Login endpoints of API " + api.id() + " failed", provider, e);
                 errors.put(api.id(), "the provider of its login endpoints failed: " + e);
+            }
+        }
+    }
+
+    /** Returns the CORS policies of the paths that use the security type. */
+    private static List<CorsPolicy> corsPolicies(ApiVersion version, String type) {
+        var policies = new LinkedHashSet<CorsPolicy>();
+        for (ApiResource resource : version.resources()) {
+            for (ApiOperation operation : resource.operations().values()) {
+                if (operation.requestPolicy().security().type().equals(type)) {
+                    resource.cors()
+                            .or(() -> corsOfHeaders(operation.requestPolicy().headers()))
+                            .ifPresent(policies::add);
+                }
+            }
+        }
+        return List.copyOf(policies);
+    }
+
+    /** Bondy's specifications configure CORS through fixed response headers. */
+    private static Optional<CorsPolicy> corsOfHeaders(Map<String, Object> headers) {
+        if (!(headers.get("access-control-allow-origin") instanceof String origin)) {
+            return Optional.empty();
+        }
+        String credentials = String.valueOf(headers.get("access-control-allow-credentials"));
+        return Optional.of(
+                new CorsPolicy(
+                        Set.of(origin),
+                        credentials.equals("true") && !origin.equals("*"),
+                        String.valueOf(
+                                headers.getOrDefault(
+                                        "access-control-allow-headers",
+                                        CorsPolicy.DEFAULT_HEADERS)),
+                        CorsPolicy.DEFAULT_MAX_AGE_SECONDS));
+    }
+
+    private void addLoginEndpoint(
+            CompiledApi api, ApiVersion version, String path, HttpHandler handler) {
+        addIfAbsent(api, version, path, handler);
+        if (path.startsWith(LoginEndpoints.WELL_KNOWN)) {
+            RequestHandling handling = RequestHandling.aggregated(handler);
+            PathPattern prefix = PathPattern.parse(path).getFirst();
+            for (PathPattern base : version.basePaths()) {
+                table.add(api.host(), prefix.append(base), (head, bindings) -> handling);
             }
         }
     }

@@ -26,6 +26,9 @@ public record HttpCredentials(Dict hello, String secret) {
 
     private static final String BEARER_SCHEME = "bearer";
 
+    /** The claims that distinguish the access tokens of a realm from other JWTs. */
+    private static final List<String> ACCESS_TOKEN_CLAIMS = List.of("vsn", "auth", "device");
+
     /**
      * Extracts Basic (RFC 7617) or Bearer (RFC 6750) credentials. Uses the client certificate if
      * there is no {@code Authorization} header.
@@ -52,20 +55,25 @@ public record HttpCredentials(Dict hello, String secret) {
     }
 
     /**
-     * Creates credentials from a ticket or access token. The {@code authid} comes from the token's
-     * unverified claims; the authentication method verifies the token later.
+     * Creates credentials from a ticket, an access token or the JWT of an external issuer. The
+     * unverified claims select the authentication method, which verifies the token later.
      */
     public static Optional<HttpCredentials> token(String token) {
         String[] parts = token.split("\\.", -1);
         Map<?, ?> claims = parts.length == 3 ? claims(parts[1]) : Map.of();
-        if (claims.get("authid") instanceof String authid) {
+        if (claims.get("authid") instanceof String authid && !claims.containsKey("iss")) {
             return Optional.of(new HttpCredentials(hello(authid, List.of("ticket")), token));
         }
-        if (claims.get("sub") instanceof String subject) {
+        if (claims.get("sub") instanceof String subject
+                && claims.keySet().containsAll(ACCESS_TOKEN_CLAIMS)) {
+            // A realm without oauth2 may trust another router as an external issuer.
             return Optional.of(
                     new HttpCredentials(hello(subject, List.of("oauth2", "jwt")), token));
         }
-        return Optional.empty();
+        // The issuer's configuration decides which claim is the authid.
+        return claims.containsKey("iss")
+                ? Optional.of(new HttpCredentials(Dict.of("authmethods", List.of("jwt")), token))
+                : Optional.empty();
     }
 
     /** Returns credentials for the {@code tls} method if the client presented a certificate. */

@@ -7,6 +7,7 @@ import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.http.LoginEndpoints;
+import io.patchbay.support.http.CorsPolicy;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.support.plugin.Providers;
 import io.patchbay.wamp.Uri;
@@ -28,12 +29,17 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.ArrayList;
 import java.util.Dictionary;
 import java.util.Hashtable;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Mounts the endpoints of one login type for one realm on an HTTP listener, with one instance per
@@ -65,6 +71,14 @@ public final class LoginEndpointsComponent implements ReadyCheck {
 
         @AttributeDefinition(description = "Path prefix of the endpoints")
         String base_path() default "";
+
+        @AttributeDefinition(
+                description = "Origins whose pages may call the endpoints, separated by commas")
+        String cors_origins() default "";
+
+        @AttributeDefinition(
+                description = "Public URL of the OAuth 2 base path; empty to use the request's URL")
+        String issuer() default "";
     }
 
     private final BundleContext bundle;
@@ -72,11 +86,16 @@ public final class LoginEndpointsComponent implements ReadyCheck {
     private volatile String configError = "";
     private final Providers<LoginEndpoints> providers = new Providers<>(LoginEndpoints.class);
     private @Nullable LoginEndpoints mounted;
-    private @Nullable ServiceRegistration<HttpRoute> registration;
+    private final List<ServiceRegistration<HttpRoute>> registrations = new ArrayList<>();
 
     /** A valid configuration. */
     private record Mount(
-            ConfigReader settings, Uri realm, String type, String listener, String basePath) {
+            ConfigReader settings,
+            Uri realm,
+            String type,
+            String listener,
+            String basePath,
+            List<CorsPolicy> cors) {
         static Mount of(Map<String, Object> properties) {
             ConfigReader settings = ComponentConfig.read(PID, Config.class, properties);
             String basePath = settings.getString("base.path");
@@ -88,7 +107,29 @@ public final class LoginEndpointsComponent implements ReadyCheck {
                     realm(settings),
                     settings.getString("type"),
                     settings.getString("listener"),
-                    basePath);
+                    basePath,
+                    cors(settings));
+        }
+
+        private static List<CorsPolicy> cors(ConfigReader settings) {
+            Set<String> origins =
+                    Stream.of(settings.get("cors.origins").asString("").split(","))
+                            .map(String::strip)
+                            .filter(origin -> !origin.isEmpty())
+                            .collect(Collectors.toSet());
+            return origins.isEmpty()
+                    ? List.of()
+                    : List.of(
+                            new CorsPolicy(
+                                    origins,
+                                    false,
+                                    CorsPolicy.DEFAULT_HEADERS,
+                                    CorsPolicy.DEFAULT_MAX_AGE_SECONDS));
+        }
+
+        Map<String, String> security() {
+            String issuer = settings.get("issuer").asString("");
+            return issuer.isEmpty() ? Map.of() : Map.of("issuer", issuer);
         }
 
         private static Uri realm(ConfigReader settings) {
@@ -146,16 +187,14 @@ public final class LoginEndpointsComponent implements ReadyCheck {
 
     @Deactivate
     synchronized void close() {
-        if (registration != null) {
-            registration.unregister();
-            registration = null;
-        }
+        registrations.forEach(ServiceRegistration::unregister);
+        registrations.clear();
     }
 
     private void update() {
         Mount current = mount;
         LoginEndpoints provider = current == null ? null : providers.get(current.type);
-        if (registration != null && Objects.equals(provider, mounted)) {
+        if (!registrations.isEmpty() && Objects.equals(provider, mounted)) {
             return;
         }
         close();
@@ -169,10 +208,16 @@ public final class LoginEndpointsComponent implements ReadyCheck {
         Dictionary<String, Object> properties = new Hashtable<>();
         properties.put(HttpRoute.LISTENER, config.listener);
         try {
-            var endpoints = new LinkedHashMap<>(provider.endpoints(config.realm, Map.of()));
-            endpoints.replaceAll((path, handler) -> PluginGuard.guard(HttpHandler.class, handler));
-            var route = new LoginRoute(config.basePath, endpoints);
-            registration = bundle.registerService(HttpRoute.class, route, properties);
+            var endpoints =
+                    new LinkedHashMap<>(provider.endpoints(config.realm, config.security()));
+            endpoints.replaceAll(
+                    (path, handler) ->
+                            CorsPolicy.wrap(
+                                    config.cors, PluginGuard.guard(HttpHandler.class, handler)));
+            for (HttpRoute route :
+                    new LoginRoute(config.basePath, endpoints).withWellKnownRoutes()) {
+                registrations.add(bundle.registerService(HttpRoute.class, route, properties));
+            }
         } catch (IllegalArgumentException e) {
             LOG.error(
                     "Cannot mount login endpoints configured in {}: {}",

@@ -4,7 +4,10 @@ import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
+import io.patchbay.api.http.LoginEndpoints;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +29,25 @@ record LoginRoute(String basePath, Map<String, HttpHandler> endpoints) implement
         return endpoint(request.path().substring(basePath.length()))
                 .map(endpoint -> endpoint.handle(request))
                 .orElseGet(() -> CompletableFuture.completedStage(HttpResponse.of(404)));
+    }
+
+    /** Returns this route and those of the well-known paths, which lie outside the base path. */
+    List<HttpRoute> withWellKnownRoutes() {
+        var routes = new ArrayList<HttpRoute>(List.of(this));
+        endpoints.forEach(
+                (path, handler) -> {
+                    if (path.startsWith(LoginEndpoints.WELL_KNOWN)) {
+                        routes.add(new ExactRoute(path + basePath, handler));
+                    }
+                });
+        return routes;
+    }
+
+    private record ExactRoute(String path, HttpHandler handler) implements HttpRoute {
+        @Override
+        public CompletionStage<HttpResponse> handle(HttpRequest request) {
+            return handler.handle(request);
+        }
     }
 
     private Optional<HttpHandler> endpoint(String path) {

@@ -4,6 +4,8 @@ import io.patchbay.api.auth.AccessTokens;
 import io.patchbay.api.auth.AccessTokens.AccountInfo;
 import io.patchbay.api.auth.AccessTokens.CodeBinding;
 import io.patchbay.api.auth.AccessTokens.Grant;
+import io.patchbay.api.auth.AccessTokens.InvalidScopeException;
+import io.patchbay.api.auth.AccessTokens.TokenOptions;
 import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
@@ -16,6 +18,7 @@ import org.slf4j.LoggerFactory;
 
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -24,12 +27,32 @@ import java.util.concurrent.CompletionStage;
  * client (RFC 6749, section 4.1). Requires a PKCE challenge (RFC 7636) and a registered redirect
  * URI. Thread-safe.
  */
-record AuthorizationEndpoint(Uri realm, AccessTokens tokens, PasswordAuthenticator authenticator)
+record AuthorizationEndpoint(
+        Uri realm, AccessTokens tokens, PasswordAuthenticator authenticator, EndpointPaths paths)
         implements HttpHandler {
     private static final Logger LOG = LoggerFactory.getLogger(AuthorizationEndpoint.class);
 
-    /** A validated authorization request. */
-    private record AuthorizationRequest(String client, CodeBinding binding, String state) {}
+    /** The validated target of an authorization response. */
+    private record Redirect(String client, String uri, String issuer, String state) {
+        HttpResponse withCode(String code) {
+            return response(withParameter(uri, "code", code));
+        }
+
+        HttpResponse withError(OAuthException error) {
+            String location = withParameter(uri, "error", error.error());
+            return response(withParameter(location, "error_description", error.description()));
+        }
+
+        /** Names the issuer, with which a client detects mix-up attacks (RFC 9207). */
+        private HttpResponse response(String location) {
+            return HttpResponse.of(303)
+                    .withHeader(
+                            "location",
+                            withParameter(withParameter(location, "iss", issuer), "state", state))
+                    .withHeader("cache-control", "no-store")
+                    .withHeader("referrer-policy", "no-referrer");
+        }
+    }
 
     @Override
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
@@ -41,16 +64,14 @@ record AuthorizationEndpoint(Uri realm, AccessTokens tokens, PasswordAuthenticat
         try {
             Fields fields =
                     isPost ? OAuthHttpMessages.parseForm(request) : new Fields(request.query());
-            String redirectUri = validateRedirectUri(fields);
+            Redirect redirect = validateRedirect(fields, request);
             try {
-                AuthorizationRequest authorization = parseRequest(fields, redirectUri);
+                CodeBinding binding = parseBinding(fields, redirect.uri());
                 return isPost
-                        ? login(authorization, fields, request)
+                        ? login(redirect, binding, fields, request)
                         : CompletableFuture.completedStage(LoginForm.empty(fields));
             } catch (OAuthException e) {
-                String uri = withParameter(redirectUri, "error", e.error());
-                uri = withParameter(uri, "error_description", e.description());
-                return CompletableFuture.completedStage(redirect(uri, fields.get("state")));
+                return CompletableFuture.completedStage(redirect.withError(e));
             }
         } catch (OAuthException e) {
             return CompletableFuture.completedStage(LoginForm.errorPage(e.description()));
@@ -58,63 +79,55 @@ record AuthorizationEndpoint(Uri realm, AccessTokens tokens, PasswordAuthenticat
     }
 
     /**
-     * Validates and returns the redirect URI. This must precede any redirect (RFC 6749, section
+     * Validates the client and its redirect URI. This must precede any redirect (RFC 6749, section
      * 3.1.2.4).
      */
-    private String validateRedirectUri(Fields fields) {
-        String client = fields.require("client_id");
-        String requestedUri = fields.require("redirect_uri");
-        boolean isRegistered =
-                tokens.accountInfo(realm, client)
-                        .filter(AccountInfo::isClient)
-                        .filter(account -> account.redirectUris().contains(requestedUri))
-                        .isPresent();
-        if (!isRegistered) {
+    private Redirect validateRedirect(Fields fields, HttpRequest request) {
+        String id = fields.require("client_id");
+        String uri = fields.require("redirect_uri");
+        Optional<AccountInfo> client =
+                tokens.accountInfo(realm, id)
+                        .filter(
+                                account ->
+                                        account.isClient() && account.redirectUris().contains(uri));
+        if (client.isEmpty()) {
             throw OAuthException.invalidRequest(
                     "unknown client, or 'redirect_uri' is not registered for the client");
         }
-        return requestedUri;
+        String issuer = paths.issuer(request, EndpointPaths.AUTHORIZE);
+        return new Redirect(client.get().username(), uri, issuer, fields.get("state"));
     }
 
-    private static AuthorizationRequest parseRequest(Fields fields, String redirectUri) {
+    private static CodeBinding parseBinding(Fields fields, String redirectUri) {
         if (!fields.require("response_type").equals("code")) {
             throw OAuthException.of("unsupported_response_type", "'response_type' must be code");
         }
         if (!fields.get("code_challenge_method").equals("S256")) {
             throw OAuthException.invalidRequest("'code_challenge_method' must be S256");
         }
-        var binding = new CodeBinding(redirectUri, fields.require("code_challenge"));
-        return new AuthorizationRequest(fields.require("client_id"), binding, fields.get("state"));
+        return new CodeBinding(redirectUri, fields.require("code_challenge"));
     }
 
     private CompletionStage<HttpResponse> login(
-            AuthorizationRequest authorization, Fields fields, HttpRequest request) {
-        String redirectUri = authorization.binding.redirectUri();
+            Redirect redirect, CodeBinding binding, Fields fields, HttpRequest request) {
+        var options = new TokenOptions(redirect.issuer(), fields.scopes());
         return authenticator
                 .authenticateOwner(realm, fields.get("username"), fields.get("password"), request)
-                .thenCompose(
-                        owner -> {
-                            var grant = new Grant(owner, authorization.client, "", true);
-                            return tokens.issueCode(realm, grant, authorization.binding);
-                        })
-                .thenApply(code -> withParameter(redirectUri, "code", code.orElseThrow()))
-                .thenApply(uri -> redirect(uri, authorization.state))
-                .exceptionally(failure -> loginFailed(fields, failure));
+                .thenApply(owner -> new Grant(owner, redirect.client(), "", true, options))
+                .thenCompose(grant -> tokens.issueCode(realm, grant, binding))
+                .thenApply(code -> redirect.withCode(code.orElseThrow()))
+                .exceptionally(failure -> loginFailed(redirect, fields, failure));
     }
 
-    private static HttpResponse loginFailed(Fields fields, Throwable failure) {
+    private static HttpResponse loginFailed(Redirect redirect, Fields fields, Throwable failure) {
         Throwable cause = WampException.unwrap(failure);
+        if (cause instanceof InvalidScopeException) {
+            return redirect.withError(OAuthException.invalidScope());
+        }
         if (!(cause instanceof OAuthException)) {
             LOG.error("OAuth 2 login failed unexpectedly; showing the login form again", cause);
         }
         return LoginForm.retry(fields);
-    }
-
-    private static HttpResponse redirect(String uri, String state) {
-        return HttpResponse.of(303)
-                .withHeader("location", withParameter(uri, "state", state))
-                .withHeader("cache-control", "no-store")
-                .withHeader("referrer-policy", "no-referrer");
     }
 
     /** Appends a query parameter to a URI, unless its value is empty. */

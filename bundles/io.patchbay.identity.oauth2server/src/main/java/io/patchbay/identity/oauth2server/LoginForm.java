@@ -15,6 +15,7 @@ final class LoginForm {
                     "response_type",
                     "code_challenge",
                     "code_challenge_method",
+                    "scope",
                     "state");
 
     private static final String HIDDEN_INPUT = "<input type=hidden name=%s value=\"%s\">";

@@ -11,13 +11,19 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** Provides the login endpoints for APIs with the {@code oauth2} security scheme. Thread-safe. */
 @Component
 public final class OAuth2LoginEndpoints implements LoginEndpoints {
     private static final String TOKEN_PATH = "token_path";
     private static final String REVOKE_PATH = "revoke_token_path";
+
+    /** An absolute URL without user information, query, fragment or trailing slash. */
+    private static final Pattern ISSUER =
+            Pattern.compile("https?://[^/?#@\\s]+(/[^?#\\s]*[^/?#\\s])?");
 
     private final AccessTokens tokens;
     private final PasswordAuthenticator authenticator;
@@ -35,14 +41,37 @@ public final class OAuth2LoginEndpoints implements LoginEndpoints {
 
     @Override
     public Map<String, HttpHandler> endpoints(Uri realm, Map<String, ?> security) {
-        var tokenEndpoints = new TokenEndpoints(realm, tokens, authenticator);
+        var paths =
+                new EndpointPaths(
+                        issuer(security),
+                        path(security, TOKEN_PATH, "/oauth/token"),
+                        path(security, REVOKE_PATH, "/oauth/revoke"));
+        var clients = new ClientAuthenticator(realm, tokens, authenticator);
+        var tokenEndpoints = new TokenEndpoints(realm, tokens, authenticator, clients);
         var endpoints = new LinkedHashMap<String, HttpHandler>();
-        endpoints.put(path(security, TOKEN_PATH, "/oauth/token"), tokenEndpoints.token());
-        endpoints.put(path(security, REVOKE_PATH, "/oauth/revoke"), tokenEndpoints.revoke());
-        endpoints.put("/oauth/introspect", tokenEndpoints.introspect());
-        endpoints.put("/oauth/authorize", new AuthorizationEndpoint(realm, tokens, authenticator));
-        endpoints.put("/oauth/jwks", new JwksEndpoint(realm, tokens));
+        endpoints.put(paths.token(), tokenEndpoints.token(paths));
+        endpoints.put(paths.revoke(), tokenEndpoints.revoke());
+        endpoints.put(EndpointPaths.INTROSPECT, tokenEndpoints.introspect());
+        endpoints.put(
+                EndpointPaths.AUTHORIZE,
+                new AuthorizationEndpoint(realm, tokens, authenticator, paths));
+        endpoints.put(EndpointPaths.JWKS, new JwksEndpoint(realm, tokens));
+        for (String path : List.of(EndpointPaths.METADATA, EndpointPaths.OPENID_METADATA)) {
+            endpoints.put(path, new MetadataEndpoint(path, paths));
+        }
         return endpoints;
+    }
+
+    private static String issuer(Map<String, ?> security) {
+        Object value = security.get("issuer");
+        if (value == null) {
+            return "";
+        }
+        if (value instanceof String issuer && ISSUER.matcher(issuer).matches()) {
+            return issuer;
+        }
+        throw new IllegalArgumentException(
+                "'issuer' is not an http or https URL without query, fragment and trailing slash");
     }
 
     private static String path(Map<String, ?> security, String key, String defaultPath) {

@@ -29,14 +29,15 @@ final class OAuthException extends RuntimeException {
 
     /** Creates the error for failed client authentication. */
     static OAuthException invalidClient() {
-        return new OAuthException(
-                401,
-                "invalid_client",
-                "expected a valid client ID and secret (HTTP Basic authentication)");
+        return new OAuthException(401, "invalid_client", "expected a valid client ID and secret");
     }
 
     static OAuthException invalidGrant(String description) {
         return of("invalid_grant", description);
+    }
+
+    static OAuthException invalidScope() {
+        return of("invalid_scope", "none of the requested scopes can be granted");
     }
 
     static OAuthException unavailable() {

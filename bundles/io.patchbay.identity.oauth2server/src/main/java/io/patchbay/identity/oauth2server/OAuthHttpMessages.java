@@ -1,5 +1,6 @@
 package io.patchbay.identity.oauth2server;
 
+import io.patchbay.api.auth.AccessTokens.InvalidScopeException;
 import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
@@ -12,6 +13,7 @@ import org.slf4j.LoggerFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Form parsing and response handling shared by the OAuth 2 endpoints. */
 final class OAuthHttpMessages {
@@ -46,6 +48,9 @@ final class OAuthHttpMessages {
         if (cause instanceof OAuthException error) {
             return error.response();
         }
+        if (cause instanceof InvalidScopeException) {
+            return OAuthException.invalidScope().response();
+        }
         LOG.error("OAuth 2 request failed unexpectedly; responding with status 503", cause);
         return OAuthException.unavailable().response();
     }
@@ -77,6 +82,11 @@ final class OAuthHttpMessages {
         /** Returns the parameter's value, or an empty string if it is absent. */
         String get(String name) {
             return parameters.getOrDefault(name, List.of("")).get(0);
+        }
+
+        /** Returns the requested scopes, separated by spaces or, as in Bondy, by commas. */
+        List<String> scopes() {
+            return Stream.of(get("scope").split("[ ,]")).filter(scope -> !scope.isEmpty()).toList();
         }
 
         String require(String name) {

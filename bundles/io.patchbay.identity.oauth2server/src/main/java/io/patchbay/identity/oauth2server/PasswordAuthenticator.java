@@ -7,15 +7,11 @@ import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.WampException;
-import io.patchbay.support.http.PercentEncoding;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
@@ -26,44 +22,13 @@ import java.util.function.Predicate;
 record PasswordAuthenticator(LocalSessions sessions, AccessTokens tokens) {
 
     /**
-     * Authenticates the client by HTTP Basic authentication and returns its identity. Fails with
-     * {@link OAuthException} if it is not a valid client.
+     * Authenticates a client and returns its identity. Fails with {@link OAuthException} if it is
+     * not a valid client.
      */
-    CompletionStage<Identity> authenticateClient(Uri realm, HttpRequest request) {
-        OAuthException rejection = OAuthException.invalidClient();
-        String credentials = basicCredentials(request.header("authorization"));
-        int colon = credentials.indexOf(':');
-        if (colon < 1) {
-            return CompletableFuture.failedStage(rejection);
-        }
-        String id = percentDecode(credentials.substring(0, colon));
-        String secret = percentDecode(credentials.substring(colon + 1));
-        return authenticate(realm, id, secret, request, AccountInfo::isClient, rejection);
-    }
-
-    /** Decodes a single Basic header, or returns an empty string if it is absent or malformed. */
-    private static String basicCredentials(List<String> headers) {
-        if (headers.size() != 1 || !headers.get(0).regionMatches(true, 0, "Basic ", 0, 6)) {
-            return "";
-        }
-        try {
-            byte[] decoded = Base64.getDecoder().decode(headers.get(0).substring(6).strip());
-            return new String(decoded, StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException e) {
-            return "";
-        }
-    }
-
-    /**
-     * Decodes a credential (RFC 6749, section 2.3.1), or returns it unchanged if that fails. Many
-     * clients do not encode credentials, and few secrets resemble encoded text.
-     */
-    private static String percentDecode(String text) {
-        try {
-            return PercentEncoding.decode(text);
-        } catch (IllegalArgumentException notEncoded) {
-            return text;
-        }
+    CompletionStage<Identity> authenticateClient(
+            Uri realm, String id, String secret, HttpRequest request) {
+        return authenticate(
+                realm, id, secret, request, AccountInfo::isClient, OAuthException.invalidClient());
     }
 
     /**

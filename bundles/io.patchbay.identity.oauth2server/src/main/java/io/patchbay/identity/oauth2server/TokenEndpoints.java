@@ -5,11 +5,13 @@ import static io.patchbay.identity.oauth2server.OAuthHttpMessages.parseForm;
 
 import io.patchbay.api.auth.AccessTokens;
 import io.patchbay.api.auth.AccessTokens.Grant;
+import io.patchbay.api.auth.AccessTokens.TokenOptions;
 import io.patchbay.api.auth.AccessTokens.TokenResponse;
 import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.Identity;
+import io.patchbay.identity.oauth2server.ClientAuthenticator.Client;
 import io.patchbay.identity.oauth2server.OAuthHttpMessages.Fields;
 import io.patchbay.wamp.Uri;
 
@@ -20,41 +22,51 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
 /** The token, revocation and introspection endpoints of a realm. Thread-safe. */
-record TokenEndpoints(Uri realm, AccessTokens tokens, PasswordAuthenticator authenticator) {
+record TokenEndpoints(
+        Uri realm,
+        AccessTokens tokens,
+        PasswordAuthenticator authenticator,
+        ClientAuthenticator clients) {
+    private static final int MAX_DEVICE_LENGTH = 256;
 
     /** Returns the token endpoint (RFC 6749, section 3.2). */
-    HttpHandler token() {
+    HttpHandler token(EndpointPaths paths) {
         return forClient(
                 (client, request) ->
-                        issueTokens(client, parseForm(request), request)
+                        issueTokens(client, paths.issuer(request, paths.token()), request)
                                 .thenApply(TokenEndpoints::toResponse));
     }
 
-    /** Creates an endpoint that accepts only POST requests from authenticated clients. */
+    /** Creates an endpoint that accepts only POST requests from identified clients. */
     private HttpHandler forClient(
-            BiFunction<Identity, HttpRequest, CompletionStage<HttpResponse>> handler) {
+            BiFunction<Client, HttpRequest, CompletionStage<HttpResponse>> handler) {
         return OAuthHttpMessages.postOnly(
                 request ->
-                        authenticator
-                                .authenticateClient(realm, request)
+                        clients.authenticate(request)
                                 .thenCompose(client -> handler.apply(client, request)));
     }
 
     private CompletionStage<Optional<TokenResponse>> issueTokens(
-            Identity authenticated, Fields form, HttpRequest request) {
-        String client = authenticated.authid();
+            Client caller, String issuer, HttpRequest request) {
+        Fields form = parseForm(request);
+        String client = caller.id();
+        var options = new TokenOptions(issuer, form.scopes());
         return switch (form.require("grant_type")) {
             case "password" -> {
-                String device = form.get("client_device_id");
+                requireConfidential(caller);
+                String device = device(form);
                 String username = form.require("username");
                 yield authenticator
                         .authenticateOwner(realm, username, form.require("password"), request)
-                        .thenApply(owner -> new Grant(owner, client, device, true))
+                        .thenApply(owner -> new Grant(owner, client, device, true, options))
                         .thenCompose(grant -> tokens.grant(realm, grant));
             }
             case "client_credentials" ->
-                    tokens.grant(realm, new Grant(authenticated, client, "", false));
-            case "refresh_token" -> tokens.refresh(realm, client, form.require("refresh_token"));
+                    tokens.grant(
+                            realm,
+                            new Grant(requireConfidential(caller), client, "", false, options));
+            case "refresh_token" ->
+                    tokens.refresh(realm, client, form.require("refresh_token"), options);
             case "authorization_code" ->
                     tokens.redeemCode(
                             realm,
@@ -70,6 +82,24 @@ record TokenEndpoints(Uri realm, AccessTokens tokens, PasswordAuthenticator auth
         };
     }
 
+    private static Identity requireConfidential(Client client) {
+        return client.identity()
+                .orElseThrow(
+                        () ->
+                                OAuthException.of(
+                                        "unauthorized_client",
+                                        "this grant type requires a client secret"));
+    }
+
+    private static String device(Fields form) {
+        String device = form.get("client_device_id");
+        if (device.length() > MAX_DEVICE_LENGTH) {
+            throw OAuthException.invalidRequest(
+                    "'client_device_id' is longer than " + MAX_DEVICE_LENGTH + " characters");
+        }
+        return device;
+    }
+
     private static HttpResponse toResponse(Optional<TokenResponse> result) {
         if (result.isEmpty()) {
             throw OAuthException.invalidGrant("the grant is invalid, expired or revoked");
@@ -82,18 +112,21 @@ record TokenEndpoints(Uri realm, AccessTokens tokens, PasswordAuthenticator auth
         return forClient(this::revoke);
     }
 
-    private CompletionStage<HttpResponse> revoke(Identity client, HttpRequest request) {
-        return tokens.revoke(realm, client.authid(), tokenOf(request))
+    private CompletionStage<HttpResponse> revoke(Client client, HttpRequest request) {
+        return tokens.revoke(realm, client.id(), tokenOf(request))
                 .thenApply(done -> HttpResponse.of(200));
     }
 
     /** Returns the introspection endpoint (RFC 7662). */
     HttpHandler introspect() {
         return forClient(
-                (client, request) -> CompletableFuture.completedStage(introspect(request)));
+                (client, request) -> CompletableFuture.completedStage(introspect(client, request)));
     }
 
-    private HttpResponse introspect(HttpRequest request) {
+    private HttpResponse introspect(Client client, HttpRequest request) {
+        if (client.identity().isEmpty()) {
+            throw OAuthException.invalidClient();
+        }
         Optional<Map<String, Object>> claims = tokens.introspect(realm, tokenOf(request));
         return noStoreJson(200, claims.orElse(Map.of("active", false)));
     }

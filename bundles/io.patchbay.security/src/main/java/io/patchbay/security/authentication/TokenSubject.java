@@ -2,6 +2,7 @@ package io.patchbay.security.authentication;
 
 import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
+import io.patchbay.wamp.Dict;
 
 import java.util.List;
 
@@ -10,10 +11,16 @@ import java.util.List;
  *
  * @param roles the roles of a subject authenticated by another provider; empty for a realm user
  * @param authentication the facts that the token proves
+ * @param extra the {@code authextra} of the session
  */
-public record TokenSubject(String authid, List<String> roles, Authentication authentication) {
+public record TokenSubject(
+        String authid, List<String> roles, Authentication authentication, Dict extra) {
     /** The {@code authprovider} of federated users. */
     private static final String PROVIDER = "federated";
+
+    public TokenSubject(String authid, List<String> roles, Authentication authentication) {
+        this(authid, roles, authentication, Dict.EMPTY);
+    }
 
     public static TokenSubject ofUser(String username, Authentication authentication) {
         return new TokenSubject(username, List.of(), authentication);
@@ -24,6 +31,6 @@ public record TokenSubject(String authid, List<String> roles, Authentication aut
                 roles.isEmpty()
                         ? Identity.ofUser(authid, method)
                         : Identity.ofExternal(authid, roles, method, PROVIDER);
-        return identity.withAuthentication(authentication);
+        return identity.withExtra(extra).withAuthentication(authentication);
     }
 }

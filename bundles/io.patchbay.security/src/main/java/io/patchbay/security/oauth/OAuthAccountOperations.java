@@ -53,6 +53,12 @@ public record OAuthAccountOperations(
                 users, groups, OWNERS_GROUP, "username", "password", false);
     }
 
+    /** Returns whether a client's {@code meta} declares it as public (RFC 7591, section 2). */
+    static boolean isPublicClient(@Nullable Object meta) {
+        return meta instanceof Map<?, ?> fields
+                && "none".equals(fields.get("token_endpoint_auth_method"));
+    }
+
     /** See {@link UserOperations#forCaller}. */
     public OAuthAccountOperations forCaller(long session, Uri realm) {
         UserOperations restricted = users.forCaller(session, realm);
@@ -66,7 +72,7 @@ public record OAuthAccountOperations(
         var generated = new LinkedHashMap<String, Object>();
         if (generatesCredentials) {
             fields.computeIfAbsent(idField, key -> UUID.randomUUID().toString());
-            if (fields.get(secretField) == null) {
+            if (fields.get(secretField) == null && !isPublicClient(fields.get("meta"))) {
                 generated.put(secretField, RandomSecrets.base64Url(SECRET_BYTES));
                 fields.putAll(generated);
             }

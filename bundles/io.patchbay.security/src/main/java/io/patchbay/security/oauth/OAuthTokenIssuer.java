@@ -4,7 +4,6 @@ import io.patchbay.api.auth.AccessTokens;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.session.Identity;
 import io.patchbay.security.authentication.TokenSubject;
-import io.patchbay.security.key.SigningKey;
 import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.operation.SigningKeyProvider;
 import io.patchbay.security.realm.Account;
@@ -18,12 +17,12 @@ import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.security.record.UserRecord;
 import io.patchbay.security.token.Jws;
 import io.patchbay.support.crypto.Hashes;
+import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,8 +38,6 @@ import java.util.stream.Collectors;
  * tokens is valid, and tokens without a stored grant are invalid. Thread-safe and non-blocking.
  */
 public final class OAuthTokenIssuer implements AccessTokens {
-    private static final String VERSION = "1.1";
-
     /** The time within which a client must redeem an authorization code. */
     private static final long CODE_LIFETIME_S = 60;
 
@@ -101,7 +98,15 @@ public final class OAuthTokenIssuer implements AccessTokens {
         long lifetimeS =
                 grant.isRefreshable() ? settings.refreshLifetimeS() : settings.accessLifetimeS();
         return storeGrant(
-                realm, grant, lifetimeS, (account, stored) -> issueTokens(realm, account, stored));
+                realm,
+                grant,
+                lifetimeS,
+                (account, stored) ->
+                        issueTokens(
+                                realm,
+                                account,
+                                stored,
+                                new TokenOptions(grant.options().issuer(), List.of())));
     }
 
     @Override
@@ -111,7 +116,9 @@ public final class OAuthTokenIssuer implements AccessTokens {
                 realm,
                 grant,
                 CODE_LIFETIME_S,
-                (account, stored) -> signCode(realm, stored, binding));
+                (account, stored) ->
+                        signer(realm, stored, grant.options().issuer())
+                                .thenApply(signer -> Optional.of(signer.code(binding))));
     }
 
     private <T> CompletionStage<Optional<T>> storeGrant(
@@ -126,6 +133,12 @@ public final class OAuthTokenIssuer implements AccessTokens {
         if (account.isEmpty() || binding.isEmpty()) {
             return CompletableFuture.completedStage(Optional.empty());
         }
+        List<String> roles;
+        try {
+            roles = roles(realm, account.get(), binding.get(), grant.options().scopes());
+        } catch (InvalidScopeException e) {
+            return CompletableFuture.failedStage(e);
+        }
         long now = now();
         String id = UUID.randomUUID().toString();
         var stored =
@@ -138,7 +151,7 @@ public final class OAuthTokenIssuer implements AccessTokens {
                         now,
                         now + lifetimeS,
                         grant.isRefreshable(),
-                        binding.get(),
+                        binding.get().withRoles(roles),
                         clientAccount(realm, grant.client()));
         return executor.execute(
                         (transaction, events) -> {
@@ -186,65 +199,35 @@ public final class OAuthTokenIssuer implements AccessTokens {
         return view.findAll(RecordId.TOKENS, prefix, StoredOAuthGrant::read);
     }
 
+    /** Returns the bound roles that the user still has, narrowed to the scopes. */
+    private List<String> roles(
+            Uri realm, Account account, TokenAccountBinding binding, List<String> scopes) {
+        return directory
+                .find(realm)
+                .map(StoredRealmSecurity::policy)
+                .map(
+                        policy ->
+                                Scopes.narrow(
+                                        policy,
+                                        policy.roles(account, binding.roleLimit(realm)),
+                                        scopes))
+                .orElse(List.of());
+    }
+
     private CompletionStage<Optional<TokenResponse>> issueTokens(
-            Uri realm, Account account, StoredOAuthGrant stored) {
+            Uri realm, Account account, StoredOAuthGrant stored, TokenOptions options) {
+        List<String> roles = roles(realm, account, stored.binding(), options.scopes());
+        long lifetimeS = settings.accessLifetimeS();
+        return signer(realm, stored, options.issuer())
+                .thenApply(
+                        signer ->
+                                Optional.of(
+                                        signer.tokens(roles, account.user().meta(), lifetimeS)));
+    }
+
+    private CompletionStage<TokenSigner> signer(Uri realm, StoredOAuthGrant stored, String issuer) {
         return keys.getOrCreate(realm)
-                .thenApply(key -> Optional.of(signTokens(realm, account, stored, key)));
-    }
-
-    private TokenResponse signTokens(
-            Uri realm, Account account, StoredOAuthGrant stored, SigningKey key) {
-        List<String> limit = stored.binding().roleLimit(realm);
-        List<String> groups =
-                directory
-                        .find(realm)
-                        .map(found -> found.policy().roles(account, limit))
-                        .orElse(List.of());
-        String scope = String.join(",", groups);
-        Map<String, Object> claims = commonClaims(realm, stored, key);
-        claims.put("vsn", VERSION);
-        claims.put("exp", now() + settings.accessLifetimeS());
-        claims.put("auth", Map.of("scope", scope, "roles", groups));
-        claims.put("groups", groups);
-        claims.put("meta", account.user().meta());
-        Optional<String> refreshToken =
-                stored.isRefreshable()
-                        ? Optional.of(signSingleUse(realm, stored, key, Map.of()))
-                        : Optional.empty();
-        return new TokenResponse(
-                Jws.sign(key, claims), settings.accessLifetimeS(), refreshToken, scope);
-    }
-
-    private CompletionStage<Optional<String>> signCode(
-            Uri realm, StoredOAuthGrant stored, CodeBinding binding) {
-        Map<String, Object> claims = TokenClaims.bindingClaims(binding);
-        return keys.getOrCreate(realm)
-                .thenApply(key -> Optional.of(signSingleUse(realm, stored, key, claims)));
-    }
-
-    /**
-     * Signs a refresh token or an authorization code. Both are single-use and bound to their
-     * client.
-     */
-    private String signSingleUse(
-            Uri realm, StoredOAuthGrant stored, SigningKey key, Map<String, Object> extraClaims) {
-        Map<String, Object> claims = commonClaims(realm, stored, key);
-        claims.put("generation", stored.generation());
-        claims.put("exp", stored.expiresAt());
-        claims.putAll(extraClaims);
-        return Jws.sign(key, claims);
-    }
-
-    private Map<String, Object> commonClaims(Uri realm, StoredOAuthGrant stored, SigningKey key) {
-        var claims = new LinkedHashMap<String, Object>();
-        claims.put("id", stored.id());
-        claims.put("iat", now());
-        claims.put("kid", key.kid());
-        claims.put("iss", stored.client());
-        claims.put("device", stored.device());
-        claims.put("aud", realm.toString());
-        claims.put("sub", stored.username());
-        return claims;
+                .thenApply(key -> new TokenSigner(realm, stored, key, issuer, now()));
     }
 
     /** Returns a token's claims if the realm signed it and it has not expired. */
@@ -280,23 +263,20 @@ public final class OAuthTokenIssuer implements AccessTokens {
     public Optional<TokenSubject> verifyAccessToken(Uri realm, String token) {
         return verify(realm, token)
                 .filter(TokenClaims::isAccessToken)
-                .flatMap(
-                        claims ->
-                                findStored(repository, realm, claims)
-                                        .flatMap(
-                                                stored ->
-                                                        subject(
-                                                                realm,
-                                                                stored,
-                                                                claims.expiresAt())));
+                .flatMap(claims -> subject(realm, claims));
     }
 
-    private Optional<TokenSubject> subject(Uri realm, StoredOAuthGrant stored, long expiresAt) {
-        List<String> roleLimit = stored.binding().roleLimit(realm);
+    private Optional<TokenSubject> subject(Uri realm, TokenClaims claims) {
+        return findStored(repository, realm, claims)
+                .flatMap(stored -> subject(realm, stored, claims));
+    }
+
+    private Optional<TokenSubject> subject(Uri realm, StoredOAuthGrant stored, TokenClaims claims) {
+        Dict extra = Dict.of(TokenClaims.CLIENT, stored.client());
         return account(realm, stored)
-                .map(account -> account.authentication(realm, roleLimit, expiresAt))
+                .map(account -> account.authentication(realm, claims.roles(), claims.expiresAt()))
                 .map(verified -> verified.withToken(stored.recordId(realm).token(stored.id())))
-                .map(verified -> TokenSubject.ofUser(stored.username(), verified));
+                .map(verified -> new TokenSubject(stored.username(), List.of(), verified, extra));
     }
 
     private Optional<Account> account(Uri realm, StoredOAuthGrant stored) {
@@ -316,24 +296,39 @@ public final class OAuthTokenIssuer implements AccessTokens {
 
     @Override
     public CompletionStage<Optional<TokenResponse>> refresh(
-            Uri realm, String client, String refreshToken) {
-        return rotateTokens(realm, verifyRefreshToken(realm, client, refreshToken));
+            Uri realm, String client, String refreshToken, TokenOptions options) {
+        Optional<TokenClaims> claims = verifyRefreshToken(realm, client, refreshToken);
+        try {
+            // An invalid scope must not use up the refresh token.
+            claims.flatMap(found -> findCurrent(realm, found))
+                    .ifPresent(stored -> checkScopes(realm, stored, options.scopes()));
+        } catch (InvalidScopeException e) {
+            return CompletableFuture.failedStage(e);
+        }
+        return rotateTokens(realm, claims, options);
+    }
+
+    private void checkScopes(Uri realm, StoredOAuthGrant stored, List<String> scopes) {
+        account(realm, stored)
+                .ifPresent(account -> roles(realm, account, stored.binding(), scopes));
     }
 
     private CompletionStage<Optional<TokenResponse>> rotateTokens(
-            Uri realm, Optional<TokenClaims> claims) {
+            Uri realm, Optional<TokenClaims> claims, TokenOptions options) {
         if (claims.isEmpty()) {
             return CompletableFuture.completedStage(Optional.empty());
         }
+        String issuer = options.issuer().isEmpty() ? claims.get().issuer() : options.issuer();
+        var effective = new TokenOptions(issuer, options.scopes());
         return executor.submit(
                         (transaction, events) -> rotateGrant(transaction, realm, claims.get()))
-                .thenCompose(rotated -> reissueTokens(realm, rotated));
+                .thenCompose(rotated -> reissueTokens(realm, rotated, effective));
     }
 
     private CompletionStage<Optional<TokenResponse>> reissueTokens(
-            Uri realm, Optional<StoredOAuthGrant> rotated) {
+            Uri realm, Optional<StoredOAuthGrant> rotated, TokenOptions options) {
         return rotated.flatMap(stored -> account(realm, stored))
-                .map(account -> issueTokens(realm, account, rotated.get()))
+                .map(account -> issueTokens(realm, account, rotated.get(), options))
                 .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()));
     }
 
@@ -345,7 +340,8 @@ public final class OAuthTokenIssuer implements AccessTokens {
                 realm,
                 verify(realm, code)
                         .filter(claims -> claims.client().equals(client))
-                        .filter(claims -> claims.binding().filter(expected::equals).isPresent()));
+                        .filter(claims -> claims.binding().filter(expected::equals).isPresent()),
+                TokenOptions.DEFAULT);
     }
 
     private Optional<TokenClaims> verifyRefreshToken(Uri realm, String client, String token) {
@@ -388,6 +384,10 @@ public final class OAuthTokenIssuer implements AccessTokens {
     public CompletionStage<Void> revoke(Uri realm, String client, String token) {
         Optional<TokenClaims> claims =
                 verify(realm, token).filter(found -> found.client().equals(client));
+        // A public client has proved nothing, so it must not occupy the executor without a token.
+        if (claims.flatMap(found -> findStored(repository, realm, found)).isEmpty()) {
+            return CompletableFuture.allOf();
+        }
         return executor.execute(
                 (transaction, events) ->
                         claims.flatMap(found -> findStored(transaction, realm, found))
@@ -448,7 +448,9 @@ public final class OAuthTokenIssuer implements AccessTokens {
     private static AccountInfo toAccountInfo(Account account) {
         UserRecord user = account.user();
         return new AccountInfo(
+                user.username(),
                 user.groups().contains(OAuthAccountOperations.CLIENTS_GROUP),
+                OAuthAccountOperations.isPublicClient(user.meta()),
                 user.groups().contains(OAuthAccountOperations.OWNERS_GROUP),
                 user.meta().get("redirect_uris") instanceof List<?> uris
                         ? uris.stream().map(String::valueOf).toList()

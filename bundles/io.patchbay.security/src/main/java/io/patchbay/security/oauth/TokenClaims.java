@@ -4,6 +4,7 @@ import io.patchbay.api.auth.AccessTokens.CodeBinding;
 import io.patchbay.api.config.ConfigReader;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -11,9 +12,10 @@ import java.util.Optional;
  * The claims of an OAuth 2 token or authorization code presented by a client.
  *
  * @param id the grant ID
+ * @param issuer empty in tokens from earlier versions, whose {@code iss} claim is the client
  * @param issuedAt the issue time, in epoch seconds
  * @param expiresAt the expiry time, in epoch seconds
- * @param scope the user's roles; empty except in access tokens
+ * @param roles the roles to which an access token is limited; empty for other tokens
  * @param generation the rotation counter of a refresh token or code; empty for an access token
  * @param binding the redirect URI and PKCE challenge of a code; empty for tokens
  */
@@ -22,11 +24,14 @@ record TokenClaims(
         String username,
         String client,
         String device,
+        String issuer,
         long issuedAt,
         long expiresAt,
-        String scope,
+        List<String> roles,
         Optional<Long> generation,
         Optional<CodeBinding> binding) {
+    static final String CLIENT = "client_id";
+
     private static final String REDIRECT = "redirect_uri";
     private static final String CHALLENGE = "challenge";
 
@@ -34,11 +39,12 @@ record TokenClaims(
         return new TokenClaims(
                 claims.get("id").asString(),
                 claims.get("sub").asString(),
-                claims.get("iss").asString(),
+                claims.get(claims.has(CLIENT) ? CLIENT : "iss").asString(),
                 claims.get("device").asString(),
+                claims.has(CLIENT) ? claims.get("iss").asString() : "",
                 claims.get("iat").asLong(),
                 claims.get("exp").asLong(),
-                claims.has("auth") ? claims.get("auth").get("scope").asString() : "",
+                claims.has("groups") ? claims.get("groups").asStrings() : List.of(),
                 (claims.has("generation") || claims.has("turn"))
                         ? Optional.of(claims.get("generation", "turn").asLong())
                         : Optional.empty(),
@@ -67,7 +73,8 @@ record TokenClaims(
         var response = new LinkedHashMap<String, Object>();
         response.put("active", true);
         response.put("token_type", isAccessToken() ? "bearer" : "refresh_token");
-        response.put("scope", scope);
+        response.put("scope", String.join(" ", roles));
+        response.put("iss", issuer.isEmpty() ? realm : issuer);
         response.put("client_id", client);
         response.put("username", username);
         response.put("sub", username);

@@ -63,6 +63,14 @@ public record TokenAccountBinding(String credentials, @Nullable Issuer issuer) {
                         || issuer.account().equals(account.id()));
     }
 
+    /** Returns a copy that is limited to the given roles. */
+    public TokenAccountBinding withRoles(List<String> roles) {
+        return issuer == null || issuer.roles().equals(roles)
+                ? this
+                : new TokenAccountBinding(
+                        credentials, new Issuer(issuer.realm(), issuer.account(), roles, true));
+    }
+
     /** Returns whether a session of the realm requested the credential. */
     public boolean isIssuedIn(Uri realm) {
         return issuer != null && issuer.realm().equals(realm);

@@ -46,6 +46,7 @@ class LegacyFieldNamesTest {
 
         TokenClaims claims = TokenClaims.read(ConfigReader.of("token", json));
 
+        assertThat(claims.client()).isEqualTo("app");
         assertThat(claims.generation()).contains(7L);
         assertThat(claims.isAccessToken()).isFalse();
     }

@@ -1,11 +1,15 @@
 package io.patchbay.security.oauth;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.api.auth.AccessTokens.Grant;
+import io.patchbay.api.auth.AccessTokens.InvalidScopeException;
+import io.patchbay.api.auth.AccessTokens.TokenOptions;
 import io.patchbay.api.auth.AccessTokens.TokenResponse;
 import io.patchbay.security.RealmFixture;
 import io.patchbay.security.authentication.TokenSubject;
+import io.patchbay.security.operation.GroupOperations;
 import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.operation.SigningKeyProvider;
 import io.patchbay.security.record.RecordId;
@@ -18,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 class OAuthTokenIssuerTest {
@@ -74,7 +79,7 @@ class OAuthTokenIssuerTest {
                 .contains("joe");
         assertThat(tokens.verifyAccessToken(OTHER, response.accessToken())).isEmpty();
         assertThat(response.lifetimeS()).isEqualTo(900);
-        assertThat(response.scope()).isEqualTo("ops,staff");
+        assertThat(response.scope()).isEqualTo("ops staff");
         now = now.plusSeconds(900);
         assertThat(tokens.verifyAccessToken(REALM, response.accessToken())).isEmpty();
     }
@@ -87,7 +92,8 @@ class OAuthTokenIssuerTest {
         assertThat(claims.get("iat").asLong()).isEqualTo(now.getEpochSecond());
         assertThat(claims.get("aud").asString()).isEqualTo("com.realm");
         assertThat(claims.get("sub").asString()).isEqualTo("joe");
-        assertThat(claims.get("iss").asString()).isEqualTo("app");
+        assertThat(claims.get("iss").asString()).isEqualTo("com.realm");
+        assertThat(claims.get("client_id").asString()).isEqualTo("app");
         assertThat(claims.get("groups").value()).isEqualTo(List.of("ops", "staff"));
         assertThat(claims.get("meta").get("floor").value()).isEqualTo(3);
     }
@@ -226,6 +232,70 @@ class OAuthTokenIssuerTest {
 
         assertThat(isValid(other)).isTrue();
         assertThat(fixture.store().map(RecordId.TOKENS).size()).isEqualTo(3);
+    }
+
+    private static TokenOptions scopes(String... scopes) {
+        return new TokenOptions("https://id.test", List.of(scopes));
+    }
+
+    private TokenResponse grant(TokenOptions options) {
+        var grant = new Grant(fixture.authenticated(REALM, "joe"), "app", "", true, options);
+        return tokens.grant(REALM, grant).toCompletableFuture().join().orElseThrow();
+    }
+
+    private TokenResponse refresh(TokenResponse previous, TokenOptions options) {
+        return tokens.refresh(REALM, "app", refreshToken(previous), options)
+                .toCompletableFuture()
+                .join()
+                .orElseThrow();
+    }
+
+    private List<String> roleLimit(TokenResponse response) {
+        return tokens.verifyAccessToken(REALM, response.accessToken())
+                .orElseThrow()
+                .authentication()
+                .roleLimit();
+    }
+
+    @Test
+    void scopesLimitRolesOfGrant() {
+        TokenResponse narrow = grant(scopes("Staff", "admins"));
+
+        assertThat(narrow.scope()).isEqualTo("staff");
+        assertThat(roleLimit(narrow)).containsExactly("staff");
+        assertThatThrownBy(() -> refresh(narrow, scopes("ops")))
+                .hasCauseInstanceOf(InvalidScopeException.class);
+        TokenResponse refreshed = refresh(narrow, TokenOptions.DEFAULT);
+        assertThat(roleLimit(refreshed)).containsExactly("staff");
+        assertThat(tokens.introspect(REALM, refreshed.accessToken()).orElseThrow())
+                .containsEntry("iss", "https://id.test")
+                .containsEntry("client_id", "app");
+    }
+
+    @Test
+    void scopesOfRefreshLimitOnlyItsAccessToken() {
+        TokenResponse narrow = refresh(grant(scopes("openid")), scopes("ops"));
+
+        assertThat(roleLimit(narrow)).containsExactly("ops");
+        assertThat(roleLimit(refresh(narrow, scopes()))).containsExactly("ops", "staff");
+    }
+
+    @Test
+    void conventionalScopeThatNamesGroupIsRestriction() {
+        new GroupOperations(executor)
+                .add(REALM, Map.of("name", "email"))
+                .toCompletableFuture()
+                .join();
+
+        assertThatThrownBy(() -> grant(scopes("email")))
+                .hasCauseInstanceOf(InvalidScopeException.class);
+    }
+
+    @Test
+    void rejectsGrantWithoutAnyRequestedScope() {
+        assertThatThrownBy(() -> grant(scopes("openid", "admins")))
+                .hasCauseInstanceOf(InvalidScopeException.class);
+        assertThat(fixture.store().map(RecordId.TOKENS).size()).isZero();
     }
 
     @Test

@@ -30,7 +30,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Tests the OpenID Connect browser login against a certified provider implementation. */
+/**
+ * Tests the OpenID Connect browser login against a certified provider implementation, and the
+ * authorization server against a certified client.
+ */
 class OpenIdIT {
     private static final Pattern ACTION = Pattern.compile("action=\"([^\"]+)\"");
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -40,7 +43,20 @@ class OpenIdIT {
               "info": { "oidc_providers": { "test": {
                 "issuer": "%s", "client_id": "patchbay", "client_secret": "known to both",
                 "allow_unsafe_http": true, "role_mapping": { "staff": "ops" } } } },
-              "sources": [{ "usernames": "all", "authmethod": "cookie", "cidr": "127.0.0.0/8" }] }]
+              "sources": [{ "usernames": "all", "authmethod": "cookie", "cidr": "127.0.0.0/8" }] },
+             { "uri": "com.office", "authmethods": ["password", "oauth2"],
+              "groups": [{ "name": "api_clients" }, { "name": "resource_owners" },
+                { "name": "staff" }, { "name": "admins" }],
+              "users": [
+                { "username": "service", "password": "a secret+of the service",
+                  "groups": ["api_clients"] },
+                { "username": "app", "groups": ["api_clients"], "meta": {
+                  "token_endpoint_auth_method": "none",
+                  "redirect_uris": ["https://app.test/back"] } },
+                { "username": "jane", "password": "password of jane",
+                  "groups": ["resource_owners", "staff", "admins"] }],
+              "sources": [
+                { "usernames": "all", "authmethod": "password", "cidr": "127.0.0.0/8" }] }]
             """;
 
     /** An API that requires an OIDC login. */
@@ -78,6 +94,11 @@ class OpenIdIT {
     @BeforeAll
     static void start() throws Exception {
         String node = Runtimes.node();
+        // Present at startup, so that the endpoints are mounted once the router is ready.
+        Files.writeString(
+                Files.createDirectories(folder.resolve("etc"))
+                        .resolve("io.patchbay.identity.endpoints-office.cfg"),
+                "realm = com.office\nlistener = tls\nbase.path = /office\n");
         router = RunningRouter.start(folder, Certificate.create(folder));
         site = "http://127.0.0.1:" + router.port("http-public");
         provider =
@@ -105,6 +126,25 @@ class OpenIdIT {
         }
         if (router != null) {
             router.close();
+        }
+    }
+
+    @Test
+    void openIdClientWorksFromDiscoveryUrlWithItsDefaults() throws Exception {
+        String issuer = "https://127.0.0.1:" + router.port("http-tls") + "/office";
+        Path output = folder.resolve("oauth-client.log");
+        var command =
+                new ProcessBuilder(Runtimes.node(), "src/test/js/oauth-client.mjs", issuer)
+                        .redirectErrorStream(true)
+                        .redirectOutput(output.toFile());
+        command.environment().put("NODE_EXTRA_CA_CERTS", router.certificate().toString());
+
+        Process client = command.start();
+        try {
+            assertThat(client.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(client.exitValue()).as(Files.readString(output)).isZero();
+        } finally {
+            client.destroyForcibly();
         }
     }
 

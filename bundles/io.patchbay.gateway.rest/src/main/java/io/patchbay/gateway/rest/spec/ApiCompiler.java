@@ -8,6 +8,7 @@ import io.patchbay.gateway.rest.action.StaticAction;
 import io.patchbay.gateway.rest.action.WampCallAction;
 import io.patchbay.gateway.rest.spec.ApiOperation.Action;
 import io.patchbay.gateway.rest.traffic.CacheScope;
+import io.patchbay.support.http.CorsPolicy;
 import io.patchbay.support.http.PathPattern;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 import io.patchbay.wamp.Uri;
@@ -163,7 +164,7 @@ public final class ApiCompiler {
                         patterns(path, node.path()),
                         node.get("is_collection").asBoolean(false),
                         RequestPolicy.of(scope),
-                        scope.findObject("cors").map(CorsPolicy::of),
+                        scope.findObject("cors").map(ApiCompiler::cors),
                         node.asMap(),
                         new LinkedHashMap<>());
         for (String method : METHODS) {
@@ -177,6 +178,11 @@ public final class ApiCompiler {
             throw node.invalid("one of " + METHODS);
         }
         return resource;
+    }
+
+    private static CorsPolicy cors(ConfigReader node) {
+        return CorsPolicy.of(
+                node, SpecScope.maxAge(node, CorsPolicy.DEFAULT_MAX_AGE_SECONDS).toSeconds());
     }
 
     /**

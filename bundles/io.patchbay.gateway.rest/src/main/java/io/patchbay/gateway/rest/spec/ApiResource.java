@@ -1,5 +1,6 @@
 package io.patchbay.gateway.rest.spec;
 
+import io.patchbay.support.http.CorsPolicy;
 import io.patchbay.support.http.PathPattern;
 
 import java.util.List;

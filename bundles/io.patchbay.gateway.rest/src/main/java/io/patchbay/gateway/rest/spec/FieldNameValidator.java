@@ -52,6 +52,7 @@ final class FieldNameValidator {
                                     "flow",
                                     "token_path",
                                     "revoke_token_path",
+                                    "issuer",
                                     "provider",
                                     "description"),
                     "cors", Set.of("origins", "credentials", "headers", "max_age"),
