@@ -38,7 +38,7 @@ final class DataDirectoryLock implements AutoCloseable {
             }
             var lock = new DataDirectoryLock(channel, data.resolve("ready"));
             lock.write(Long.toString(ProcessHandle.current().pid()) + "\n");
-            Files.deleteIfExists(lock.readyFile);
+            lock.deleteStateFiles();
             return lock;
         } catch (IOException e) {
             throw new StartupException("%s: cannot be written: %s".formatted(file, e), e);
@@ -62,6 +62,11 @@ final class DataDirectoryLock implements AutoCloseable {
         }
     }
 
+    private void deleteStateFiles() throws IOException {
+        Files.deleteIfExists(readyFile);
+        Files.deleteIfExists(readyFile.resolveSibling(EndpointsFile.NAME));
+    }
+
     private void write(String text) throws IOException {
         pidFile.truncate(0);
         pidFile.write(ByteBuffer.wrap(text.getBytes(US_ASCII)));
@@ -74,7 +79,7 @@ final class DataDirectoryLock implements AutoCloseable {
      */
     @Override
     public void close() throws IOException {
-        Files.deleteIfExists(readyFile);
+        deleteStateFiles();
         pidFile.truncate(0);
         pidFile.close();
     }

@@ -10,6 +10,8 @@ import java.nio.file.Path;
  * and base are the same by default.
  */
 record DirectoryLayout(Path home, Path base, Path data) {
+    private static final String BASE_HINT =
+            "; set PATCHBAY_BASE to a writable directory with a copy of etc/";
 
     static DirectoryLayout ofSystemProperties() {
         Path home = Path.of(System.getProperty("patchbay.home", "."));
@@ -39,13 +41,17 @@ record DirectoryLayout(Path home, Path base, Path data) {
 
     /** Creates the directories that the router writes to or watches. */
     void createDirectories() {
-        for (Path directory : new Path[] {etc(), deploy(), data()}) {
-            create(directory);
-        }
-        if (!Files.isWritable(data())) {
+        create(etc());
+        createWritable(data());
+        create(deploy());
+    }
+
+    static void createWritable(Path directory) {
+        create(directory);
+        if (!Files.isWritable(directory)) {
             throw new StartupException(
-                    "%s: not writable for user %s"
-                            .formatted(data(), System.getProperty("user.name")));
+                    "%s: not writable for user %s%s"
+                            .formatted(directory, System.getProperty("user.name"), BASE_HINT));
         }
     }
 
@@ -53,7 +59,8 @@ record DirectoryLayout(Path home, Path base, Path data) {
         try {
             Files.createDirectories(directory);
         } catch (IOException e) {
-            throw new StartupException("%s: cannot be created: %s".formatted(directory, e), e);
+            throw new StartupException(
+                    "%s: cannot be created: %s%s".formatted(directory, e, BASE_HINT), e);
         }
     }
 }

@@ -2,6 +2,7 @@ package io.patchbay.launcher;
 
 import static java.util.Map.entry;
 
+import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.deployer.feature.Feature;
 import io.patchbay.deployer.feature.FeatureCatalog;
 import io.patchbay.deployer.feature.FeatureSelection;
@@ -148,17 +149,14 @@ final class EmbeddedFramework {
         framework.waitForStop(STOP_TIMEOUT_MS);
     }
 
-    /** Blocks until the framework has stopped. */
-    void awaitStop() throws InterruptedException {
-        framework.waitForStop(0);
-    }
-
     /**
      * Blocks until the router is ready, and logs the pending checks if that takes long.
      *
+     * @param whileLate called repeatedly if all bundles have started, but the router is not ready
      * @return {@code false} if the framework stopped first
+     * @throws StartupException if a listener cannot bind or a component rejects its configuration
      */
-    boolean awaitReady() throws InterruptedException {
+    boolean awaitReady(Runnable whileLate) throws InterruptedException {
         long start = System.nanoTime();
         List<String> lastLogged = List.of();
         var readiness = new ReadyCheckEvaluator(context());
@@ -166,8 +164,16 @@ final class EmbeddedFramework {
                 !pending.isEmpty();
                 pending = readiness.unmetCondition()) {
             boolean late = System.nanoTime() - start > NOT_READY_WARNING_DELAY.toNanos();
+            for (String condition : pending) {
+                if (condition.contains(ReadyCheck.BIND_FAILED)) {
+                    throw new StartupException(condition);
+                }
+            }
             if (late) {
                 checkActivation();
+            }
+            if (late && !pending.equals(BUNDLES_STARTING)) {
+                whileLate.run();
             }
             if (late && !pending.equals(lastLogged) && !pending.equals(BUNDLES_STARTING)) {
                 LOG.warn("Patchbay is not ready: {}", String.join("; ", pending));
@@ -188,7 +194,8 @@ final class EmbeddedFramework {
         }
     }
 
-    private boolean hasStopped(Duration timeout) throws InterruptedException {
+    /** Waits for at most the timeout and returns whether the framework has stopped. */
+    boolean hasStopped(Duration timeout) throws InterruptedException {
         return framework.waitForStop(timeout.toMillis()).getType() != FrameworkEvent.WAIT_TIMEDOUT;
     }
 

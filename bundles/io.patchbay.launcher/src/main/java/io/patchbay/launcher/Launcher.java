@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.security.Security;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
 
 /** Manages the lifecycle of the router process, from locking the data directory to releasing it. */
 final class Launcher {
@@ -31,14 +33,22 @@ final class Launcher {
      */
     static void run(DirectoryLayout layout) throws InterruptedException {
         shortenDnsCache();
-        layout.createDirectories();
+        if (Arrays.equals(layout.etc().toFile().list(), new String[0])) {
+            LOG.warn(
+                    "{} is empty, so there are no HTTP listeners; copy the files of {} into it",
+                    layout.etc(),
+                    layout.home().resolve("etc"));
+        }
         var settings = LauncherSettings.read(layout.settings(), System::getenv);
         // Read by ListenerSettings in the bundles.
         System.setProperty("patchbay.port.offset", Integer.toString(settings.portOffset()));
         var dataLock = DataDirectoryLock.acquire(layout.data());
         var kernel = EmbeddedFramework.install(layout, settings);
         new ConfigFiles(layout.etc(), layout.deploy()).watch(settings.watchInterval());
-        new Launcher(dataLock, kernel, settings.drainTimeout()).serve();
+        new Launcher(dataLock, kernel, settings.drainTimeout())
+                .serve(
+                        new EndpointsFile(kernel.context(), layout.data()),
+                        settings.watchInterval());
     }
 
     /** The JDK's default of 30 s would hide the new address of a restarted node or broker. */
@@ -50,13 +60,17 @@ final class Launcher {
         }
     }
 
-    private void serve() throws InterruptedException {
+    private void serve(EndpointsFile endpoints, Duration watchInterval)
+            throws InterruptedException {
         Runtime.getRuntime().addShutdownHook(new Thread(this::shutdown, "patchbay-shutdown"));
         try {
             kernel.start();
-            if (kernel.awaitReady()) {
+            if (kernel.awaitReady(endpoints::refresh)) {
+                List<String> summary = endpoints.refresh();
                 dataLock.markReady();
                 logReady();
+                summary.reversed()
+                        .forEach(line -> LOG.info("Endpoint {}", line.replaceFirst(" ", ": ")));
             } else if (!stopping) {
                 throw new StartupException(
                         "a component stopped the framework during startup; see the log");
@@ -65,7 +79,11 @@ final class Launcher {
             exitCode = 1;
             throw e;
         }
-        kernel.awaitStop();
+        while (!kernel.hasStopped(watchInterval)) {
+            if (!stopping) {
+                endpoints.refresh();
+            }
+        }
         System.exit(0);
     }
 

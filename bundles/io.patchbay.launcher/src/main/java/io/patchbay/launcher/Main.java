@@ -19,7 +19,7 @@ public final class Main {
         String command = arguments.length == 0 ? "run" : arguments[0];
         String failure =
                 command.equals("check") ? "Patchbay check failed: " : "Patchbay failed to start: ";
-        initializeLogging(failure);
+        initializeLogging(failure, command.equals("run"));
         try {
             switch (command) {
                 case "run" -> Launcher.run(DirectoryLayout.ofSystemProperties());
@@ -37,13 +37,22 @@ public final class Main {
         }
     }
 
-    /** Validates the settings first, because Logback ignores the failure of a configurator. */
-    private static void initializeLogging(String failure) {
+    /**
+     * Validates the settings and directories first, because Logback ignores the failure of a
+     * configurator.
+     */
+    private static void initializeLogging(String failure, boolean willRun) {
         try {
-            if (System.getProperty("logback.configurationFile") == null) {
-                LogSettings.read(DirectoryLayout.ofSystemProperties().base());
+            var layout = DirectoryLayout.ofSystemProperties();
+            if (willRun) {
+                layout.createDirectories();
             }
-        } catch (ConfigException e) {
+            if (System.getProperty("logback.configurationFile") == null
+                    && LogSettings.read(layout.base()).file()
+                    && willRun) {
+                DirectoryLayout.createWritable(layout.base().resolve("log"));
+            }
+        } catch (ConfigException | StartupException e) {
             System.err.println(failure + e.getMessage());
             System.exit(1);
         }

@@ -6,8 +6,10 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.ServerChannel;
+import io.netty.util.NetUtil;
 import io.netty.util.concurrent.Promise;
 import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.wamp.Uri;
 
@@ -158,6 +160,25 @@ public final class SocketListener {
         return servers.stream().map(this::localAddress).toList();
     }
 
+    /**
+     * Returns the URL of the TCP socket, without a path; empty if there is none. A wildcard address
+     * is replaced by the loopback address.
+     *
+     * @param scheme the scheme without TLS; {@code s} is appended for TLS
+     */
+    public Optional<String> url(String scheme) {
+        for (SocketAddress address : addresses()) {
+            if (address instanceof InetSocketAddress inet) {
+                String host = inet.getAddress().isAnyLocalAddress() ? "127.0.0.1" : settings.host();
+                return Optional.of(
+                        scheme
+                                + (tls == null ? "://" : "s://")
+                                + NetUtil.toSocketAddressString(host, inet.getPort()));
+            }
+        }
+        return Optional.empty();
+    }
+
     private SocketAddress localAddress(Channel server) {
         return loops.transport().toJdkAddress().apply(server.localAddress());
     }
@@ -289,14 +310,17 @@ public final class SocketListener {
         try {
             file.removeStale();
         } catch (IOException e) {
-            throw invalid("unix.path", path, "an unused path (" + e.getMessage() + ")");
+            throw invalid(
+                    "unix.path",
+                    path,
+                    "an unused path (" + ReadyCheck.BIND_FAILED + e.getMessage() + ")");
         }
         ChannelFuture bound =
                 bootstrap(transport.unixServerChannel())
                         .bind(transport.unixAddress().apply(path))
                         .awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            String reason = errorMessage(bound.cause());
+            String reason = ReadyCheck.BIND_FAILED + errorMessage(bound.cause());
             throw invalid("unix.path", path, "a path that can be bound (" + reason + ")");
         }
         unixFile = file;
@@ -330,7 +354,7 @@ public final class SocketListener {
     }
 
     private ConfigException bindError(Throwable cause, int port) {
-        String message = errorMessage(cause);
+        String message = ReadyCheck.BIND_FAILED + errorMessage(cause);
         return message.contains("in use") || message.contains("ermission")
                 ? invalid("port", port, "a free port that may be bound (" + message + ")")
                 : invalid("host", settings.host(), "an address of this machine (" + message + ")");

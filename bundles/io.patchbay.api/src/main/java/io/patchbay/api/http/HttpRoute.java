@@ -13,6 +13,12 @@ public interface HttpRoute extends HttpHandler {
     /** The service property that holds the listener name, {@code public} or {@code admin}. */
     String LISTENER = "patchbay.http.listener";
 
+    /**
+     * The optional service property that lists the route's URL in the startup summary under this
+     * name.
+     */
+    String ENDPOINT = "patchbay.endpoint";
+
     /** The path that matches all requests that no other route of the listener matches. */
     String CATCH_ALL = "/*";
 

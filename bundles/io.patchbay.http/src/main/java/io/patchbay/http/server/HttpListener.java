@@ -31,12 +31,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.net.SocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * An HTTP listener. Each configuration of the factory PID creates one, named after its file. The
@@ -178,9 +181,13 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
         String tls_provider() default "auto";
     }
 
+    /** A route or upgrade that has the property {@link HttpRoute#ENDPOINT}. */
+    private record Endpoint(String kind, String scheme, String path) {}
+
     private final EventLoops loops;
     private final String name;
     private final RouteTable routeTable = new RouteTable();
+    private final Map<Object, Endpoint> endpoints = new ConcurrentHashMap<>();
     private final HttpCounters counters = new HttpCounters();
     private final RequestBodyBudget budget = new RequestBodyBudget(0);
     private volatile @Nullable HttpSettings settings;
@@ -230,11 +237,15 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
     public void bindRoute(HttpRoute route, Map<String, Object> properties) {
         if (targetsThisListener(properties)) {
             routeTable.add(route, properties);
+            if (properties.get(HttpRoute.ENDPOINT) instanceof String kind) {
+                endpoints.put(route, new Endpoint(kind, "http", route.path().replace("*", "")));
+            }
             openOrClose();
         }
     }
 
     public void unbindRoute(HttpRoute route) {
+        endpoints.remove(route);
         routeTable.remove(route);
         openOrClose();
     }
@@ -243,11 +254,15 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
     public void bindUpgrade(HttpUpgrade upgrade, Map<String, Object> properties) {
         if (targetsThisListener(properties)) {
             routeTable.add(upgrade, properties);
+            if (properties.get(HttpRoute.ENDPOINT) instanceof String kind) {
+                endpoints.put(upgrade, new Endpoint(kind, "ws", upgrade.path()));
+            }
             openOrClose();
         }
     }
 
     public void unbindUpgrade(HttpUpgrade upgrade) {
+        endpoints.remove(upgrade);
         routeTable.remove(upgrade);
         openOrClose();
     }
@@ -273,6 +288,20 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
     public List<SocketAddress> addresses() {
         SocketListener activeListener = listener;
         return activeListener == null ? List.of() : activeListener.addresses();
+    }
+
+    @Override
+    public Map<String, String> urls() {
+        var urls = new HashMap<String, String>();
+        SocketListener activeListener = listener;
+        if (activeListener != null) {
+            for (Endpoint endpoint : endpoints.values()) {
+                activeListener
+                        .url(endpoint.scheme)
+                        .ifPresent(url -> urls.put(url + endpoint.path, endpoint.kind));
+            }
+        }
+        return urls;
     }
 
     @Override
@@ -386,5 +415,10 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
                         overLimit,
                         () -> acceptedBy.connectionInfo(channel, "http"));
         ProtocolNegotiator.install(channel, listenerContext);
+    }
+
+    /** Validates a configuration for {@code patchbay config check}. */
+    static void checkConfiguration(Map<String, Object> properties, Path base) {
+        HttpSettings.of(properties);
     }
 }

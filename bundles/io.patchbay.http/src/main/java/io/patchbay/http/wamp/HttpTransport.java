@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -136,5 +137,16 @@ public class HttpTransport implements MetricSource, ReadyCheck {
         if (endpoint != null) {
             endpoint.collect(sink);
         }
+    }
+
+    /**
+     * Validates a configuration without applying it.
+     *
+     * @throws ConfigException if it is invalid
+     */
+    protected static void validate(
+            ConfigReader configuration, Consumer<ConfigReader> strategyValidator) {
+        EndpointSettings.of(configuration);
+        strategyValidator.accept(configuration);
     }
 }

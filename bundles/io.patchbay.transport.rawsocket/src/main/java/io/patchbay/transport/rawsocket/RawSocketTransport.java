@@ -30,6 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.net.SocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -235,6 +236,14 @@ public final class RawSocketTransport implements Transport, MetricSource, ReadyC
     }
 
     @Override
+    public Map<String, String> urls() {
+        return Optional.ofNullable(listener)
+                .flatMap(active -> active.url("rs"))
+                .map(url -> Map.of(url, "rawsocket"))
+                .orElse(Map.of());
+    }
+
+    @Override
     public void stopAccepting() {
         SocketListener activeListener = listener;
         if (activeListener != null) {
@@ -261,5 +270,12 @@ public final class RawSocketTransport implements Transport, MetricSource, ReadyC
                 ? Optional.of(
                         name + " to listen" + (configError.isEmpty() ? "" : ": " + configError))
                 : Optional.empty();
+    }
+
+    /** Validates a configuration for {@code patchbay config check}. */
+    static void checkConfiguration(Map<String, Object> properties, Path base) {
+        ConfigReader config = ComponentConfig.read(PID, Config.class, properties);
+        ListenerSettings.of(PID, config);
+        RawSocketSettings.of(config);
     }
 }

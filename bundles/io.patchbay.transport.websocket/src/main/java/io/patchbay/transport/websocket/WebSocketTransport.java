@@ -23,6 +23,7 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
@@ -145,7 +146,13 @@ public final class WebSocketTransport implements MetricSource, ReadyCheck {
         }
         unmount();
         endpoint = new WebSocketEndpoint(loops, acceptor, next);
-        var properties = FrameworkUtil.asDictionary(Map.of(HttpRoute.LISTENER, next.listener()));
+        var properties =
+                FrameworkUtil.asDictionary(
+                        Map.of(
+                                HttpRoute.LISTENER,
+                                next.listener(),
+                                HttpRoute.ENDPOINT,
+                                "websocket"));
         registration = bundle.registerService(HttpUpgrade.class, endpoint, properties);
     }
 
@@ -158,5 +165,10 @@ public final class WebSocketTransport implements MetricSource, ReadyCheck {
             endpoint.close();
             endpoint = null;
         }
+    }
+
+    /** Validates a configuration for {@code patchbay config check}. */
+    static void checkConfiguration(Map<String, Object> properties, Path base) {
+        WebSocketSettings.of(properties);
     }
 }

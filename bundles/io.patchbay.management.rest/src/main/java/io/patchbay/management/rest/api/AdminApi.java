@@ -5,6 +5,7 @@ import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.http.RequestHandling;
 import io.patchbay.api.realm.RealmDirectory;
+import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.WampException;
@@ -17,6 +18,7 @@ import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -38,7 +40,7 @@ import java.util.stream.Stream;
  * client's credentials, calls one procedure and leaves, so the user has the same permissions as
  * over WAMP.
  */
-@Component(property = HttpRoute.LISTENER + "=admin")
+@Component(property = {HttpRoute.LISTENER + "=admin", HttpRoute.ENDPOINT + "=admin"})
 public final class AdminApi implements HttpRoute {
     private static final Logger LOG = LoggerFactory.getLogger(AdminApi.class);
     private static final Uri MASTER_REALM = Uri.of("com.leapsight.bondy");
@@ -53,6 +55,8 @@ public final class AdminApi implements HttpRoute {
                     WampError.CANCELED);
 
     private final LocalSessions sessions;
+
+    @Reference private @Nullable LocalLogin localLogin;
 
     @Activate
     public AdminApi(@Reference LocalSessions sessions) {
@@ -175,16 +179,7 @@ public final class AdminApi implements HttpRoute {
 
     private CompletionStage<HttpResponse> runInSession(
             HttpRequest request, Function<LocalSession, CompletionStage<HttpResponse>> task) {
-        HttpCredentials credentials =
-                BrowserLogin.credentials(request)
-                        .or(() -> HttpCredentials.of(request))
-                        .orElseThrow(AdminApi::authenticationRequired);
-        return sessions.join(
-                        MASTER_REALM,
-                        credentials.hello(),
-                        credentials.secret(),
-                        request.connection(),
-                        request.exchange().loop())
+        return openSession(request)
                 .thenCompose(
                         session -> {
                             request.exchange().markAuthenticated(RealmDirectory.MASTER);
@@ -192,6 +187,31 @@ public final class AdminApi implements HttpRoute {
                                     .thenCompose(task)
                                     .whenComplete((response, failure) -> session.close());
                         });
+    }
+
+    private CompletionStage<LocalSession> openSession(HttpRequest request) {
+        Optional<Identity> owner =
+                Optional.ofNullable(localLogin).flatMap(login -> login.authenticate(request));
+        if (owner.isPresent()) {
+            return CompletableFuture.completedStage(
+                    sessions.open(MASTER_REALM, owner.get())
+                            .orElseThrow(
+                                    () ->
+                                            new AdminApiException(
+                                                    503,
+                                                    WampError.UNAVAILABLE.toString(),
+                                                    "the master realm is not available yet")));
+        }
+        HttpCredentials credentials =
+                BrowserLogin.credentials(request)
+                        .or(() -> HttpCredentials.of(request))
+                        .orElseThrow(AdminApi::authenticationRequired);
+        return sessions.join(
+                MASTER_REALM,
+                credentials.hello(),
+                credentials.secret(),
+                request.connection(),
+                request.exchange().loop());
     }
 
     static HttpResponse response(AdminOperation operation, HttpRequest request, Payload result) {
