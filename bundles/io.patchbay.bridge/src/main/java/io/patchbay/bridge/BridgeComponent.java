@@ -619,4 +619,12 @@ public final class BridgeComponent
                 .map(mapping -> "mapping " + mapping.spec().name() + ": " + mapping.currentError())
                 .findFirst();
     }
+
+    /** Validates a configuration and the bridge file for {@code patchbay config check}. */
+    static void checkConfiguration(Map<String, Object> properties, Path base) {
+        BridgeSettings settings = BridgeSettings.of(properties, base);
+        settings.requireFile(base);
+        FileReloader.validate(
+                settings.file(), file -> BridgeSpecFile.read(Files.readAllBytes(file)));
+    }
 }

@@ -497,4 +497,9 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
                 ? Optional.of("the cluster: no other node has been discovered yet")
                 : Optional.empty();
     }
+
+    /** Validates a configuration for {@code patchbay config check}. */
+    static void checkConfiguration(Map<String, Object> properties, Path base) {
+        ClusterSettings.of(ComponentConfig.read(PID, Config.class, properties), base);
+    }
 }

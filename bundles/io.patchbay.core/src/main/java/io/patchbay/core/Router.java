@@ -45,6 +45,7 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -424,5 +425,10 @@ public final class Router {
     private void applySettings(CoreSettings settings) {
         context.setSettings(settings);
         handshakeService.setDefaultRealm(settings.defaultRealm());
+    }
+
+    /** Validates a configuration for {@code patchbay config check}. */
+    static void checkConfiguration(Map<String, Object> properties, Path base) {
+        CoreSettings.of(properties);
     }
 }

@@ -210,4 +210,9 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
                     labels);
         }
     }
+
+    /** Validates a configuration for {@code patchbay config check}. */
+    static void checkConfiguration(Map<String, Object> properties, Path base) {
+        Settings.read(properties);
+    }
 }

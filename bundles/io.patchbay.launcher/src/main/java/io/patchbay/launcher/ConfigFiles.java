@@ -107,7 +107,7 @@ final class ConfigFiles {
         logged = errors;
     }
 
-    private List<String> errors() {
+    List<String> errors() {
         var errors = new ArrayList<String>();
         var filesByPid = new HashMap<String, Path>();
         List<Path> files = directories.stream().flatMap(ConfigFiles::list).toList();

@@ -28,7 +28,7 @@ record LauncherSettings(
         int portOffset,
         Map<String, String> framework) {
 
-    private static final Map<String, Object> DEFAULTS =
+    static final Map<String, Object> DEFAULTS =
             Map.of("drain.timeout.s", 15, "watch.interval.ms", 500, "port.offset", 0);
     private static final Pattern VARIABLE =
             Pattern.compile("\\$\\[env:([A-Za-z_][A-Za-z0-9_]*)(?:;default=([^\\]]*))?]");
@@ -39,10 +39,7 @@ record LauncherSettings(
      */
     static LauncherSettings read(Path file, UnaryOperator<@Nullable String> environment) {
         var values = new HashMap<>(ComponentConfig.load(file));
-        values.replaceAll(
-                (key, value) ->
-                        VARIABLE.matcher(value.strip())
-                                .replaceAll(variable -> expand(variable, environment)));
+        values.replaceAll((key, value) -> expand(value, environment));
         ConfigReader settings =
                 ComponentConfig.read(file.toString(), DEFAULTS, values, "org.osgi.framework.");
         values.keySet().removeAll(DEFAULTS.keySet());
@@ -51,6 +48,11 @@ record LauncherSettings(
                 Duration.ofMillis(settings.getLong("watch.interval.ms", 50, 60_000)),
                 settings.getInt("port.offset", 0, 60_000),
                 Map.copyOf(values));
+    }
+
+    static String expand(String value, UnaryOperator<@Nullable String> environment) {
+        return VARIABLE.matcher(value.strip())
+                .replaceAll(variable -> expand(variable, environment));
     }
 
     /** Leaves an unset variable without a default in place, to be rejected by the reader. */

@@ -23,7 +23,7 @@ record LogSettings(
         Map<String, Level> levels, boolean json, boolean file, long fileSizeBytes, int fileCount) {
 
     private static final String LOGGER_PREFIX = "level.";
-    private static final Map<String, Object> DEFAULTS =
+    static final Map<String, Object> DEFAULTS =
             Map.of(
                     "level",
                     "INFO",

@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
 
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -279,5 +280,10 @@ public final class EventLoops implements MetricSource {
             }
             return IoTransport.nio();
         }
+    }
+
+    /** Validates a configuration for {@code patchbay config check}. */
+    static void checkConfiguration(Map<String, Object> properties, Path base) {
+        Settings.of(ComponentConfig.read(PID, Config.class, properties));
     }
 }

@@ -78,7 +78,7 @@ public final class RelayComponent implements ManagementProcedures, MetricSource,
             @Reference ClientTransport transport,
             @Reference Store store) {
         Path base = Path.of(Optional.ofNullable(bundle.getProperty("patchbay.base")).orElse("."));
-        this.specs = new SpecRepository<>("relay", "relays", new RelaySpecReader(base)::read);
+        this.specs = newRepository(base);
         this.store = store;
         String agent = "Patchbay-relay-" + bundle.getBundle().getVersion();
         var context =
@@ -210,5 +210,14 @@ public final class RelayComponent implements ManagementProcedures, MetricSource,
                 "looped_total",
                 "Calls and events discarded by loop detection",
                 counters.looped.sum());
+    }
+
+    private static SpecRepository<RelaySpec> newRepository(Path base) {
+        return new SpecRepository<>("relay", "relays", new RelaySpecReader(base)::read);
+    }
+
+    /** Validates a configuration for {@code patchbay config check}. */
+    static void checkConfiguration(Map<String, Object> properties, Path base) {
+        newRepository(base).parseAll(PID + ".cfg", parse(properties));
     }
 }

@@ -65,6 +65,7 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Collection;
@@ -516,5 +517,18 @@ public final class SecurityComponent
         loginService.collect(sink);
         procedureClient.collect(sink);
         tokenSessionCloser.collect(sink);
+    }
+
+    /**
+     * Validates a configuration and the realm file for {@code patchbay config check}, and returns
+     * warnings.
+     */
+    static List<String> checkConfiguration(Map<String, Object> properties, Path base) {
+        SecuritySettings settings = SecuritySettings.of(properties);
+        Path file = base.resolve(settings.realmsFile());
+        if (settings.isRealmsFileRequired()) {
+            FileReloader.requireExists(file, "realms.file");
+        }
+        return Files.exists(file) ? RealmFileWatcher.validate(file) : List.of();
     }
 }

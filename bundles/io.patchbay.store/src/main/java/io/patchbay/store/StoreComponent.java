@@ -178,4 +178,9 @@ public final class StoreComponent implements ReadyCheck, MetricSource {
             opened.close();
         }
     }
+
+    /** Validates a configuration for {@code patchbay config check}. */
+    static void checkConfiguration(Map<String, Object> properties, Path base) {
+        StoreSettings.of(properties, base);
+    }
 }

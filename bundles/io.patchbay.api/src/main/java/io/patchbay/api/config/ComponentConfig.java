@@ -28,6 +28,11 @@ import java.util.regex.Pattern;
  * <p>A component must not fall back to defaults if its configuration is invalid. On activation, it
  * either reports that it is not ready or throws the {@link ConfigException}, which makes a starting
  * router exit. On modification, it logs the error and keeps its previous configuration.
+ *
+ * <p>{@code patchbay config check} calls the method {@code static void
+ * checkConfiguration(Map<String, Object> properties, Path base)} of a component class, if it has
+ * one, outside the OSGi framework. The method must have no side effects and throw a {@link
+ * ConfigException} for an invalid configuration. It may return a {@code List<String>} of warnings.
  */
 public final class ComponentConfig {
     private static final String FILE = "felix.fileinstall.filename";

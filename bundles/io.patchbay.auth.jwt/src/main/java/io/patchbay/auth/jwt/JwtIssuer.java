@@ -21,6 +21,7 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -177,5 +178,10 @@ public final class JwtIssuer implements ReadyCheck {
             resolver = cached;
         }
         return cached;
+    }
+
+    /** Validates a configuration for {@code patchbay config check}. */
+    static void checkConfiguration(Map<String, Object> properties, Path base) {
+        JwtIssuerSettings.of(ComponentConfig.read(PID, Config.class, properties));
     }
 }

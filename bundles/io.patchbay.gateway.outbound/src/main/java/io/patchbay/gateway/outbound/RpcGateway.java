@@ -28,6 +28,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -68,8 +69,7 @@ public final class RpcGateway implements ManagementProcedures, ReadyCheck {
     private final Map<String, RunningService> running = new HashMap<>();
     private final Map<String, String> errors = new HashMap<>();
     private final ListenerRegistration storeRegistration;
-    private final SpecRepository<ServiceSpec> specs =
-            new SpecRepository<>("HTTP service", "rpc_services", ServiceSpec::read);
+    private final SpecRepository<ServiceSpec> specs = newRepository();
     private final InFlightCounter inFlight = new InFlightCounter();
     private boolean isRetryScheduled;
     private boolean isClosed;
@@ -125,12 +125,7 @@ public final class RpcGateway implements ManagementProcedures, ReadyCheck {
     }
 
     private void configure(Map<String, Object> properties) {
-        specs.configure(
-                PID + ".cfg",
-                () ->
-                        DottedKeys.toTree(
-                                ComponentConfig.read(PID, Map.of(), properties, PREFIX).asMap(),
-                                PREFIX));
+        specs.configure(PID + ".cfg", () -> parse(properties));
     }
 
     @Override
@@ -251,5 +246,19 @@ public final class RpcGateway implements ManagementProcedures, ReadyCheck {
     private CompletionStage<Payload> apply(CompletionStage<Void> commit) {
         return commit.thenRunAsync(this::reconcile, Thread::startVirtualThread)
                 .thenApply(ignored -> Payload.EMPTY);
+    }
+
+    private static SpecRepository<ServiceSpec> newRepository() {
+        return new SpecRepository<>("HTTP service", "rpc_services", ServiceSpec::read);
+    }
+
+    private static Map<String, Object> parse(Map<String, Object> properties) {
+        return DottedKeys.toTree(
+                ComponentConfig.read(PID, Map.of(), properties, PREFIX).asMap(), PREFIX);
+    }
+
+    /** Validates a configuration for {@code patchbay config check}. */
+    static void checkConfiguration(Map<String, Object> properties, Path base) {
+        newRepository().parseAll(PID + ".cfg", parse(properties));
     }
 }

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 
 /**
  * Loads a file with one API specification or a list of them, and applies the edits that {@link
@@ -64,15 +65,11 @@ final class ApiFileLoader implements FileReloader.Loader {
             ownership.withdraw();
             return;
         }
-        ConfigReader document = ConfigReader.of("", Json.read(Files.readAllBytes(file)));
-        List<ConfigReader> specs =
-                document.value() instanceof Map
-                        ? List.of(document)
-                        : document.items("an API or an array of APIs");
+        List<ConfigReader> specs = readSpecs(file);
         var apis = new LinkedHashMap<String, Declaration>();
         var digests = new LinkedHashMap<String, byte[]>();
         for (ConfigReader spec : specs) {
-            CompiledApi api = compile(spec);
+            CompiledApi api = compile(spec, registry::compile);
             if (apis.put(api.id(), new Declaration(api, spec.asMap())) != null) {
                 throw spec.invalid("id", "a unique ID");
             }
@@ -133,9 +130,18 @@ final class ApiFileLoader implements FileReloader.Loader {
                 .orElseGet(() -> !repository.history(id).isEmpty());
     }
 
-    private CompiledApi compile(ConfigReader spec) {
+    static List<ConfigReader> readSpecs(Path file) throws IOException, InvalidJsonException {
+        ConfigReader document = ConfigReader.of("", Json.read(Files.readAllBytes(file)));
+        return document.value() instanceof Map
+                ? List.of(document)
+                : document.items("an API or an array of APIs");
+    }
+
+    static CompiledApi compile(
+            ConfigReader spec,
+            BiFunction<Map<String, Object>, UnknownKeyPolicy, CompiledApi> compiler) {
         try {
-            return registry.compile(spec.asMap(), UnknownKeyPolicy.REJECT);
+            return compiler.apply(spec.asMap(), UnknownKeyPolicy.REJECT);
         } catch (ConfigException e) {
             throw new ConfigException(
                     "API " + spec.getString("id", spec.path()) + ": " + e.getMessage());

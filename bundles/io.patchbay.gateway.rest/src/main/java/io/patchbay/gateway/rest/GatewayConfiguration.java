@@ -3,7 +3,13 @@ package io.patchbay.gateway.rest;
 import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.gateway.GatewayActionHandler;
 import io.patchbay.api.http.HttpRoute;
+import io.patchbay.gateway.rest.action.ForwardAction;
+import io.patchbay.gateway.rest.action.StaticAction;
+import io.patchbay.gateway.rest.action.WampCallAction;
+import io.patchbay.gateway.rest.action.WampPublishAction;
+import io.patchbay.gateway.rest.spec.ApiCompiler;
 import io.patchbay.support.reload.FileReloader;
 
 import org.osgi.framework.BundleContext;
@@ -20,9 +26,11 @@ import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeSet;
 
 /**
  * Publishes the last valid gateway settings as a service. {@link ApiGatewayComponent} depends on
@@ -113,5 +121,44 @@ public final class GatewayConfiguration {
                 config.getStringList("forward.hosts"),
                 Duration.ofSeconds(config.getInt("session.cache.ttl.s", 0, 3600)),
                 config.getStringList(HttpRoute.LISTENER));
+    }
+
+    /**
+     * Validates a configuration and the API file for {@code patchbay config check}, and returns
+     * warnings.
+     */
+    static List<String> checkConfiguration(Map<String, Object> properties, Path base) {
+        Settings settings = read(properties);
+        settings.requireApisFile(base);
+        var forward =
+                new ForwardAction(
+                        settings.forwardHosts(),
+                        request -> {
+                            throw new UnsupportedOperationException();
+                        });
+        var actions = new HashMap<String, GatewayActionHandler>();
+        for (GatewayActionHandler action :
+                List.of(
+                        new WampCallAction(),
+                        new WampPublishAction(),
+                        new StaticAction(),
+                        forward)) {
+            actions.put(action.name(), action);
+        }
+        try {
+            FileReloader.validate(
+                    base.resolve(settings.apisFile()),
+                    file -> {
+                        for (ConfigReader spec : ApiFileLoader.readSpecs(file)) {
+                            ApiFileLoader.compile(spec, new ApiCompiler(actions, () -> 1)::compile);
+                        }
+                    });
+            return List.of();
+        } catch (ConfigException e) {
+            if (e.getMessage().contains("one of " + new TreeSet<>(actions.keySet()))) {
+                return List.of(e.getMessage() + ", unless a plug-in provides this action type");
+            }
+            throw e;
+        }
     }
 }

@@ -29,6 +29,7 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Dictionary;
 import java.util.Hashtable;
@@ -226,5 +227,10 @@ public final class LoginEndpointsComponent implements ReadyCheck {
         } catch (RuntimeException e) {
             PluginGuard.logFailure(LOG, "Cannot mount login endpoints", provider, e);
         }
+    }
+
+    /** Validates a configuration for {@code patchbay config check}. */
+    static void checkConfiguration(Map<String, Object> properties, Path base) {
+        Mount.of(properties);
     }
 }

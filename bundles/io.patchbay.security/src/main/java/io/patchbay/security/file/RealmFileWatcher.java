@@ -1,5 +1,6 @@
 package io.patchbay.security.file;
 
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.WriteOrigin;
@@ -7,6 +8,7 @@ import io.patchbay.security.record.BlockingPasswordHasher;
 import io.patchbay.security.record.RealmDefinition;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.RecordReferenceException;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.security.record.UserRecord;
@@ -162,5 +164,29 @@ public final class RealmFileWatcher {
                 && RecordView.read(id, value, UserRecord::readStored)
                         .filter(updated -> !updated.credentialsDigest().equals(previous.get()))
                         .isPresent();
+    }
+
+    /**
+     * Validates a realm file without the store. Validation stops at the first reference to a record
+     * that the file does not declare, which is returned as a warning because the store may have
+     * that record.
+     *
+     * @throws ConfigException if the file is invalid
+     */
+    public static List<String> validate(Path file) {
+        try {
+            new RealmFile(file).read(RecordView.EMPTY);
+            return List.of();
+        } catch (ConfigException e) {
+            boolean isMissingRecord =
+                    e instanceof RecordReferenceException reference
+                            ? !reference.errorName().equals("already_exists")
+                            : e.path().endsWith("/prototype_uri")
+                                    || e.path().endsWith("/sso_realm_uri");
+            if (!isMissingRecord) {
+                throw e;
+            }
+            return List.of(e.getMessage() + "; this is an error unless the store has that record");
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.patchbay.support.reload;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.health.ReadyCheck;
+import io.patchbay.json.InvalidJsonException;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -108,5 +109,22 @@ public final class FileReloader implements ReadyCheck {
     @Override
     public Optional<String> unmetCondition() {
         return startupError;
+    }
+
+    /**
+     * Runs a loader once if the file exists, to validate it.
+     *
+     * @throws ConfigException with the name of the file, if it is invalid or unreadable
+     */
+    public static void validate(Path file, Loader loader) {
+        try {
+            if (Files.exists(file)) {
+                loader.load(file);
+            }
+        } catch (ConfigException | InvalidJsonException e) {
+            throw new ConfigException(file + ": " + e.getMessage());
+        } catch (Exception e) {
+            throw new ConfigException(file + ": cannot be loaded: " + e);
+        }
     }
 }

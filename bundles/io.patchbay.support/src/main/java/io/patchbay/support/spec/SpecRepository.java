@@ -97,13 +97,7 @@ public final class SpecRepository<T> implements ReadyCheck {
      */
     public void configure(String file, Supplier<Map<String, Object>> source) {
         try {
-            var specs = new HashMap<String, T>();
-            for (var document : source.get().entrySet()) {
-                String name = document.getKey();
-                var reader = ConfigReader.of(file + ", " + kind + " " + name, document.getValue());
-                specs.put(name, parser.apply(reader, UnknownKeyPolicy.REJECT));
-            }
-            configure(specs);
+            configure(parseAll(file, source.get()));
         } catch (ConfigException e) {
             startupError =
                     startupError.isPresent() ? Optional.of(e.getMessage()) : Optional.empty();
@@ -258,5 +252,20 @@ public final class SpecRepository<T> implements ReadyCheck {
 
     private WampException error(Uri uri, String name, String problem) {
         return ManagementError.exception(uri, kind + " '" + name + "' " + problem, "name");
+    }
+
+    /**
+     * Parses the documents of a file, by name, without applying them.
+     *
+     * @throws ConfigException if one is invalid
+     */
+    public Map<String, T> parseAll(String file, Map<String, Object> documents) {
+        var specs = new HashMap<String, T>();
+        for (var document : documents.entrySet()) {
+            String name = document.getKey();
+            var reader = ConfigReader.of(file + ", " + kind + " " + name, document.getValue());
+            specs.put(name, parser.apply(reader, UnknownKeyPolicy.REJECT));
+        }
+        return specs;
     }
 }

@@ -18,6 +18,7 @@ import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.Designate;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
+import java.nio.file.Path;
 import java.util.Map;
 
 /** The component that mounts the long-poll transport on an HTTP listener. Thread-safe. */
@@ -83,5 +84,10 @@ public final class LongPollTransport extends HttpTransport {
     @Deactivate
     void deactivate() {
         close();
+    }
+
+    /** Validates a configuration for {@code patchbay config check}. */
+    static void checkConfiguration(Map<String, Object> properties, Path base) {
+        validate(settings(properties), LongPollDeliveryStrategy::of);
     }
 }

@@ -18,6 +18,7 @@ import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.Designate;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
+import java.nio.file.Path;
 import java.util.Map;
 
 /** The component that mounts the server-sent events transport on an HTTP listener. Thread-safe. */
@@ -81,5 +82,10 @@ public final class SseTransport extends HttpTransport {
     @Deactivate
     void deactivate() {
         close();
+    }
+
+    /** Validates a configuration for {@code patchbay config check}. */
+    static void checkConfiguration(Map<String, Object> properties, Path base) {
+        validate(settings(properties), SseDeliveryStrategy::of);
     }
 }
