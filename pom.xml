@@ -143,6 +143,7 @@
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.deployer</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.launcher</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.bridge.kafka</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.bridge.mqtt</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.bridge.avro</artifactId><version>${project.version}</version></dependency>

@@ -67,6 +67,7 @@
     <module>io.patchbay.relay</module>
     <module>io.patchbay.deployer</module>
     <module>io.patchbay.launcher</module>
+    <module>io.patchbay.cli</module>
   </modules>
 
   <dependencies>

@@ -71,6 +71,7 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.bridge.protobuf</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.store.replication</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.launcher</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.cli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.testkit</artifactId><scope>test</scope></dependency>
 
     <dependency><groupId>io.patchbay</groupId><artifactId>brokers</artifactId><scope>test</scope></dependency>

@@ -86,6 +86,17 @@
       </includes>
     </dependencySet>
     <dependencySet>
+      <!-- Not on the router's class path. -->
+      <outputDirectory>lib/cli</outputDirectory>
+      <useTransitiveDependencies>false</useTransitiveDependencies>
+      <useProjectArtifact>false</useProjectArtifact>
+      <includes>
+        <include>io.patchbay:io.patchbay.cli</include>
+        <include>io.patchbay:io.patchbay.support</include>
+        <include>info.picocli:picocli</include>
+      </includes>
+    </dependencySet>
+    <dependencySet>
       <!-- Operators enable their features or copy them to deploy/. -->
       <outputDirectory>connectors</outputDirectory>
       <outputFileNameMapping>${artifact.artifactId}.${artifact.extension}</outputFileNameMapping>
@@ -105,6 +116,8 @@
       <useProjectArtifact>false</useProjectArtifact>
       <excludes>
         <exclude>io.patchbay:io.patchbay.launcher</exclude>
+        <exclude>io.patchbay:io.patchbay.cli</exclude>
+        <exclude>info.picocli:picocli</exclude>
         <exclude>org.apache.felix:org.apache.felix.framework</exclude>
         <exclude>org.slf4j:*</exclude>
         <exclude>ch.qos.logback:*</exclude>

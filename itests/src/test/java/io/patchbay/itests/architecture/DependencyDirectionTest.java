@@ -36,6 +36,9 @@ class DependencyDirectionTest {
     /** Not a bundle. It reads features and checks jars with classes of the deployer. */
     private static final String LAUNCHER = "io.patchbay.launcher";
 
+    /** Not a bundle. It validates the configuration with classes of the launcher. */
+    private static final String CLI = "io.patchbay.cli";
+
     /** Bundles that other bundles may depend on. Each may depend on those listed before it. */
     private static final List<String> SHARED_LAYERS =
             List.of(
@@ -97,6 +100,7 @@ class DependencyDirectionTest {
                     "io.patchbay.store.replication",
                     DEPLOYER,
                     LAUNCHER,
+                    CLI,
                     "io.patchbay.testkit",
                     "io.patchbay.itests.brokers");
 
@@ -215,6 +219,7 @@ class DependencyDirectionTest {
                         .filter(other -> !List.of(WAMP, API).contains(other))
                         .filter(other -> !layers.contains(other))
                         .filter(other -> !(bundle.equals(LAUNCHER) && other.equals(DEPLOYER)))
+                        .filter(other -> !(bundle.equals(CLI) && other.equals(LAUNCHER)))
                         .toList();
         return noClasses()
                 .that(DescribedPredicate.describe(bundle, type -> bundleOf(type).equals(bundle)))

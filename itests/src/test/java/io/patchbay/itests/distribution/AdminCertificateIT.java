@@ -90,6 +90,19 @@ class AdminCertificateIT {
     }
 
     @Test
+    void commandLineTrustsLocalListenerAndLogsInWithCertificate() {
+        Cli cli = Cli.of(router.base());
+        TestCertificate olga = IDENTITIES.get("olga");
+        String remote = "realm list --admin-url https://127.0.0.1:" + router.port("http-admin");
+
+        assertThat(cli.run("realm list")).contains("com.leapsight.bondy");
+        assertThat(cli.expect(3, remote).err()).contains("--tls-ca");
+        cli.run(
+                "%s --tls-ca '%s' --tls-cert '%s' --tls-key '%s'"
+                        .formatted(remote, server.certificate(), olga.certificate(), olga.key()));
+    }
+
+    @Test
     void rejectsUnauthorizedAndUnknownUsers() throws Exception {
         expect(403, clientFor("olga").send("GET", "/realms/com.leapsight.bondy", "", null));
         expect(403, clientFor("paul").send("GET", "/realms", "", null));

@@ -57,7 +57,11 @@ class ClusterManagementIT {
             assertRejected(
                     admin, "bondy.error.invalid_value", "name", "bondy.cluster.forget", "n2");
 
-            n2.process().kill();
+            try (var status = Cli.of(n1.process().base()).start("cluster status --watch")) {
+                status.awaitText("n2\tup\t" + address);
+                n2.process().kill();
+                status.awaitText("n2\tunreachable");
+            }
 
             assertThat(watcher.event().args()).containsExactly("n2");
             assertThat(Caller.dict(admin.result("bondy.cluster.info")))

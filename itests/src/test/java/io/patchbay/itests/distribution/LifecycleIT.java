@@ -15,11 +15,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Tests startup and shutdown of the router. */
 class LifecycleIT {
@@ -133,7 +136,8 @@ class LifecycleIT {
     void scriptStartsAndStopsDaemon() throws Exception {
         try (var router = RouterProcess.in(folder)) {
             try {
-                assertThat(run(router, "start", 0)).contains("is running as process");
+                assertThat(run(router, "start", 0))
+                        .contains("is running as process", "ws://127.0.0.1:");
                 assertThat(run(router, "status", 0)).contains("is running as process");
             } finally {
                 assertThat(run(router, "stop", 0)).contains("stopped");
@@ -175,6 +179,34 @@ class LifecycleIT {
     }
 
     @Test
+    void exitsWhenPortIsInUse() throws Exception {
+        try (var occupied = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                var router = RouterProcess.in(folder)) {
+            String port = Integer.toString(occupied.getLocalPort());
+            router.withEnv("PATCHBAY_PUBLIC_PORT", port);
+            try {
+                assertThat(run(router, "start", 1))
+                        .containsPattern(
+                                "failed to start: .*port = " + port + ".*address already in use");
+            } finally {
+                assertThat(run(router, "stop", 0)).contains("is not running");
+            }
+        }
+    }
+
+    @Test
+    void explainsUnusableBaseDirectoryInOneLine() throws Exception {
+        try (var router = RouterProcess.in(folder)) {
+            Files.writeString(router.base().resolve("log"), "not a directory");
+
+            assertThat(run(router, "run", 1).lines())
+                    .singleElement()
+                    .asString()
+                    .contains("PATCHBAY_BASE");
+        }
+    }
+
+    @Test
     void becomesReadyAfterInvalidSettingsAreCorrected() throws Exception {
         try (var router = RouterProcess.in(folder)) {
             Path listener = router.etc("io.patchbay.transport.rawsocket-default.cfg");
@@ -204,6 +236,12 @@ class LifecycleIT {
     void usesAotCacheAtStartup() throws Exception {
         assumeThat(Runtime.version().feature()).isGreaterThanOrEqualTo(25);
         try (var router = RouterProcess.in(folder, "-Xlog:class+load:file=" + classLoadLog())) {
+            Path lib = Path.of(System.getProperty("patchbay.distribution"), "lib");
+            try (Stream<Path> files = Files.walk(lib)) {
+                for (Path file : files.filter(each -> !each.toString().endsWith(".aot")).toList()) {
+                    Files.copy(file, folder.resolve("lib").resolve(lib.relativize(file)));
+                }
+            }
             ProcessBuilder otherHome = router.script("version");
             otherHome.environment().put("PATCHBAY_HOME", folder.toString());
             assertThat(run(router, otherHome, 0)).contains("no AOT cache");

@@ -1,0 +1,196 @@
+package io.patchbay.cli.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.patchbay.cli.command.CommandException;
+import io.patchbay.cli.command.ExitCode;
+import io.patchbay.cli.command.Invocation;
+import io.patchbay.cli.command.Values;
+import io.patchbay.cli.connection.Connection;
+import io.patchbay.json.InvalidJsonException;
+import io.patchbay.json.Json;
+import io.patchbay.support.crypto.Pem;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSession;
+
+/**
+ * Sends requests to the admin API. Uses {@link HttpURLConnection}, which starts several times
+ * faster than the JDK's newer client.
+ */
+final class AdminClient {
+    private static final int CONNECT_TIMEOUT_MS = 10_000;
+
+    private final Connection connection;
+    private final URI url;
+    private final Optional<SSLContext> tls;
+    private final Optional<String> authorization;
+    private final int timeoutMs;
+
+    AdminClient(Invocation invocation, Connection connection) throws IOException {
+        this.connection = connection;
+        this.url = connection.url(Connection.ADMIN_URL, "admin");
+        this.tls = connection.tls(url);
+        this.authorization = authorization();
+        this.timeoutMs =
+                (int)
+                        Math.min(
+                                invocation.getDuration(Connection.TIMEOUT).toMillis(),
+                                Integer.MAX_VALUE);
+    }
+
+    /** Sends the local token only to the URL that the local router has recorded. */
+    private Optional<String> authorization() throws IOException {
+        Optional<String> user = connection.find(Connection.ADMIN_USER);
+        if (user.isPresent()) {
+            String password =
+                    connection.secret(
+                            Connection.ADMIN_PASSWORD_FILE,
+                            "PATCHBAY_ADMIN_PASSWORD",
+                            "Password of " + user.get());
+            return Optional.of(
+                    "Basic "
+                            + Base64.getEncoder()
+                                    .encodeToString((user.get() + ":" + password).getBytes(UTF_8)));
+        } else if (connection.find(Connection.ADMIN_TOKEN_FILE).isPresent()) {
+            return Optional.of("Bearer " + connection.secret(Connection.ADMIN_TOKEN_FILE, "", ""));
+        }
+        return connection.find(Connection.ADMIN_URL).isEmpty()
+                ? Optional.of("Bearer " + connection.localInstance().adminToken())
+                : Optional.empty();
+    }
+
+    @Nullable Object get(String path) throws IOException {
+        return send("GET", path, null);
+    }
+
+    /** Calls a management procedure that has no path of its own, and returns its first result. */
+    @Nullable Object call(String procedure, Object... arguments) throws IOException {
+        Object result =
+                send(
+                        "POST",
+                        "/services/call",
+                        Map.of("procedure", procedure, "args", List.of(arguments)));
+        List<?> results = Values.array(Values.get(result, "args"));
+        return results.isEmpty() ? null : results.getFirst();
+    }
+
+    /**
+     * Sends a request and returns the parsed response, or {@code null} if it is empty.
+     *
+     * @param body a JSON value, the bytes of a jar, or {@code null}
+     * @throws CommandException if the router is unreachable or responds with an error
+     */
+    @Nullable Object send(String method, String path, @Nullable Object body) throws IOException {
+        URI target = URI.create(url.toString().replaceFirst("/$", "") + path);
+        var http = (HttpURLConnection) target.toURL().openConnection(Proxy.NO_PROXY);
+        if (http instanceof HttpsURLConnection https) {
+            https.setSSLSocketFactory(tls.orElseThrow().getSocketFactory());
+            connection
+                    .pinnedCertificate(url)
+                    .ifPresent(
+                            file ->
+                                    https.setHostnameVerifier(
+                                            (host, session) -> hasCertificate(session, file)));
+        }
+        http.setRequestMethod(method);
+        http.setInstanceFollowRedirects(false);
+        http.setConnectTimeout(CONNECT_TIMEOUT_MS);
+        http.setReadTimeout(timeoutMs);
+        http.setRequestProperty("Accept", "application/json");
+        authorization.ifPresent(value -> http.setRequestProperty("Authorization", value));
+        http.setRequestProperty(
+                "Content-Type",
+                body instanceof byte[] ? "application/java-archive" : "application/json");
+        byte[] content =
+                body == null ? new byte[0] : body instanceof byte[] jar ? jar : Json.write(body);
+        if (!method.equals("GET")) {
+            // Streaming also prevents the JDK from silently repeating a failed request.
+            http.setDoOutput(true);
+            http.setFixedLengthStreamingMode(content.length);
+        }
+        try {
+            http.connect();
+        } catch (IOException e) {
+            throw Connection.unreachable(url, e);
+        }
+        try {
+            return exchange(http, content);
+        } catch (IOException e) {
+            throw new CommandException(
+                    ExitCode.UNREACHABLE,
+                    "no response from " + url + ": " + e.getMessage(),
+                    http.getDoOutput() ? "The request may have taken effect." : "");
+        }
+    }
+
+    private static boolean hasCertificate(SSLSession session, Path file) {
+        try {
+            return session.getPeerCertificates()[0].equals(Pem.readCertificates(file)[0]);
+        } catch (IOException | GeneralSecurityException e) {
+            return false;
+        }
+    }
+
+    private @Nullable Object exchange(HttpURLConnection http, byte[] content) throws IOException {
+        if (http.getDoOutput()) {
+            try (OutputStream out = http.getOutputStream()) {
+                out.write(content);
+            }
+        }
+        int status = http.getResponseCode();
+        byte[] response;
+        try (InputStream in = status < 400 ? http.getInputStream() : http.getErrorStream()) {
+            response = in == null ? new byte[0] : in.readAllBytes();
+        }
+        try {
+            Object value = response.length == 0 ? null : Json.read(response);
+            if (status >= 300) {
+                throw error(status, value);
+            }
+            return value;
+        } catch (InvalidJsonException e) {
+            throw CommandException.failure(
+                    "%s responded with status %d and no JSON; is it the admin listener?"
+                            .formatted(url, status));
+        }
+    }
+
+    private CommandException error(int status, @Nullable Object body) {
+        String message =
+                Values.get(body, "message") instanceof String text
+                        ? text
+                        : "the router responded with status " + status;
+        return switch (status) {
+            case 401 ->
+                    new CommandException(
+                            ExitCode.DENIED,
+                            "authentication failed at " + url,
+                            "Log in with --admin-user or --admin-token-file. From another host, the master realm also needs a source for this address; see docs/cli.md.");
+            case 403 -> new CommandException(ExitCode.DENIED, message);
+            case 404 -> new CommandException(ExitCode.NOT_FOUND, message);
+            case 501 ->
+                    new CommandException(
+                            ExitCode.FAILURE,
+                            message,
+                            "Its feature may not be installed; see 'patchbay feature list'.");
+            default -> CommandException.failure(message);
+        };
+    }
+}

@@ -1,0 +1,422 @@
+package io.patchbay.cli.admin;
+
+import io.patchbay.cli.command.Command;
+import io.patchbay.cli.command.CommandException;
+import io.patchbay.cli.command.Invocation;
+import io.patchbay.cli.command.Option;
+import io.patchbay.cli.command.Table;
+import io.patchbay.cli.command.Terminal;
+import io.patchbay.cli.command.Values;
+import io.patchbay.cli.connection.Connection;
+import io.patchbay.support.http.PercentEncoding;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.LocalTime;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Declares a command that is one request to the admin API. A {@code {realm}} in the path becomes
+ * the option {@code --realm}, and every other placeholder a positional parameter.
+ */
+final class AdminRequest {
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
+    private static final int PAGE_SIZE = 1000;
+    private static final Duration WATCH_INTERVAL = Duration.ofSeconds(1);
+    private static final Option FILE =
+            Option.of(
+                    "-f --file",
+                    "FILE",
+                    "JSON document with further fields; - for standard input.");
+    private static final Option SET =
+            Option.of(
+                            "-s --set",
+                            "KEY=VALUE",
+                            "Set a field to a JSON value or a string. Dots in KEY separate nested fields.")
+                    .repeatable();
+    private static final Option YES =
+            Option.flag("-y --yes", "Do not ask for confirmation on a terminal.");
+    private static final Option WATCH =
+            Option.flag("-w --watch", "Print the list again whenever it changes.");
+    private static final Option LIMIT =
+            Option.of("--limit", "N", "Maximum number of entries; 0 for all.").withDefault("0");
+
+    private final Command command;
+    private final String method;
+    private final String path;
+    private final Map<String, Option> placeholders = new LinkedHashMap<>();
+    private final Map<String, Option> query = new LinkedHashMap<>();
+    private final List<BodyEditor> bodyEditors = new ArrayList<>();
+    private boolean usesRealm;
+    private @Nullable Table table;
+    private @Nullable String pageKey;
+    private @Nullable String question;
+    private @Nullable String successMessage;
+    private @Nullable Exchange exchange;
+    private @Nullable Renderer renderer;
+
+    /** The state of one execution. */
+    record Call(
+            Invocation invocation,
+            Connection connection,
+            AdminClient client,
+            String path,
+            @Nullable Object body) {}
+
+    /** Sets fields of the request body. */
+    @FunctionalInterface
+    interface BodyEditor {
+        void edit(Invocation invocation, Connection connection, Map<String, @Nullable Object> body)
+                throws IOException;
+    }
+
+    /** Produces the result of a command that needs more than one plain request. */
+    @FunctionalInterface
+    interface Exchange {
+        @Nullable Object run(Call call) throws IOException, InterruptedException;
+    }
+
+    /** Prints a result. */
+    @FunctionalInterface
+    interface Renderer {
+        void print(Invocation invocation, @Nullable Object result);
+    }
+
+    /**
+     * @param request the method and the path, separated by a space
+     * @param example the arguments of an example
+     */
+    AdminRequest(String name, String summary, String request, String example) {
+        String[] parts = request.split(" ");
+        this.command = Command.of(name, summary).example(example);
+        this.method = parts[0];
+        this.path = parts[1];
+        for (String placeholder :
+                PLACEHOLDER.matcher(path).results().map(match -> match.group(1)).toList()) {
+            if (placeholder.equals("realm")) {
+                usesRealm = true;
+            } else {
+                Option parameter =
+                        Option.parameter(
+                                placeholder.toUpperCase(Locale.ROOT), describe(placeholder));
+                placeholders.put(placeholder, parameter);
+                command.options(parameter);
+            }
+        }
+    }
+
+    private static String describe(String placeholder) {
+        return switch (placeholder) {
+            case "uri" -> "URI of the realm.";
+            case "session", "api" -> "ID of the " + placeholder.replace("api", "API") + ".";
+            case "revision" -> "Revision number.";
+            default -> "Name of the " + placeholder + ".";
+        };
+    }
+
+    AdminRequest details(String paragraph) {
+        command.details(paragraph);
+        return this;
+    }
+
+    AdminRequest example(String arguments) {
+        command.example(arguments);
+        return this;
+    }
+
+    AdminRequest options(Option... options) {
+        command.options(options);
+        return this;
+    }
+
+    /** Passes an option as a query parameter. */
+    AdminRequest query(String parameter, Option option) {
+        query.put(parameter, option);
+        return options(option);
+    }
+
+    /**
+     * Passes an option as the field at a dot-separated path of the body; a repeatable one as an
+     * array.
+     */
+    AdminRequest field(String field, Option option) {
+        return options(option)
+                .body(
+                        (invocation, connection, body) -> {
+                            if (invocation.has(option)) {
+                                List<String> items = invocation.all(option);
+                                Values.put(
+                                        body,
+                                        field,
+                                        option.isRepeatable()
+                                                ? items.stream()
+                                                        .flatMap(item -> Stream.of(item.split(",")))
+                                                        .toList()
+                                                : items.getFirst());
+                            }
+                        });
+    }
+
+    AdminRequest body(BodyEditor editor) {
+        bodyEditors.add(editor);
+        return this;
+    }
+
+    /** Accepts a whole body with {@code --file}, and single fields with {@code --set}. */
+    AdminRequest document() {
+        return options(FILE, SET)
+                .body((invocation, connection, body) -> applyAssignments(invocation, body));
+    }
+
+    /**
+     * Like {@link #document}, for a request that replaces the whole object: without a file, the
+     * current object is edited.
+     */
+    AdminRequest editsCurrentDocument() {
+        return options(FILE, SET)
+                .exchange(
+                        call -> {
+                            Map<String, @Nullable Object> body =
+                                    call.invocation.has(FILE)
+                                            ? readFile(call.invocation)
+                                            : Values.object(call.client.get(call.path));
+                            applyAssignments(call.invocation, body);
+                            return call.client.send(method, call.path, body);
+                        });
+    }
+
+    private static Map<String, @Nullable Object> readFile(Invocation invocation)
+            throws IOException {
+        return Values.parseObject(
+                invocation.get(FILE), invocation.terminal().read(invocation.get(FILE)));
+    }
+
+    private static void applyAssignments(
+            Invocation invocation, Map<String, @Nullable Object> body) {
+        Values.parsePairs(invocation.all(SET))
+                .forEach((key, value) -> Values.put(body, key, value));
+    }
+
+    /** Adds the option {@code --realm} to a request whose path has no realm. */
+    AdminRequest inRealm() {
+        usesRealm = true;
+        return this;
+    }
+
+    /** Prints the result, an array, as a {@link Table}. */
+    AdminRequest columns(String... columns) {
+        table = Table.of(columns);
+        return options(WATCH);
+    }
+
+    /**
+     * Fetches the list in pages, each starting after the given member of the previous one's last
+     * entry.
+     */
+    AdminRequest pagedBy(String key) {
+        pageKey = key;
+        return options(LIMIT);
+    }
+
+    /** Asks for confirmation on a terminal. The question may contain the path's placeholders. */
+    AdminRequest confirm(String text) {
+        question = text;
+        return options(YES);
+    }
+
+    /**
+     * Prints a message instead of the result. It may contain the path's placeholders, {@code
+     * {result}} and members of the result.
+     */
+    AdminRequest done(String message) {
+        successMessage = message;
+        return this;
+    }
+
+    AdminRequest exchange(Exchange custom) {
+        exchange = custom;
+        return this;
+    }
+
+    AdminRequest renderer(Renderer custom) {
+        renderer = custom;
+        return this;
+    }
+
+    Command build() {
+        if (usesRealm) {
+            command.options(Connection.REALM);
+        }
+        return command.options(Option.JSON)
+                .connectionOptions(Connection.ADMIN_OPTIONS)
+                .connectionOptions(List.of(Connection.TIMEOUT))
+                .runs(this::run);
+    }
+
+    private void run(Invocation invocation) throws IOException, InterruptedException {
+        var connection = new Connection(invocation);
+        if (invocation.has(WATCH)) {
+            watch(invocation, connection);
+            return;
+        }
+        var values = new HashMap<String, String>(Map.of("realm", connection.realm()));
+        placeholders.forEach((name, parameter) -> values.put(name, invocation.get(parameter)));
+        Call call = prepare(invocation, connection);
+        if (question != null && !invocation.has(YES)) {
+            invocation.terminal().confirm(fill(question, values::get));
+        }
+        Object result =
+                invocation
+                        .terminal()
+                        .withProgress(
+                                "Waiting for the router", () -> Optional.ofNullable(fetch(call)))
+                        .orElse(null);
+        if (successMessage == null || invocation.has(Option.JSON)) {
+            print(invocation, result);
+        } else {
+            values.put("result", Values.text(result));
+            invocation
+                    .terminal()
+                    .println(
+                            fill(
+                                    successMessage,
+                                    key ->
+                                            values.getOrDefault(
+                                                    key, Values.text(Values.get(result, key)))));
+        }
+    }
+
+    private static String fill(String template, Function<String, String> values) {
+        return PLACEHOLDER
+                .matcher(template)
+                .replaceAll(match -> Matcher.quoteReplacement(values.apply(match.group(1))));
+    }
+
+    private Call prepare(Invocation invocation, Connection connection) throws IOException {
+        var client = new AdminClient(invocation, connection);
+        var target =
+                new StringBuilder(
+                        fill(
+                                path,
+                                name ->
+                                        PercentEncoding.encode(
+                                                name.equals("realm")
+                                                        ? connection.realm()
+                                                        : invocation.get(
+                                                                Objects.requireNonNull(
+                                                                        placeholders.get(name))))));
+        query.forEach(
+                (parameter, option) ->
+                        invocation
+                                .find(option)
+                                .ifPresent(value -> appendQuery(target, parameter, value)));
+        Map<String, @Nullable Object> body =
+                invocation.has(FILE) && !bodyEditors.isEmpty()
+                        ? readFile(invocation)
+                        : new LinkedHashMap<>();
+        for (BodyEditor editor : bodyEditors) {
+            editor.edit(invocation, connection, body);
+        }
+        return new Call(
+                invocation,
+                connection,
+                client,
+                target.toString(),
+                bodyEditors.isEmpty() ? null : body);
+    }
+
+    private static StringBuilder appendQuery(StringBuilder target, String parameter, String value) {
+        return target.append(target.indexOf("?") < 0 ? '?' : '&')
+                .append(parameter)
+                .append('=')
+                .append(PercentEncoding.encode(value));
+    }
+
+    private @Nullable Object fetch(Call call) throws IOException, InterruptedException {
+        if (exchange != null) {
+            return exchange.run(call);
+        }
+        return pageKey == null
+                ? call.client.send(method, call.path, call.body)
+                : fetchPages(call, pageKey);
+    }
+
+    private static List<Object> fetchPages(Call call, String key) throws IOException {
+        long limit = call.invocation.getLong(LIMIT);
+        var items = new ArrayList<Object>();
+        while (limit == 0 || items.size() < limit) {
+            long size = limit == 0 ? PAGE_SIZE : Math.min(PAGE_SIZE, limit - items.size());
+            StringBuilder target =
+                    appendQuery(new StringBuilder(call.path), "limit", Long.toString(size));
+            if (!items.isEmpty()) {
+                appendQuery(target, "after", Values.text(Values.get(items.getLast(), key)));
+            }
+            List<?> page = Values.array(call.client.get(target.toString()));
+            items.addAll(page);
+            if (page.size() < size) {
+                break;
+            }
+        }
+        return items;
+    }
+
+    private void print(Invocation invocation, @Nullable Object result) {
+        if (renderer != null) {
+            renderer.print(invocation, result);
+        } else if (table != null) {
+            table.print(invocation, Values.array(result));
+        } else if (result != null) {
+            invocation.terminal().println(Values.prettyJson(result));
+        }
+    }
+
+    /**
+     * Polls until the process ends, and survives a restart of the router after the first response.
+     */
+    private void watch(Invocation invocation, Connection connection)
+            throws IOException, InterruptedException {
+        Terminal terminal = invocation.terminal();
+        Object shown = null;
+        while (!terminal.isOutputClosed()) {
+            String time = "%tT".formatted(LocalTime.now());
+            try {
+                Object result = fetch(prepare(invocation, connection));
+                Object rows = Objects.requireNonNull(table).rows(Values.array(result));
+                if (!rows.equals(shown)) {
+                    terminal.info((shown == null ? "" : "\n") + time);
+                    print(invocation, result);
+                }
+                shown = rows;
+            } catch (CommandException e) {
+                if (shown == null) {
+                    throw e;
+                } else if (!e.getMessage().equals(shown)) {
+                    terminal.info("\n" + time + " " + e.getMessage());
+                }
+                shown = e.getMessage();
+            }
+            Thread.sleep(WATCH_INTERVAL);
+        }
+    }
+
+    /** Returns a group of commands. */
+    static Command group(String name, String summary, AdminRequest... requests) {
+        return Command.group(
+                name,
+                summary,
+                Stream.of(requests).map(AdminRequest::build).toArray(Command[]::new));
+    }
+}

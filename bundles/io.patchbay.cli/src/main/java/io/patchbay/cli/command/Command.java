@@ -1,0 +1,244 @@
+package io.patchbay.cli.command;
+
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgGroupSpec;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Declares a command or a group of commands, and translates it into picocli's model. */
+public final class Command {
+    private static final String PROGRAM = "patchbay";
+    private static final int HELP_WIDTH = 100;
+
+    private final String name;
+    private final String summary;
+    private final List<String> details = new ArrayList<>();
+    private final List<String> examples = new ArrayList<>();
+    private final List<Option> options = new ArrayList<>();
+    private final List<Option> connectionOptions = new ArrayList<>();
+    private final Map<String, Command> subcommands = new LinkedHashMap<>();
+    private final Map<Option, ArgSpec> specs = new HashMap<>();
+    private @Nullable Action action;
+
+    /** The implementation of a command. It reports failures with {@link CommandException}. */
+    @FunctionalInterface
+    public interface Action {
+        void run(Invocation invocation) throws IOException, InterruptedException;
+    }
+
+    private Command(String name, String summary) {
+        this.name = name;
+        this.summary = summary;
+    }
+
+    /**
+     * @param summary one sentence for the list of commands
+     */
+    public static Command of(String name, String summary) {
+        return new Command(name, summary);
+    }
+
+    /** Returns a command that only has subcommands. Its examples are those of the first two. */
+    public static Command group(String name, String summary, Command... subcommands) {
+        var group = new Command(name, summary);
+        Stream.of(subcommands).forEach(command -> group.subcommands.put(command.name, command));
+        Stream.of(subcommands)
+                .limit(2)
+                .forEach(command -> group.examples.add(command.examples.getFirst()));
+        return group;
+    }
+
+    /** Adds a paragraph to the help. */
+    public Command details(String paragraph) {
+        details.add(paragraph);
+        return this;
+    }
+
+    /** Adds examples, each without the leading {@code patchbay}. */
+    public Command example(String... arguments) {
+        examples.addAll(List.of(arguments));
+        return this;
+    }
+
+    public Command options(Option... added) {
+        options.addAll(List.of(added));
+        return this;
+    }
+
+    /** Adds options that the help lists in a separate section. */
+    public Command connectionOptions(List<Option> added) {
+        connectionOptions.addAll(added);
+        return this;
+    }
+
+    public Command runs(Action implementation) {
+        action = implementation;
+        return this;
+    }
+
+    /** Parses the arguments, runs the selected command and returns its exit code. */
+    public int execute(Environment environment, String... arguments) {
+        Terminal terminal = environment.terminal();
+        CommandLine parser =
+                toCommandLine(List.of(arguments)).setOut(terminal.out()).setErr(terminal.err());
+        if (!terminal.isInteractive()) {
+            parser.setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF));
+        }
+        try {
+            ParseResult result = parser.parseArgs(arguments);
+            return CommandLine.printHelpIfRequested(result) ? 0 : run(environment, result);
+        } catch (ParameterException e) {
+            terminal.info("patchbay: " + e.getMessage());
+            suggestion(e).ifPresent(name -> terminal.info("Did you mean '" + name + "'?"));
+            terminal.info(
+                    "See '" + e.getCommandLine().getCommandSpec().qualifiedName() + " --help'.");
+            return ExitCode.USAGE.value();
+        } catch (CommandException e) {
+            terminal.error(e);
+            return e.exitCode().value();
+        } catch (ConfigException e) {
+            terminal.error(CommandException.failure(e.getMessage()));
+        } catch (IOException e) {
+            terminal.error(CommandException.failure(describe(e)));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            terminal.out().flush();
+            terminal.err().flush();
+        }
+        return ExitCode.FAILURE.value();
+    }
+
+    /** Uses the edit distance, because picocli's suggestions miss transposed letters. */
+    private static Optional<String> suggestion(ParameterException failure) {
+        if (!(failure instanceof UnmatchedArgumentException unmatched)
+                || unmatched.getUnmatched().isEmpty()) {
+            return Optional.empty();
+        }
+        CommandSpec spec = failure.getCommandLine().getCommandSpec();
+        var names = new TreeSet<>(spec.subcommands().keySet());
+        names.addAll(spec.optionsMap().keySet());
+        return ConfigReader.nearMiss(unmatched.getUnmatched().getFirst(), names);
+    }
+
+    private static String describe(IOException failure) {
+        return switch (failure) {
+            case NoSuchFileException missing -> missing.getFile() + ": no such file";
+            case AccessDeniedException denied -> denied.getFile() + ": permission denied";
+            default -> Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+        };
+    }
+
+    private int run(Environment environment, ParseResult result)
+            throws IOException, InterruptedException {
+        if (result.hasSubcommand()) {
+            ParseResult next = result.subcommand();
+            return Objects.requireNonNull(subcommands.get(next.commandSpec().name()))
+                    .run(environment, next);
+        }
+        if (action == null) {
+            CommandLine group = result.commandSpec().commandLine();
+            group.usage(environment.terminal().err(), group.getColorScheme());
+            return ExitCode.USAGE.value();
+        }
+        var invocation = new Invocation(environment, specs);
+        action.run(invocation);
+        return invocation.exitCode();
+    }
+
+    /**
+     * Builds the picocli model. Building all of it would take longer than most commands, so it has
+     * only the subcommands that the arguments select.
+     *
+     * @param arguments the arguments that follow this command's name; empty for the whole model
+     */
+    public CommandLine toCommandLine(List<String> arguments) {
+        return new CommandLine(toSpec(arguments)).setExpandAtFiles(false);
+    }
+
+    private CommandSpec toSpec(List<String> arguments) {
+        CommandSpec spec = CommandSpec.create().name(name);
+        describe(spec);
+        int position = 0;
+        for (Option option : options) {
+            specs.put(option, option.toSpec(position));
+            spec.add(specs.get(option));
+            position += option.names().isEmpty() ? 1 : 0;
+        }
+        spec.addOption(
+                OptionSpec.builder("-h", "--help")
+                        .usageHelp(true)
+                        .description("Print this help.")
+                        .build());
+        if (!connectionOptions.isEmpty()) {
+            var section =
+                    ArgGroupSpec.builder()
+                            .heading("%nConnection options:%n")
+                            .validate(false)
+                            .exclusive(false);
+            connectionOptions.forEach(
+                    option -> section.addArg(specs.compute(option, (key, old) -> key.toSpec(0))));
+            spec.addArgGroup(section.build());
+        }
+        Command selected = arguments.isEmpty() ? null : subcommands.get(arguments.getFirst());
+        if (selected == null) {
+            subcommands.forEach(
+                    (key, command) -> spec.addSubcommand(key, command.toSpec(List.of())));
+        } else {
+            spec.addSubcommand(
+                    selected.name, selected.toSpec(arguments.subList(1, arguments.size())));
+        }
+        return spec;
+    }
+
+    private void describe(CommandSpec spec) {
+        spec.usageMessage()
+                .width(HELP_WIDTH)
+                .abbreviateSynopsis(true)
+                .sortOptions(false)
+                .synopsisSubcommandLabel("COMMAND")
+                .description(
+                        Stream.concat(Stream.of(summary), details.stream().map(text -> "%n" + text))
+                                .toArray(String[]::new))
+                .descriptionHeading("%n")
+                .parameterListHeading("%nArguments:%n")
+                .optionListHeading("%nOptions:%n")
+                .commandListHeading("%nCommands:%n")
+                .footerHeading("%nExamples:%n")
+                .footer(
+                        examples.stream()
+                                .map(example -> "  " + PROGRAM + " " + example)
+                                .toArray(String[]::new));
+        if (name.equals(PROGRAM)) {
+            var exitCodes = new LinkedHashMap<String, String>();
+            Stream.of(ExitCode.values())
+                    .forEach(
+                            code ->
+                                    exitCodes.put(
+                                            Integer.toString(code.value()), code.description()));
+            spec.usageMessage().exitCodeListHeading("%nExit codes:%n").exitCodeList(exitCodes);
+        }
+    }
+}

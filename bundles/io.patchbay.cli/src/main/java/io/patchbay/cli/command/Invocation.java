@@ -1,0 +1,87 @@
+package io.patchbay.cli.command;
+
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
+
+import picocli.CommandLine.Model.ArgSpec;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** One execution of a command, with the values of its options. */
+public final class Invocation {
+    private final Environment environment;
+    private final Map<Option, ArgSpec> specs;
+    private int exitCode;
+
+    Invocation(Environment environment, Map<Option, ArgSpec> specs) {
+        this.environment = environment;
+        this.specs = specs;
+    }
+
+    public Environment environment() {
+        return environment;
+    }
+
+    public Terminal terminal() {
+        return environment.terminal();
+    }
+
+    /** Returns whether the option is on the command line. */
+    public boolean has(Option option) {
+        return !all(option).isEmpty();
+    }
+
+    /** Returns the values on the command line. */
+    public List<String> all(Option option) {
+        ArgSpec spec = specs.get(option);
+        return spec == null ? List.of() : spec.stringValues();
+    }
+
+    /** Returns the value on the command line, or else the default. */
+    public Optional<String> find(Option option) {
+        return all(option).stream()
+                .findFirst()
+                .or(() -> Optional.ofNullable(option.defaultValue()));
+    }
+
+    /** Returns the value of an option that is required or has a default. */
+    public String get(Option option) {
+        return find(option)
+                .orElseThrow(() -> CommandException.usage(option.name() + " is required"));
+    }
+
+    /** Returns a value that must be a non-negative integer. */
+    public long getLong(Option option) {
+        String value = get(option);
+        if (!value.matches("\\d{1,18}")) {
+            throw CommandException.usage(
+                    "%s %s: expected a non-negative integer".formatted(option.name(), value));
+        }
+        return Long.parseLong(value);
+    }
+
+    /** Returns a value that must be a duration with a unit, such as {@code 5s}. */
+    public Duration getDuration(Option option) {
+        try {
+            ConfigReader reader = ConfigReader.of(Map.of(option.name(), get(option)));
+            reader.requireDurationUnit(option.name());
+            return reader.getDuration(option.name(), Duration.ZERO);
+        } catch (ConfigException e) {
+            throw CommandException.usage(
+                    "%s %s: expected a duration such as 500ms or 5s"
+                            .formatted(option.name(), get(option)));
+        }
+    }
+
+    /** Sets the exit code for a command that reports its outcome without an error message. */
+    public void setExitCode(int code) {
+        exitCode = code;
+    }
+
+    int exitCode() {
+        return exitCode;
+    }
+}

@@ -1,0 +1,93 @@
+package io.patchbay.cli.command;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * Prints JSON objects as aligned columns with a header on a terminal, and otherwise as
+ * tab-separated lines without one.
+ *
+ * @param columns the path of each column's member, optionally preceded by {@code TITLE=}; the
+ *     default title is the last key of the path
+ */
+public record Table(List<String> columns) {
+    /** The width at which a cell is truncated on a terminal, unless it is in the last column. */
+    private static final int MAX_CELL_WIDTH = 60;
+
+    public static Table of(String... columns) {
+        return new Table(List.of(columns));
+    }
+
+    /**
+     * Prints the items as JSON if the command has {@link Option#JSON}, and otherwise as a table.
+     */
+    public void print(Invocation invocation, List<?> items) {
+        Terminal terminal = invocation.terminal();
+        if (invocation.has(Option.JSON)) {
+            terminal.println(Values.prettyJson(items));
+        } else {
+            print(terminal, items);
+        }
+    }
+
+    /** Returns the escaped cells of each item. */
+    public List<List<String>> rows(List<?> items) {
+        return items.stream()
+                .map(item -> columns.stream().map(column -> cell(item, column)).toList())
+                .toList();
+    }
+
+    private static String cell(Object item, String column) {
+        String path = column.substring(column.indexOf('=') + 1);
+        Object value = Values.get(item, path);
+        if (value instanceof Number time && path.matches("time|ts") && time.longValue() > 0) {
+            return Instant.ofEpochMilli(time.longValue())
+                    .truncatedTo(ChronoUnit.SECONDS)
+                    .toString();
+        }
+        return Terminal.escape(Values.text(value));
+    }
+
+    private void print(Terminal terminal, List<?> items) {
+        var rows = new ArrayList<>(rows(items));
+        if (!terminal.isInteractive()) {
+            rows.forEach(row -> terminal.out().println(String.join("\t", row)));
+        } else if (rows.isEmpty()) {
+            terminal.info("No entries.");
+        } else {
+            rows.addFirst(columns.stream().map(Table::title).toList());
+            printAligned(terminal, rows);
+        }
+        terminal.out().flush();
+    }
+
+    private static String title(String column) {
+        return column.replaceFirst("=.*", "")
+                .replaceFirst(".*\\.", "")
+                .replace('_', ' ')
+                .toUpperCase(Locale.ROOT);
+    }
+
+    private void printAligned(Terminal terminal, List<List<String>> rows) {
+        int[] widths = new int[columns.size() - 1];
+        for (List<String> row : rows) {
+            Arrays.setAll(widths, i -> Math.clamp(row.get(i).length(), widths[i], MAX_CELL_WIDTH));
+        }
+        for (List<String> row : rows) {
+            var line = new StringBuilder();
+            for (int i = 0; i < widths.length; i++) {
+                String cell = row.get(i);
+                line.append(
+                                cell.length() > widths[i]
+                                        ? cell.substring(0, widths[i] - 3) + "..."
+                                        : cell + " ".repeat(widths[i] - cell.length()))
+                        .append("  ");
+            }
+            terminal.out().println(line.append(row.getLast()).toString().stripTrailing());
+        }
+    }
+}

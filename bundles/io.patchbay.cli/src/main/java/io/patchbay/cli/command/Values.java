@@ -1,0 +1,146 @@
+package io.patchbay.cli.command;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.util.DefaultIndenter;
+import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
+import com.fasterxml.jackson.core.util.Separators;
+
+import io.patchbay.json.InvalidJsonException;
+import io.patchbay.json.Json;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Parses, navigates and formats JSON values, which are represented as in {@link Json}. */
+public final class Values {
+    private Values() {}
+
+    /**
+     * Parses a command-line argument as JSON, or returns it as a string if it is not valid JSON.
+     */
+    public static @Nullable Object parse(String text) {
+        try {
+            return Json.read(text.getBytes(UTF_8));
+        } catch (InvalidJsonException e) {
+            // Mistyped JSON must not be sent as a string. Two braces start an expression.
+            if (text.startsWith("[") || (text.startsWith("{") && !text.startsWith("{{"))) {
+                throw new CommandException(
+                        ExitCode.USAGE,
+                        "invalid argument: " + e.getMessage(),
+                        "To pass a string that starts with a bracket, enclose it in double quotes: '\"[text]\"'");
+            }
+            return text;
+        }
+    }
+
+    /** Parses a document that must be a JSON object. */
+    public static Map<String, @Nullable Object> parseObject(String source, byte[] json) {
+        try {
+            if (Json.read(json) instanceof Map<?, ?> object) {
+                return object(object);
+            }
+        } catch (InvalidJsonException e) {
+            throw CommandException.usage(source + ": " + e.getMessage());
+        }
+        throw CommandException.usage(source + ": expected a JSON object");
+    }
+
+    /** Parses arguments of the form {@code KEY=VALUE}, with values as in {@link #parse}. */
+    public static Map<String, @Nullable Object> parsePairs(List<String> pairs) {
+        var values = new LinkedHashMap<String, @Nullable Object>();
+        for (String pair : pairs) {
+            int separator = pair.indexOf('=');
+            if (separator < 1) {
+                throw CommandException.usage("expected KEY=VALUE, but found '" + pair + "'");
+            }
+            values.put(pair.substring(0, separator), parse(pair.substring(separator + 1)));
+        }
+        return values;
+    }
+
+    /** Returns a modifiable copy of an object, or an empty map for any other value. */
+    public static Map<String, @Nullable Object> object(@Nullable Object value) {
+        var copy = new LinkedHashMap<String, @Nullable Object>();
+        if (value instanceof Map<?, ?> map) {
+            map.forEach((key, member) -> copy.put(String.valueOf(key), member));
+        }
+        return copy;
+    }
+
+    /** Returns an array, or an empty list for any other value. */
+    public static List<?> array(@Nullable Object value) {
+        return value instanceof List<?> list ? list : List.of();
+    }
+
+    /** Returns the member at a dot-separated path, or {@code null} if there is none. */
+    public static @Nullable Object get(@Nullable Object value, String path) {
+        Object current = value;
+        for (String key : path.split("\\.")) {
+            current = current instanceof Map<?, ?> map ? map.get(key) : null;
+        }
+        return current;
+    }
+
+    /** Sets the member at a dot-separated path, and creates the objects that lead to it. */
+    public static void put(
+            Map<String, @Nullable Object> target, String path, @Nullable Object value) {
+        String[] keys = path.split("\\.", 2);
+        if (keys.length == 1) {
+            target.put(path, value);
+        } else {
+            Map<String, @Nullable Object> child = object(target.get(keys[0]));
+            put(child, keys[1], value);
+            target.put(keys[0], child);
+        }
+    }
+
+    /** Formats a value for a table cell: a string without quotes, and an array with commas. */
+    public static String text(@Nullable Object value) {
+        return switch (value) {
+            case null -> "";
+            case Map<?, ?> object -> json(object);
+            case Collection<?> items ->
+                    items.stream().map(Values::text).collect(Collectors.joining(","));
+            default -> value.toString();
+        };
+    }
+
+    /** Formats a value as JSON on one line. */
+    public static String json(@Nullable Object value) {
+        return new String(Json.write(value), UTF_8);
+    }
+
+    /** Formats a value as indented JSON. */
+    public static String prettyJson(@Nullable Object value) {
+        var factory = new JsonFactory();
+        var text = new StringWriter();
+        var separators =
+                Separators.createDefaultInstance()
+                        .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
+                        .withObjectEmptySeparator("")
+                        .withArrayEmptySeparator("");
+        try (JsonParser parser = factory.createParser(Json.write(value));
+                JsonGenerator generator = factory.createGenerator(text)) {
+            generator.setPrettyPrinter(
+                    new DefaultPrettyPrinter(separators)
+                            .withArrayIndenter(DefaultIndenter.SYSTEM_LINEFEED_INSTANCE));
+            parser.nextToken();
+            generator.copyCurrentStructure(parser);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e); // not expected in memory
+        }
+        return text.toString();
+    }
+}

@@ -1,0 +1,102 @@
+package io.patchbay.cli.instance;
+
+import io.patchbay.cli.command.Command;
+import io.patchbay.cli.command.Invocation;
+import io.patchbay.cli.command.Option;
+import io.patchbay.cli.command.Table;
+import io.patchbay.cli.connection.LocalInstance;
+import io.patchbay.support.secret.SecretReferences;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/** The {@code config} commands. */
+public final class ConfigCommands {
+    private static final Option FILTER =
+            Option.parameter(
+                            "FILTER",
+                            "Print only the settings whose file or key has a word that starts with this text.")
+                    .optional();
+    private static final Option CHANGED =
+            Option.flag("--changed", "Omit the settings that are not set in a file.");
+
+    private ConfigCommands() {}
+
+    public static Command config() {
+        return Command.group(
+                "config",
+                "Validate and print the configuration in etc/, without the router.",
+                Command.of(
+                                "check",
+                                "Validate all files in etc/ with the parsers of the enabled components.")
+                        .details(
+                                "Exits with 1 if there is an error. Warnings concern what only a running router can decide.")
+                        .example("config check")
+                        .options(LocalInstance.NODE, Option.JSON)
+                        .runs(
+                                invocation ->
+                                        Finding.report(
+                                                invocation, configuration(invocation).check())),
+                Command.of("show", "Print the effective value and the source of every setting.")
+                        .details(
+                                "The source is the default, the file, or a variable of this command's environment. Secrets are redacted.")
+                        .example("config show port", "config show --changed")
+                        .options(FILTER, CHANGED, LocalInstance.NODE, Option.JSON)
+                        .runs(ConfigCommands::show));
+    }
+
+    private static OfflineConfiguration configuration(Invocation invocation) {
+        return new OfflineConfiguration(invocation.environment(), LocalInstance.of(invocation));
+    }
+
+    private static void show(Invocation invocation) throws IOException {
+        Pattern filter = Pattern.compile("\\b" + Pattern.quote(invocation.find(FILTER).orElse("")));
+        var rows = new ArrayList<Object>();
+        for (OfflineConfiguration.Component component : configuration(invocation).components()) {
+            component
+                    .settings()
+                    .forEach(
+                            (key, setting) -> {
+                                boolean isDefault = setting.source().equals("default");
+                                if (filter.matcher(component.name() + " " + key).find()
+                                        && !(isDefault && invocation.has(CHANGED))) {
+                                    rows.add(
+                                            new TreeMap<>(
+                                                    Map.of(
+                                                            "file",
+                                                            component.name(),
+                                                            "key",
+                                                            key,
+                                                            "source",
+                                                            setting.source(),
+                                                            "value",
+                                                            isDefault
+                                                                    ? setting.value()
+                                                                    : redact(
+                                                                            key,
+                                                                            setting.value()))));
+                                }
+                            });
+        }
+        Table.of("file", "key", "source", "value").print(invocation, rows);
+    }
+
+    /**
+     * Redacts a value unless its key names a file or a limit, or it is a switch such as {@code
+     * auth-password = true}.
+     */
+    private static String redact(String key, String value) {
+        boolean isHarmless =
+                key.matches(".*\\.(file|max|s|ms|threads)") || value.matches("true|false|");
+        return isHarmless
+                ? value
+                : String.valueOf(
+                        SecretReferences.redact(
+                                        Map.of(key, value),
+                                        name -> name.matches("(?i).*(key|headers?)(\\..*)?"))
+                                .get(key));
+    }
+}

@@ -1,0 +1,209 @@
+package io.patchbay.cli.instance;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+
+import io.patchbay.cli.command.Command;
+import io.patchbay.cli.command.CommandException;
+import io.patchbay.cli.command.Invocation;
+import io.patchbay.cli.command.Option;
+import io.patchbay.cli.command.Terminal;
+import io.patchbay.cli.command.Values;
+import io.patchbay.cli.connection.Connection;
+import io.patchbay.cli.wamp.Arguments;
+import io.patchbay.cli.wamp.Credentials;
+import io.patchbay.cli.wamp.WampErrorException;
+import io.patchbay.cli.wamp.WampSession;
+import io.patchbay.support.crypto.RandomSecrets;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The {@code demo} command: a temporary router with the services, traffic, REST API and webhook of
+ * a small shop.
+ */
+public final class Demo {
+    private static final Option DURATION =
+            Option.of("--duration", "DURATION", "Stop after this time; 0 to run until Ctrl-C.")
+                    .withDefault("0s");
+    private static final String REALM = "realm1";
+    private static final String PREFIX = "com.example.";
+    private static final Map<String, Integer> PRICES =
+            new TreeMap<>(Map.of("cake", 4, "coffee", 3, "tea", 2));
+    private static final Duration TRAFFIC_INTERVAL = Duration.ofMillis(100);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final int PASSWORD_BYTES = 12;
+
+    /** The share of requests that fail on purpose, as one in so many. */
+    private static final int FAILURE_PERIOD = 25;
+
+    private final Random random = new Random();
+    private final AtomicLong orders = new AtomicLong();
+    private final Set<String> rejectedEvents = ConcurrentHashMap.newKeySet();
+    private final AtomicLong deliveries = new AtomicLong();
+
+    private Demo() {}
+
+    public static Command command() {
+        return Command.of(
+                        "demo",
+                        "Run a temporary router with sample services, traffic, a REST API and a bridge.")
+                .details(
+                        "It listens on free loopback ports, and its files are deleted when it stops.")
+                .example("demo")
+                .options(DURATION)
+                .runs(invocation -> new Demo().run(invocation));
+    }
+
+    private void run(Invocation invocation) throws IOException, InterruptedException {
+        Duration duration = invocation.getDuration(DURATION);
+        String password = RandomSecrets.base64Url(PASSWORD_BYTES);
+        HttpServer webhook =
+                HttpServer.create(
+                        new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0),
+                        0,
+                        "/",
+                        this::receiveWebhook);
+        webhook.start();
+        try (var demo = new TemporaryInstance(invocation.environment())) {
+            demo.write("apis.json", TemporaryInstance.resource("apis.json"));
+            demo.write(
+                    "bridges.json",
+                    TemporaryInstance.resource("bridges.json")
+                            .replace("PORT", Integer.toString(webhook.getAddress().getPort())));
+            demo.start(Map.of("PATCHBAY_ADMIN_PASSWORD", password));
+            URI url = URI.create(demo.instance().url(Connection.URL, "websocket"));
+            try (WampSession shop = join(url);
+                    WampSession customer = join(url)) {
+                provideServices(shop);
+                customer.subscribe(
+                        PREFIX + "order.", Map.of("match", "prefix"), (details, event) -> {});
+                printInstructions(invocation.terminal(), demo, url, password);
+                long start = System.nanoTime();
+                for (long step = 0;
+                        duration.isZero() || System.nanoTime() - start < duration.toNanos();
+                        step++) {
+                    sendRequest(customer, step);
+                    Thread.sleep(TRAFFIC_INTERVAL.multipliedBy(1 + random.nextInt(2)));
+                }
+            } catch (CommandException | IOException e) {
+                if (!demo.isDestroyed()) {
+                    throw e;
+                }
+            } catch (WampErrorException e) {
+                throw CommandException.failure(
+                        "the sample services failed to start: " + e.getMessage());
+            }
+        } finally {
+            webhook.stop(0);
+        }
+    }
+
+    private static WampSession join(URI url) throws IOException, InterruptedException {
+        return WampSession.open(url, Optional.empty(), REALM, Credentials.ANONYMOUS, TIMEOUT);
+    }
+
+    private void provideServices(WampSession shop) throws IOException, InterruptedException {
+        Map<String, WampSession.Callee> services =
+                Map.of(
+                        "add",
+                                (details, call) ->
+                                        Arguments.of(
+                                                call.args().stream()
+                                                        .mapToLong(
+                                                                term -> ((Number) term).longValue())
+                                                        .sum()),
+                        "menu", (details, call) -> Arguments.of(PRICES),
+                        "refund", (details, call) -> Arguments.of("refunded"),
+                        "order",
+                                (details, call) ->
+                                        placeOrder(
+                                                shop,
+                                                call.args().isEmpty()
+                                                        ? ""
+                                                        : Values.text(call.args().getFirst())));
+        for (var service : services.entrySet()) {
+            shop.register(PREFIX + service.getKey(), Map.of(), service.getValue(), () -> {});
+        }
+    }
+
+    private Arguments placeOrder(WampSession shop, String item)
+            throws IOException, InterruptedException {
+        Integer price = PRICES.get(item);
+        if (price == null) {
+            throw new WampErrorException(
+                    PREFIX + "error.unknown_item",
+                    Arguments.of("expected one of " + PRICES.keySet()));
+        }
+        var order =
+                new TreeMap<String, Object>(
+                        Map.of("id", orders.incrementAndGet(), "item", item, "price", price));
+        shop.publish(PREFIX + "order.created", Map.of(), new Arguments(List.of(), order));
+        return Arguments.of(order);
+    }
+
+    private void sendRequest(WampSession customer, long step)
+            throws IOException, InterruptedException {
+        String procedure =
+                step % FAILURE_PERIOD == FAILURE_PERIOD - 1
+                        ? "refund"
+                        : step % 2 == 0 ? "order" : "menu";
+        String item = List.copyOf(PRICES.keySet()).get(random.nextInt(PRICES.size()));
+        try {
+            customer.call(PREFIX + procedure, Map.of(), Arguments.of(item), progress -> {});
+        } catch (WampErrorException e) {
+            // Refunds are denied on purpose, and the user may revoke further permissions.
+        }
+    }
+
+    /** Rejects some events once, so that they become dead letters whose replay succeeds. */
+    private void receiveWebhook(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            String id = String.valueOf(exchange.getRequestHeaders().getFirst("x-event-id"));
+            boolean isRejected =
+                    !rejectedEvents.remove(id)
+                            && deliveries.getAndIncrement() % FAILURE_PERIOD == 0
+                            && rejectedEvents.add(id);
+            exchange.getRequestBody().readAllBytes();
+            exchange.sendResponseHeaders(isRejected ? 422 : 204, -1);
+        }
+    }
+
+    private static void printInstructions(
+            Terminal terminal, TemporaryInstance demo, URI websocket, String password)
+            throws IOException {
+        terminal.println("The demo router is running:\n\n");
+        LifecycleCommands.printEndpoints(terminal, demo.instance());
+        terminal.println(
+                """
+
+            Log in to the console as admin with the password %s
+
+            In another terminal, try:
+
+              export PATCHBAY_BASE='%s' PATCHBAY_CONTEXT=local
+              patchbay call com.example.add 2 3
+              patchbay subscribe com.example.order. --match prefix
+              patchbay call com.example.refund
+              patchbay grant check anonymous call com.example.refund
+              patchbay bridge list --watch
+              patchbay bridge dead-letter replay orders
+              curl http://%s/shop/menu
+
+            Press Ctrl-C to stop the demo and delete its files.
+            """
+                        .formatted(password, demo.environment().base(), websocket.getAuthority()));
+    }
+}

@@ -1,0 +1,368 @@
+package io.patchbay.cli.instance;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.cli.command.Command;
+import io.patchbay.cli.command.Invocation;
+import io.patchbay.cli.command.Option;
+import io.patchbay.cli.connection.LocalInstance;
+import io.patchbay.cli.instance.OfflineConfiguration.Component;
+import io.patchbay.support.crypto.Pem;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.Proxy;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The {@code doctor} command, which checks an instance and its host. It works whether or not the
+ * router is running.
+ */
+public final class Doctor {
+    private static final Option PORT_OFFSET =
+            Option.of("--port-offset", "N", "The offset with which the router will be started.");
+    private static final Duration CERTIFICATE_WARNING_PERIOD = Duration.ofDays(30);
+    private static final Duration READY_TIMEOUT = Duration.ofSeconds(5);
+    private static final String CLUSTER = "io.patchbay.cluster";
+    private static final Set<String> LISTENERS =
+            Set.of("io.patchbay.http", "io.patchbay.transport.rawsocket", CLUSTER);
+    private static final Pattern DECLARED_SECRET =
+            Pattern.compile(
+                    "(?im)^[^#\\n]*(password|secret|private_?keys?|privkey)\"?\\s*[=:]\\s*+(?!\"?\\$\\[|true|false|$)");
+
+    private final Invocation invocation;
+    private final LocalInstance instance;
+    private final Optional<ProcessHandle> process;
+    private final List<Finding> findings = new ArrayList<>();
+
+    private Doctor(Invocation invocation) throws IOException {
+        this.invocation = invocation;
+        this.instance = LocalInstance.of(invocation);
+        this.process = instance.process();
+    }
+
+    public static Command command() {
+        return Command.of(
+                        "doctor",
+                        "Check the configuration, ports, permissions, limits, certificates and store.")
+                .details(
+                        "Run it as the account that runs the router. Exits with 1 if there is an error.")
+                .example("doctor")
+                .options(LocalInstance.NODE, PORT_OFFSET, Option.JSON)
+                .runs(
+                        invocation ->
+                                Finding.report(
+                                        invocation,
+                                        invocation
+                                                .terminal()
+                                                .withProgress(
+                                                        "Checking",
+                                                        new Doctor(invocation)::examine)));
+    }
+
+    private List<Finding> examine() throws IOException, InterruptedException {
+        var configuration = new OfflineConfiguration(invocation.environment(), instance);
+        for (Finding finding : configuration.check()) {
+            findings.add(
+                    finding.status() == Finding.Status.ERROR
+                            ? Finding.error(
+                                    finding.subject(),
+                                    finding.message(),
+                                    "correct the file; see docs/configuration.md")
+                            : finding);
+        }
+        List<Component> components;
+        try {
+            components = configuration.components();
+        } catch (ConfigException e) {
+            components = List.of(); // already reported
+        }
+        if (process.isPresent()) {
+            checkReadiness(process.get());
+        } else {
+            checkPorts(components);
+        }
+        checkPermissions(components);
+        var host = new HostChecks(invocation.environment(), process);
+        findings.addAll(
+                List.of(host.fileLimit(), host.heap(), HostChecks.diskSpace(instance.base())));
+        checkCertificates(components);
+        checkStore(components);
+        return findings;
+    }
+
+    private void checkReadiness(ProcessHandle router) throws IOException {
+        String running = "the router is running as process " + router.pid();
+        Optional<String> admin =
+                instance.endpoints().entrySet().stream()
+                        .filter(
+                                entry ->
+                                        entry.getValue().equals("admin")
+                                                && entry.getKey().startsWith("http:"))
+                        .map(Map.Entry::getKey)
+                        .findFirst();
+        String problem =
+                admin.isPresent()
+                        ? queryReadiness(URI.create(admin.get() + "ready"))
+                        : instance.isReady() ? "" : "it has not finished starting";
+        findings.add(
+                problem.isEmpty()
+                        ? Finding.ok("ports", running + " and is ready")
+                        : Finding.error(
+                                "ports",
+                                running + ", but is not ready: " + problem,
+                                "see " + instance.base().resolve("log/patchbay.log")));
+    }
+
+    /** Returns why the router is not ready, or an empty string. */
+    private static String queryReadiness(URI url) {
+        try {
+            var http = (HttpURLConnection) url.toURL().openConnection(Proxy.NO_PROXY);
+            http.setConnectTimeout((int) READY_TIMEOUT.toMillis());
+            http.setReadTimeout((int) READY_TIMEOUT.toMillis());
+            int status = http.getResponseCode();
+            try (InputStream error = http.getErrorStream()) {
+                return status < 400
+                        ? ""
+                        : error == null
+                                ? "status " + status
+                                : new String(error.readAllBytes(), UTF_8);
+            }
+        } catch (IOException e) {
+            return url + " does not respond: " + e.getMessage();
+        }
+    }
+
+    /**
+     * Keeps all sockets open until the end, which also detects two listeners with the same port.
+     */
+    private void checkPorts(List<Component> components) throws IOException {
+        String configured =
+                components.stream()
+                        .filter(each -> each.name().equals("patchbay.properties"))
+                        .map(each -> each.get("port.offset"))
+                        .findFirst()
+                        .orElse("");
+        long offset =
+                invocation.has(PORT_OFFSET)
+                        ? invocation.getLong(PORT_OFFSET)
+                        : configured.matches("\\d{1,5}") ? Long.parseLong(configured) : 0;
+        var sockets = new ArrayList<ServerSocket>();
+        for (Component listener : components) {
+            if (LISTENERS.contains(listener.pid())
+                    && listener.get("port").matches("[1-9]\\d{0,4}")) {
+                int port = (int) (Integer.parseInt(listener.get("port")) + offset);
+                String address =
+                        "%s:%d (%s)".formatted(listener.get("host"), port, listener.name());
+                try {
+                    sockets.add(
+                            new ServerSocket(port, 1, InetAddress.getByName(listener.get("host"))));
+                    findings.add(Finding.ok("ports", address + " is free"));
+                } catch (IOException | IllegalArgumentException e) {
+                    findings.add(
+                            Finding.error(
+                                    "ports",
+                                    address + " cannot be bound: " + e.getMessage(),
+                                    "stop the other process (ss -ltnp 'sport = :%d'), change host or port in that file, or use --port-offset"
+                                            .formatted(port)));
+                }
+            }
+        }
+        for (ServerSocket socket : sockets) {
+            socket.close();
+        }
+    }
+
+    private void checkPermissions(List<Component> components) throws IOException {
+        int before = findings.size();
+        String user = System.getProperty("user.name");
+        for (String name : List.of("data", "log", "deploy")) {
+            Path directory = HostChecks.existingAncestor(instance.base().resolve(name));
+            if (!Files.isWritable(directory)
+                    && !(name.equals("deploy") && directory.endsWith(name))) {
+                findings.add(
+                        Finding.error(
+                                "permissions",
+                                directory + " is not writable for " + user,
+                                "chown -R %s '%s', or set PATCHBAY_BASE to a writable directory"
+                                        .formatted(user, directory)));
+            }
+        }
+        for (Path file : secretFiles(components)) {
+            if (Files.isRegularFile(file)
+                    && Files.getPosixFilePermissions(file)
+                            .contains(PosixFilePermission.OTHERS_READ)) {
+                findings.add(
+                        Finding.warning(
+                                "permissions",
+                                file + " contains a secret and is readable by all users",
+                                "chmod o-rwx '" + file + "'"));
+            }
+        }
+        if (findings.size() == before) {
+            findings.add(
+                    Finding.ok(
+                            "permissions",
+                            "data/ and log/ are writable, and no secret is readable by all users"));
+        }
+    }
+
+    private Set<Path> secretFiles(List<Component> components) throws IOException {
+        var files = new TreeSet<Path>();
+        for (String directory : List.of("etc", "etc/secrets", "data")) {
+            for (File file :
+                    Objects.requireNonNullElse(
+                            instance.base().resolve(directory).toFile().listFiles(), new File[0])) {
+                boolean isSecret =
+                        switch (directory) {
+                            case "etc" ->
+                                    file.isFile()
+                                            && file.canRead()
+                                            && DECLARED_SECRET
+                                                    .matcher(
+                                                            new String(
+                                                                    Files.readAllBytes(
+                                                                            file.toPath()),
+                                                                    UTF_8))
+                                                    .find();
+                            case "data" -> file.getName().startsWith("admin-");
+                            default -> true;
+                        };
+                if (isSecret) {
+                    files.add(file.toPath());
+                }
+            }
+        }
+        for (Component component : components) {
+            Stream.of("tls.key.file", "backup.key.file", "admin.password.file")
+                    .forEach(key -> files.addAll(paths(component, key)));
+        }
+        return files;
+    }
+
+    private List<Path> paths(Component component, String key) {
+        return Stream.of(component.get(key).split(","))
+                .map(String::strip)
+                .filter(path -> !path.isEmpty())
+                .map(instance.base()::resolve)
+                .toList();
+    }
+
+    private void checkCertificates(List<Component> components) {
+        int before = findings.size();
+        for (Component component : components) {
+            List<Path> certificates = paths(component, "tls.certificate.file");
+            List<Path> keys = paths(component, "tls.key.file");
+            for (int i = 0; i < certificates.size(); i++) {
+                findings.add(
+                        checkCertificate(certificates.get(i), keys.stream().skip(i).findFirst()));
+            }
+            paths(component, "tls.client.ca.file")
+                    .forEach(file -> findings.add(checkCertificate(file, Optional.empty())));
+            if (!certificates.isEmpty()
+                    && !component.pid().equals(CLUSTER)
+                    && !component.get("tls.certificate.file").startsWith("/")) {
+                findings.add(
+                        Finding.warning(
+                                "certificates",
+                                component.name()
+                                        + " has a relative path, which depends on the working directory",
+                                "use absolute paths, or start them with ${patchbay.base}/"));
+            }
+        }
+        if (findings.size() == before) {
+            findings.add(Finding.ok("certificates", "no listener uses TLS"));
+        }
+    }
+
+    private static Finding checkCertificate(Path file, Optional<Path> key) {
+        String renew = "replace the file; the router reloads it without a restart";
+        try {
+            X509Certificate[] chain = Pem.readCertificates(file);
+            if (key.isPresent()) {
+                Pem.readPrivateKey(key.get(), chain[0]);
+            }
+            Instant expiry =
+                    Stream.of(chain)
+                            .map(each -> each.getNotAfter().toInstant())
+                            .min(Comparator.naturalOrder())
+                            .orElseThrow();
+            Instant now = Instant.now();
+            if (expiry.isBefore(now)) {
+                return Finding.error("certificates", file + " expired on " + expiry, renew);
+            } else if (chain[0].getNotBefore().toInstant().isAfter(now)) {
+                return Finding.error(
+                        "certificates",
+                        file + " is not valid yet",
+                        "correct the clock of this host, or " + renew);
+            }
+            String message = file + " expires on " + expiry;
+            return expiry.isBefore(now.plus(CERTIFICATE_WARNING_PERIOD))
+                    ? Finding.warning("certificates", message, renew)
+                    : Finding.ok("certificates", message);
+        } catch (IOException | GeneralSecurityException e) {
+            return Finding.error(
+                    "certificates",
+                    file + " or its key cannot be used: " + e,
+                    "provide a readable PEM certificate and its unencrypted PKCS#8 key");
+        }
+    }
+
+    private void checkStore(List<Component> components) throws IOException, InterruptedException {
+        Path store =
+                components.stream()
+                        .filter(each -> each.pid().equals("io.patchbay.store"))
+                        .flatMap(each -> paths(each, "data.dir").stream())
+                        .findFirst()
+                        .orElse(instance.base().resolve("data/store"));
+        if (process.isPresent()) {
+            findings.add(Finding.ok("store", "in use by the router, which verified it at startup"));
+        } else if (Files.notExists(store)) {
+            findings.add(Finding.ok("store", store + " will be created at the first start"));
+        } else if (!Files.getOwner(store).getName().equals(System.getProperty("user.name"))) {
+            // Recovery writes files, which the router's account could not open afterwards.
+            findings.add(
+                    Finding.warning(
+                            "store",
+                            store + " belongs to another account and was not checked",
+                            "run this command as " + Files.getOwner(store).getName()));
+        } else {
+            Process check =
+                    RouterProcess.script(
+                                    invocation.environment(),
+                                    List.of("store", "check", store.toString()))
+                            .redirectErrorStream(true)
+                            .start();
+            String output = new String(check.getInputStream().readAllBytes(), UTF_8).strip();
+            findings.add(
+                    check.waitFor() == 0
+                            ? Finding.ok("store", output)
+                            : Finding.error(
+                                    "store",
+                                    output,
+                                    "run 'patchbay store salvage' or 'patchbay store restore'; see docs/store.md"));
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package io.patchbay.cli.instance;
+
+import io.patchbay.cli.command.ExitCode;
+import io.patchbay.cli.command.Invocation;
+import io.patchbay.cli.command.Option;
+import io.patchbay.cli.command.Terminal;
+import io.patchbay.cli.command.Values;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The result of one check.
+ *
+ * @param fix what the operator should do; empty if nothing is wrong
+ */
+record Finding(Status status, String subject, String message, String fix) {
+    enum Status {
+        OK,
+        WARNING,
+        ERROR
+    }
+
+    static Finding ok(String subject, String message) {
+        return new Finding(Status.OK, subject, message, "");
+    }
+
+    static Finding warning(String subject, String message, String fix) {
+        return new Finding(Status.WARNING, subject, message, fix);
+    }
+
+    static Finding error(String subject, String message, String fix) {
+        return new Finding(Status.ERROR, subject, message, fix);
+    }
+
+    /** Prints findings, and sets the exit code to 1 if one is an error. */
+    static void report(Invocation invocation, List<Finding> findings) {
+        Terminal terminal = invocation.terminal();
+        if (invocation.has(Option.JSON)) {
+            terminal.println(Values.prettyJson(findings.stream().map(Finding::toJson).toList()));
+        } else {
+            for (Finding finding : findings) {
+                terminal.println(
+                        "%-8s %-14s %s"
+                                .formatted(finding.label(), finding.subject, finding.message));
+                if (!finding.fix.isEmpty()) {
+                    terminal.println("%-8s %-14s Fix: %s".formatted("", "", finding.fix));
+                }
+            }
+        }
+        boolean hasFailed = findings.stream().anyMatch(finding -> finding.status == Status.ERROR);
+        invocation.setExitCode((hasFailed ? ExitCode.FAILURE : ExitCode.SUCCESS).value());
+    }
+
+    private String label() {
+        return status.name().toLowerCase(Locale.ROOT);
+    }
+
+    private Map<String, String> toJson() {
+        return new TreeMap<>(
+                Map.of("status", label(), "check", subject, "message", message, "fix", fix));
+    }
+}

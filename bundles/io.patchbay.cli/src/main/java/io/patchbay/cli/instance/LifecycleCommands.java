@@ -1,0 +1,188 @@
+package io.patchbay.cli.instance;
+
+import io.patchbay.cli.command.Command;
+import io.patchbay.cli.command.CommandException;
+import io.patchbay.cli.command.Environment;
+import io.patchbay.cli.command.ExitCode;
+import io.patchbay.cli.command.Invocation;
+import io.patchbay.cli.command.Option;
+import io.patchbay.cli.command.Terminal;
+import io.patchbay.cli.command.Values;
+import io.patchbay.cli.connection.LocalInstance;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The commands that start, stop and prepare the local router. */
+public final class LifecycleCommands {
+    private static final Option PORT_OFFSET =
+            Option.of("--port-offset", "N", "Add N to all configured ports.");
+    private static final Option SEEDS =
+            Option.of("--seeds", "LIST", "Comma-separated HOST:PORT addresses of other nodes.");
+    private static final Option[] NODE_OPTIONS = {LocalInstance.NODE, PORT_OFFSET, SEEDS};
+
+    /** Matches both the text and the JSON format of the log. */
+    private static final Pattern LISTENER_LINE =
+            Pattern.compile("[A-Za-z0-9._-]+ listens on [^ \"]*");
+
+    private LifecycleCommands() {}
+
+    /**
+     * The script executes this command itself, so that no second JVM delays the router. It passes
+     * on only what it cannot parse.
+     */
+    public static Command run() {
+        return Command.of("run", "Run the router in the foreground until SIGTERM or Ctrl-C.")
+                .example("run", "run --name n2 --port-offset 100 --seeds 127.0.0.1:18086")
+                .options(NODE_OPTIONS)
+                .runs(
+                        invocation -> {
+                            LocalInstance.of(invocation);
+                            throw CommandException.usage(
+                                    "expected --name, --port-offset or --seeds, each followed by a value");
+                        });
+    }
+
+    /** The script executes this command itself, in a JVM with the router's options. */
+    public static Command check() {
+        return Command.of(
+                        "check",
+                        "Verify that the enabled features and the jars in deploy/ resolve.")
+                .example("check")
+                .runs(
+                        invocation ->
+                                invocation.setExitCode(
+                                        RouterProcess.script(
+                                                        invocation.environment(), List.of("check"))
+                                                .inheritIO()
+                                                .start()
+                                                .waitFor()));
+    }
+
+    public static Command start() {
+        return Command.of("start", "Run the router in the background and wait until it is ready.")
+                .details("Waits for at most $PATCHBAY_START_TIMEOUT_S seconds (default: 60).")
+                .example("start", "start --name n2 --port-offset 100 --seeds 127.0.0.1:18086")
+                .options(NODE_OPTIONS)
+                .runs(LifecycleCommands::start);
+    }
+
+    public static Command stop() {
+        return Command.of("stop", "Stop the router and wait until it has exited.")
+                .details("Waits for at most $PATCHBAY_STOP_TIMEOUT_S seconds (default: 60).")
+                .example("stop --name n2")
+                .options(NODE_OPTIONS)
+                .runs(LifecycleCommands::stop);
+    }
+
+    public static Command status() {
+        return Command.of("status", "Print whether the router is running, and its URLs.")
+                .details(
+                        "Exits with 0 if it is running, 3 if it is stopped, and 1 if it did not shut down cleanly.")
+                .example("status")
+                .options(NODE_OPTIONS)
+                .options(Option.JSON)
+                .runs(LifecycleCommands::status);
+    }
+
+    public static Command version() {
+        return Command.of("version", "Print the versions of Patchbay and Java.")
+                .example("version")
+                .runs(
+                        invocation -> {
+                            boolean isPrepared =
+                                    Files.isReadable(
+                                            AotTraining.cache(invocation.environment(), "start"));
+                            invocation.terminal().println("Patchbay " + Environment.version());
+                            invocation
+                                    .terminal()
+                                    .println(
+                                            "Java %d (%s/bin/java), %s"
+                                                    .formatted(
+                                                            Runtime.version().feature(),
+                                                            System.getProperty("java.home"),
+                                                            isPrepared
+                                                                    ? "AOT cache available"
+                                                                    : "no AOT cache"));
+                        });
+    }
+
+    private static void start(Invocation invocation) throws IOException, InterruptedException {
+        var router = new RouterProcess(invocation.environment(), LocalInstance.of(invocation));
+        Optional<ProcessHandle> running = router.instance().process();
+        if (running.isPresent()) {
+            throw CommandException.failure("already running as process " + running.get().pid());
+        }
+        List<String> options =
+                Stream.of(NODE_OPTIONS)
+                        .filter(invocation::has)
+                        .flatMap(option -> Stream.of(option.name(), invocation.get(option)))
+                        .toList();
+        Process process = router.awaitReady(router.spawn(options, Map.of()));
+        Terminal terminal = invocation.terminal();
+        terminal.println("Patchbay is running as process " + process.pid());
+        router.readConsole().stream()
+                .flatMap(line -> LISTENER_LINE.matcher(line).results())
+                .forEach(match -> terminal.println(match.group()));
+        printEndpoints(terminal, router.instance());
+    }
+
+    static void printEndpoints(Terminal terminal, LocalInstance instance) throws IOException {
+        instance.endpoints()
+                .forEach((url, kind) -> terminal.println("  %-10s %s".formatted(kind, url)));
+    }
+
+    private static void stop(Invocation invocation) throws IOException, InterruptedException {
+        var router = new RouterProcess(invocation.environment(), LocalInstance.of(invocation));
+        Optional<ProcessHandle> process = router.instance().process();
+        if (process.isPresent()) {
+            router.stop(process.get());
+        }
+        invocation
+                .terminal()
+                .println(process.isPresent() ? "Patchbay stopped" : "Patchbay is not running");
+    }
+
+    private static void status(Invocation invocation) throws IOException {
+        LocalInstance instance = LocalInstance.of(invocation);
+        boolean isRunning = instance.process().isPresent();
+        Optional<Long> pid = instance.recordedPid();
+        invocation.setExitCode(
+                (isRunning
+                                ? ExitCode.SUCCESS
+                                : pid.isPresent() ? ExitCode.FAILURE : ExitCode.UNREACHABLE)
+                        .value());
+        Terminal terminal = invocation.terminal();
+        if (invocation.has(Option.JSON)) {
+            var status =
+                    new TreeMap<String, Object>(
+                            Map.of(
+                                    "running",
+                                    isRunning,
+                                    "ready",
+                                    isRunning && instance.isReady(),
+                                    "endpoints",
+                                    isRunning ? instance.endpoints() : Map.of()));
+            pid.ifPresent(value -> status.put("pid", value));
+            terminal.println(Values.prettyJson(status));
+        } else if (isRunning && pid.isPresent()) {
+            terminal.println(
+                    "Patchbay is %s as process %d"
+                            .formatted(
+                                    instance.isReady() ? "running" : "starting or stopping",
+                                    pid.get()));
+            printEndpoints(terminal, instance);
+        } else {
+            terminal.println(
+                    "Patchbay is not running"
+                            + pid.map(value -> "; process " + value + " did not shut down cleanly")
+                                    .orElse(""));
+        }
+    }
+}

@@ -1,0 +1,145 @@
+package io.patchbay.cli.instance;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.patchbay.cli.command.CommandException;
+import io.patchbay.cli.command.Environment;
+import io.patchbay.cli.command.ExitCode;
+import io.patchbay.cli.connection.LocalInstance;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/** Starts and stops a router in the background by running {@code bin/patchbay run}. */
+record RouterProcess(Environment environment, LocalInstance instance) {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(25);
+    private static final int LOG_TAIL_LINES = 20;
+
+    /**
+     * Returns a builder for {@code bin/patchbay} that uses this process's Java and the
+     * environment's directories.
+     */
+    static ProcessBuilder script(Environment environment, List<String> arguments) {
+        var builder =
+                new ProcessBuilder(
+                        new ArrayList<>(
+                                List.of(environment.home().resolve("bin/patchbay").toString())));
+        builder.command().addAll(arguments);
+        builder.environment().clear();
+        builder.environment().putAll(environment.variables());
+        builder.environment()
+                .putAll(
+                        Map.of(
+                                "JAVA_HOME",
+                                System.getProperty("java.home"),
+                                "PATCHBAY_HOME",
+                                environment.home().toString(),
+                                "PATCHBAY_BASE",
+                                environment.base().toString()));
+        return builder;
+    }
+
+    Path console() {
+        return instance.base().resolve("log/console.log");
+    }
+
+    /** Starts a router that ignores the signals of the terminal. */
+    Process spawn(List<String> options, Map<String, String> variables) throws IOException {
+        try {
+            Files.createDirectories(instance.base().resolve("log"));
+            Files.write(console(), new byte[0]);
+            Files.deleteIfExists(instance.base().resolve("data/ready"));
+        } catch (IOException e) {
+            throw new CommandException(
+                    ExitCode.FAILURE,
+                    instance.base() + " cannot be written: " + e,
+                    "Set PATCHBAY_BASE to a writable directory with a copy of etc/.");
+        }
+        ProcessBuilder builder =
+                script(environment, Stream.concat(Stream.of("run"), options.stream()).toList());
+        builder.environment().putAll(variables);
+        builder.command().addAll(0, List.of("sh", "-c", "trap '' HUP INT QUIT; exec \"$@\"", "sh"));
+        return builder.directory(new File("/"))
+                .redirectInput(new File("/dev/null"))
+                .redirectErrorStream(true)
+                .redirectOutput(console().toFile())
+                .start();
+    }
+
+    /** Waits until the router is ready. After a timeout it keeps running. */
+    Process awaitReady(Process process) throws IOException, InterruptedException {
+        long seconds = timeout("PATCHBAY_START_TIMEOUT_S");
+        boolean hasEnded =
+                await(
+                        "Starting the router",
+                        seconds,
+                        () -> instance.isReady() || !process.isAlive());
+        if (hasEnded && process.isAlive()) {
+            return process;
+        }
+        List<String> log = readConsole();
+        if (hasEnded) {
+            log.subList(Math.max(0, log.size() - LOG_TAIL_LINES), log.size())
+                    .forEach(environment.terminal()::info);
+            throw CommandException.failure("failed to start; the full log is in " + console());
+        }
+        log.reversed().stream()
+                .filter(line -> line.contains("is not ready"))
+                .findFirst()
+                .ifPresent(environment.terminal()::info);
+        throw CommandException.failure(
+                "process %d is running but not ready after %d s; the full log is in %s"
+                        .formatted(process.pid(), seconds, console()));
+    }
+
+    List<String> readConsole() throws IOException {
+        return new String(Files.readAllBytes(console()), UTF_8).lines().toList();
+    }
+
+    /** Sends SIGTERM and waits until the router has exited. */
+    void stop(ProcessHandle process) throws IOException, InterruptedException {
+        if (!process.destroy() && LocalInstance.isRouter(process)) {
+            throw CommandException.failure("cannot send SIGTERM to process " + process.pid());
+        }
+        long seconds = timeout("PATCHBAY_STOP_TIMEOUT_S");
+        if (!await("Stopping the router", seconds, () -> !LocalInstance.isRouter(process))) {
+            throw CommandException.failure(
+                    "process %d is still running after %d s".formatted(process.pid(), seconds));
+        }
+    }
+
+    private long timeout(String variable) {
+        String value = environment.variable(variable).orElse("60");
+        if (!value.matches("\\d{1,9}")) {
+            throw CommandException.usage(variable + "=" + value + ": expected a number of seconds");
+        }
+        return Long.parseLong(value);
+    }
+
+    private boolean await(String label, long seconds, BooleanSupplier condition)
+            throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+        return environment
+                .terminal()
+                .withProgress(
+                        label,
+                        () -> {
+                            while (!condition.getAsBoolean()) {
+                                if (System.nanoTime() - deadline > 0) {
+                                    return false;
+                                }
+                                Thread.sleep(POLL_INTERVAL);
+                            }
+                            return true;
+                        });
+    }
+}

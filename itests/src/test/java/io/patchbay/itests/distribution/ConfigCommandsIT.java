@@ -1,0 +1,126 @@
+package io.patchbay.itests.distribution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.patchbay.testkit.TestCertificate;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
+
+/** Tests {@code patchbay config} and {@code patchbay doctor} without a running router. */
+class ConfigCommandsIT {
+    @TempDir private Path folder;
+    private RouterProcess instance;
+    private Cli cli;
+
+    @BeforeEach
+    void copyShippedConfiguration() throws Exception {
+        instance = RouterProcess.in(folder);
+        cli = Cli.of(instance.base());
+    }
+
+    @Test
+    void acceptsShippedConfigurationWithoutWritingFiles() {
+        assertThat(cli.run("config check").lines()).singleElement().asString().endsWith("is valid");
+        assertThat(instance.base().toFile().list()).containsExactlyInAnyOrder("etc", "deploy");
+    }
+
+    @Test
+    void reportsErrorInEveryFile() throws Exception {
+        Map<String, String> files =
+                Map.ofEntries(
+                        Map.entry("io.patchbay.auth.jwt-a.cfg", "isuer = a"),
+                        Map.entry("io.patchbay.cluster.cfg", "nodes.min = -1"),
+                        Map.entry("io.patchbay.core.cfg", "request.ids = random"),
+                        Map.entry("io.patchbay.deployer.cfg", "timeout.s = 0"),
+                        Map.entry("io.patchbay.gateway.outbound.cfg", "typo = 1"),
+                        Map.entry("io.patchbay.http-public.cfg", "port = 70000"),
+                        Map.entry("io.patchbay.identity.endpoints-a.cfg", "base.path = relative"),
+                        Map.entry("io.patchbay.net.cfg", "threads = $[env:UNSET]"),
+                        Map.entry("io.patchbay.relay.cfg", "bridge.hub.typo = 1"),
+                        Map.entry("io.patchbay.store.cfg", "value.limit.bytes = big"),
+                        Map.entry("io.patchbay.stroe.cfg", ""),
+                        Map.entry("io.patchbay.transport.longpoll.cfg", "path = relative"),
+                        Map.entry(
+                                "io.patchbay.transport.rawsocket-default.cfg",
+                                "port = 1\nport = 2"),
+                        Map.entry("io.patchbay.transport.sse.cfg", "heartbeat.ms = often"),
+                        Map.entry("io.patchbay.transport.websocket.cfg", "path = relative"),
+                        Map.entry("logging.properties", "level = LOUD"),
+                        Map.entry("patchbay.properties", "port.offset = -1"),
+                        Map.entry("apis.json", "{\"id\": \"a\"}"),
+                        Map.entry("bridges.json", "{\"link\": []}"),
+                        Map.entry("realms.json", "[{\"uri\": \"a\", \"user\": []}]"));
+        for (var file : files.entrySet()) {
+            Files.writeString(instance.etc(file.getKey()), file.getValue());
+        }
+
+        String report = cli.expect(1, "config check").out();
+
+        assertThat(files.keySet())
+                .allSatisfy(name -> assertThat(report).containsPattern("(?m)^error .*" + name));
+    }
+
+    @Test
+    void onlyWarnsAboutReferenceToStoredRecord() throws Exception {
+        Files.writeString(
+                instance.etc("realms.json"),
+                """
+            [{"uri": "com.leapsight.bondy", "users": [{"username": "ops", "groups": ["bondy.administrators"]}]}]
+            """);
+
+        assertThat(cli.run("config check")).startsWith("warning").contains("bondy.administrators");
+    }
+
+    @Test
+    void showsSourceOfEachValueAndRedactsSecrets() throws Exception {
+        Files.writeString(
+                instance.etc("io.patchbay.bridge.cfg"), "broker_bridge.mqtt.password = hidden");
+
+        assertThat(cli.withEnv("PATCHBAY_ADMIN_PORT", "9000").run("config show").lines())
+                .contains(
+                        "io.patchbay.http-admin.cfg\tport\t$PATCHBAY_ADMIN_PORT\t9000",
+                        "io.patchbay.http-admin.cfg\tconnections.max\tfile\t1000",
+                        "io.patchbay.http-admin.cfg\ttls.protocols\tdefault\tTLSv1.3,TLSv1.2",
+                        "io.patchbay.bridge.cfg\tbroker_bridge.mqtt.password\tfile\t***",
+                        "features.properties\tmqtt\tdefault\tfalse");
+    }
+
+    @Test
+    void doctorReportsProblemsWithFixes() throws Exception {
+        TestCertificate server = TestCertificate.create(folder, "server");
+        TestCertificate other = TestCertificate.create(folder, "other");
+        Files.setPosixFilePermissions(other.key(), PosixFilePermissions.fromString("rw-r--r--"));
+        Files.writeString(
+                Files.createDirectories(instance.base().resolve("data/store")).resolve("unrelated"),
+                "");
+        try (var occupied = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Files.writeString(
+                    instance.etc("io.patchbay.http-public.cfg"),
+                    "port = %d\ntls.certificate.file = %s\ntls.key.file = %s\n"
+                            .formatted(occupied.getLocalPort(), server.certificate(), other.key()));
+            Cli small = cli.withEnv("JAVA_OPTS", "-Xmx64m");
+            for (String listener : new String[] {"ADMIN", "RAWSOCKET", "CLUSTER"}) {
+                small = small.withEnv("PATCHBAY_" + listener + "_PORT", "0");
+            }
+
+            assertThat(small.expect(1, "doctor").out())
+                    .containsPattern(
+                            "error +ports .*:"
+                                    + occupied.getLocalPort()
+                                    + ".*\n +Fix: stop the other process")
+                    .containsPattern("warning +permissions .*other.*\n +Fix: chmod")
+                    .containsPattern("warning +heap .* 64 MiB.*\n +Fix: set JAVA_OPTS")
+                    .containsPattern("error +certificates .*does not match")
+                    .containsPattern("error +store ");
+        }
+    }
+}
