@@ -15,10 +15,13 @@ import org.jspecify.annotations.Nullable;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -56,10 +59,12 @@ final class BodyCodec {
      * aggregated.
      */
     static boolean requiresDecoding(String type) {
-        return type.equals(FORM)
-                || type.startsWith("text/")
-                || type.endsWith("+json")
-                || FORMATS.containsKey(type);
+        return type.equals(FORM) || type.startsWith("text/") || isStructured(type);
+    }
+
+    /** Returns whether this is a JSON, MessagePack or CBOR media type. */
+    static boolean isStructured(String type) {
+        return type.endsWith("+json") || FORMATS.containsKey(type);
     }
 
     private Optional<Serializer> serializer(String type) {
@@ -71,16 +76,17 @@ final class BodyCodec {
      * Decodes a body. An unrecognized media type yields text, or binary if the body is not valid
      * text.
      *
-     * @param type the media type, without parameters
+     * @param contentType the media type, whose {@code charset} applies to text
      * @throws GatewayException if the body is malformed for its media type
      * @throws DecodeLimitException if the decoded body exceeds the budget
      */
-    @Nullable Object decode(String type, byte[] body, DecodeBudget budget) {
+    @Nullable Object decode(String contentType, byte[] body, DecodeBudget budget) {
+        String type = MediaType.baseType(contentType);
         if (body.length == 0) {
             return "";
         }
         if (type.equals(FORM)) {
-            return decodeForm(decodeUtf8(body), budget);
+            return decodeForm(decodeText(body, StandardCharsets.UTF_8), budget);
         }
         Optional<Serializer> serializer = serializer(type);
         if (serializer.isPresent()) {
@@ -90,7 +96,17 @@ final class BodyCodec {
             return body;
         }
         budget.charge(body.length);
-        return decodeUtf8(body);
+        return decodeText(body, charset(contentType));
+    }
+
+    private static Charset charset(String contentType) {
+        try {
+            return MediaType.parameter(contentType, "charset")
+                    .map(Charset::forName)
+                    .orElse(StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) {
+            throw invalidData(415, "unsupported charset");
+        }
     }
 
     private static @Nullable Object decode(
@@ -108,16 +124,16 @@ final class BodyCodec {
         }
     }
 
-    private static String decodeUtf8(byte[] body) {
+    static String decodeText(byte[] body, Charset charset) {
         try {
-            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString();
+            return charset.newDecoder().decode(ByteBuffer.wrap(body)).toString();
         } catch (CharacterCodingException e) {
-            throw invalidData(400, "request body is not valid UTF-8");
+            throw invalidData(400, "request body is not valid " + charset);
         }
     }
 
     private static Map<String, Object> decodeForm(String text, DecodeBudget budget) {
-        var values = new LinkedHashMap<String, Object>();
+        var values = new LinkedHashMap<String, List<String>>();
         try {
             for (int start = 0; start < text.length(); ) {
                 int separator = text.indexOf('&', start);
@@ -127,14 +143,15 @@ final class BodyCodec {
                     String value = parts.length == 2 ? parts[1] : "";
                     budget.chargeEntry(parts[0]);
                     budget.chargeValue(value);
-                    values.put(urlDecode(parts[0]), urlDecode(value));
+                    values.computeIfAbsent(urlDecode(parts[0]), name -> new ArrayList<>(1))
+                            .add(urlDecode(value));
                 }
                 start = end + 1;
             }
         } catch (IllegalArgumentException e) {
             throw invalidData(400, "request body is not valid URL-encoded form data");
         }
-        return values;
+        return RequestVariables.fields(values);
     }
 
     private static String urlDecode(String part) {

@@ -20,6 +20,8 @@ import io.patchbay.gateway.rest.traffic.BodySchema;
 import io.patchbay.gateway.rest.traffic.CircuitBreakerRegistry;
 import io.patchbay.gateway.rest.traffic.RateLimiter;
 import io.patchbay.gateway.rest.traffic.ResponseCache;
+import io.patchbay.http.client.UpgradedConnection;
+import io.patchbay.support.http.PathPattern;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
@@ -139,12 +141,28 @@ final class GatewayExchange {
                         .exceptionally(this::throwJoinFailure)
                         .thenCompose(this::readBody)
                         .thenCompose(session -> applyIdentityRateLimit(session, pooled.key()))
-                        .whenComplete((done, failure) -> pooled.release());
+                        .whenComplete((done, failure) -> release(pooled, done));
         if (stream == null) {
             return actionResult.thenApply(this::responseWithCaching);
         }
         actionResult.whenComplete((result, failure) -> finishStream(stream, result, failure));
         return stream.response();
+    }
+
+    /**
+     * Releases the session, unless a WebSocket tunnel needs it. The tunnel ends with the session.
+     */
+    private static void release(SessionPool.PooledSession pooled, @Nullable ActionResult result) {
+        Optional<UpgradedConnection> tunnel =
+                result instanceof ActionResult.DirectResponse direct
+                        ? UpgradedConnection.of(direct.response())
+                        : Optional.empty();
+        if (tunnel.isPresent()) {
+            tunnel.get().keepOpenWhile(pooled::isOpen);
+            tunnel.get().onClose(pooled::release);
+        } else {
+            pooled.release();
+        }
     }
 
     /** Receives and decodes the body, now that the realm has accepted the client. */
@@ -170,9 +188,8 @@ final class GatewayExchange {
     }
 
     private void decodeBody() {
-        String given = MediaType.baseType(String.join(",", http.header("content-type")));
         try {
-            Object body = services.bodyCodec().decode(given, http.body(), newDecodeBudget());
+            Object body = decodedBody();
             validateBody(body);
             context.put(
                     "request",
@@ -180,6 +197,32 @@ final class GatewayExchange {
         } catch (DecodeLimitException e) {
             throw invalidData(413, "the decoded request body is too large");
         }
+    }
+
+    /**
+     * Decodes the body. A body that is only forwarded stays binary, unless {@code accepts} names
+     * its structured type and it is not compressed.
+     */
+    private @Nullable Object decodedBody() {
+        String contentType = String.join(",", http.header("content-type"));
+        String type = MediaType.baseType(contentType);
+        boolean isEncoded =
+                !http.header("content-encoding").stream().allMatch("identity"::equalsIgnoreCase);
+        if (operation.isStreamed() && operation.trafficPolicy().schema().isEmpty()) {
+            boolean isChecked =
+                    !isEncoded
+                            && BodyCodec.isStructured(type)
+                            && policy.accepts().stream()
+                                    .map(MediaType::baseType)
+                                    .anyMatch(type::equals);
+            if (!isChecked) {
+                return http.body();
+            }
+        }
+        if (isEncoded && http.body().length > 0 && BodyCodec.requiresDecoding(type)) {
+            throw invalidData(415, "this operation does not accept a content-encoding");
+        }
+        return services.bodyCodec().decode(contentType, http.body(), newDecodeBudget());
     }
 
     private DecodeBudget newDecodeBudget() {
@@ -288,8 +331,16 @@ final class GatewayExchange {
             return params;
         }
         Template path = action.path().get();
+        String rawPath = http.target().path();
+        boolean hasCatchAll = operation.resource().path().endsWith(PathPattern.CATCH_ALL);
         var variables =
-                RequestVariables.pathContext(context, bindings, path.referencedPaths(List.of()));
+                RequestVariables.pathContext(
+                        context,
+                        rawPath,
+                        hasCatchAll
+                                ? RequestVariables.withExactCatchAll(bindings, rawPath)
+                                : bindings,
+                        path.referencedPaths(List.of()));
         var paramsWithPath = new HashMap<>(params);
         paramsWithPath.put("path", String.valueOf(evaluate(path, variables)));
         return paramsWithPath;

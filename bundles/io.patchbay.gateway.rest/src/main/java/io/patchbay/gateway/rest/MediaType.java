@@ -4,20 +4,42 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Media type parsing and content negotiation (RFC 9110 sections 8.3 and 12.5.1). */
 final class MediaType {
 
+    private static final Pattern PARAMETER =
+            Pattern.compile(";\\s*+([^=;\\s]++)=(?:\"([^\"]*+)\"|([^;\\s]*+))");
+
     private MediaType() {}
 
     private record Range(String type, double quality) {
         boolean matches(String offered) {
-            return type.equals("*/*")
-                    || type.equals(offered)
-                    || (type.endsWith("/*")
-                            && offered.startsWith(type.substring(0, type.length() - 1)));
+            return includes(type, offered) || includes(offered, type);
         }
+    }
+
+    /** Returns whether a media type or range includes a type. Both are without parameters. */
+    static boolean includes(String range, String type) {
+        return range.equals("*/*")
+                || range.equals(type)
+                || (range.endsWith("/*")
+                        && type.startsWith(range.substring(0, range.length() - 1)));
+    }
+
+    /** Returns a parameter of a header value such as {@code text/plain; charset="utf-8"}. */
+    static Optional<String> parameter(String value, String name) {
+        Matcher parameter = PARAMETER.matcher(value);
+        while (parameter.find()) {
+            if (parameter.group(1).equalsIgnoreCase(name)) {
+                return Optional.of(
+                        parameter.group(2) != null ? parameter.group(2) : parameter.group(3));
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns the media type in lower case and without parameters. */

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.net.InetSocketAddress;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -43,11 +44,43 @@ final class RequestVariables {
         view.put("headers", mapValues(http.headers(), RequestVariables::join));
         view.put("language", language);
         view.put("query_string", http.target().query());
-        view.put("query_params", mapValues(http.query(), List::getLast));
+        view.put("query_params", fields(http.query()));
         view.put("bindings", mapValues(bindings, PercentEncoding::decode));
         view.put("body", body);
         view.put("body_length", (long) http.body().length);
         return view;
+    }
+
+    /** Returns query or form fields, with a list for each name that occurs more than once. */
+    static <T> Map<String, Object> fields(Map<String, List<T>> source) {
+        var fields = LinkedHashMap.<String, Object>newLinkedHashMap(source.size());
+        source.forEach(
+                (name, values) ->
+                        fields.put(name, values.size() == 1 ? values.getFirst() : values));
+        return fields;
+    }
+
+    /**
+     * Returns the bindings with the empty segments of the catch-all, such as a trailing slash,
+     * which route matching ignores.
+     */
+    static Map<String, String> withExactCatchAll(Map<String, String> bindings, String rawPath) {
+        String matched = bindings.getOrDefault("path", "");
+        if (matched.isEmpty()) {
+            return bindings;
+        }
+        int start = rawPath.length();
+        for (long segments = matched.chars().filter(c -> c == '/').count() + 1;
+                segments > 0;
+                segments--) {
+            while (rawPath.charAt(start - 1) == '/') {
+                start--;
+            }
+            start = rawPath.lastIndexOf('/', start - 1) + 1;
+        }
+        var exact = new HashMap<>(bindings);
+        exact.put("path", rawPath.substring(start));
+        return exact;
     }
 
     private static <T> Map<String, String> mapValues(
@@ -70,11 +103,13 @@ final class RequestVariables {
      * encoding.
      *
      * @param context the unencoded variables
+     * @param rawPath the request path as received
      * @param bindings the percent-encoded path parameters
      * @param referencedPaths the variable paths that the template references
      */
     static Map<String, Map<String, @Nullable Object>> pathContext(
             Map<String, Object> context,
+            String rawPath,
             Map<String, String> bindings,
             Set<String> referencedPaths) {
         var view = new HashMap<String, Map<String, @Nullable Object>>();
@@ -90,8 +125,8 @@ final class RequestVariables {
             }
         }
         Map<String, @Nullable Object> request = view.get("request");
-        if (request != null && context.get("request") instanceof Map<?, ?> source) {
-            request.replace("path", source.get("path"));
+        if (request != null) {
+            request.replace("path", rawPath);
             request.replace("bindings", bindings);
         }
         return view;

@@ -8,6 +8,7 @@ import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.RequestHandling;
+import io.patchbay.api.http.TargetUri;
 import io.patchbay.gateway.rest.action.ForwardAction;
 import io.patchbay.gateway.rest.route.PathEndpoint;
 import io.patchbay.gateway.rest.spec.ApiOperation;
@@ -15,6 +16,7 @@ import io.patchbay.gateway.rest.spec.ApiResource;
 import io.patchbay.gateway.rest.spec.RequestPolicy;
 
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
@@ -26,6 +28,8 @@ final class ResourceEndpoint implements PathEndpoint {
 
     /** A longer body is not even received until the client has authenticated. */
     private static final int EAGER_BODY_BYTES = 16 * 1024;
+
+    private static final String ALLOW_ORIGIN = "access-control-allow-origin";
 
     private final ApiResource resource;
     private final GatewayExchange.Services services;
@@ -68,6 +72,12 @@ final class ResourceEndpoint implements PathEndpoint {
         if (head.target().scheme().equals("http") && !policy.schemes().contains("http")) {
             HttpResponse response = invalidData(403, "this path requires TLS").toResponse();
             return respondImmediately(response, policy, head);
+        }
+        if (isForwarding
+                && ForwardAction.isWebSocketUpgrade(head)
+                && !allowsWebSocketOrigin(head, policy)) {
+            String message = "this origin may not open a WebSocket connection";
+            return respondImmediately(invalidData(403, message).toResponse(), policy, head);
         }
         String type = MediaType.baseType(String.join(",", head.header("content-type")));
         if (!type.isEmpty() && hasBody(head) && !accepts(policy, type)) {
@@ -136,6 +146,25 @@ final class ResourceEndpoint implements PathEndpoint {
                 : request;
     }
 
+    /**
+     * Applies the CORS policy to a WebSocket handshake, because browsers send credentials with it
+     * and do not enforce CORS (RFC 6455 section 10.2).
+     */
+    private boolean allowsWebSocketOrigin(HttpRequest head, RequestPolicy policy) {
+        String origin = String.join(",", head.header("origin"));
+        TargetUri target = head.target();
+        String port =
+                target.port() == TargetUri.defaultPort(target.scheme()) ? "" : ":" + target.port();
+        if (origin.isEmpty()
+                || origin.equalsIgnoreCase(target.scheme() + "://" + target.host() + port)) {
+            return true;
+        }
+        boolean isPublic = !policy.security().isRequired();
+        return resource.cors()
+                .map(cors -> cors.allows(origin) && (isPublic || cors.allowCredentials()))
+                .orElse(isPublic);
+    }
+
     private static boolean hasBody(HttpRequest head) {
         return head.headers().containsKey("transfer-encoding")
                 || !head.header("content-length").stream().allMatch("0"::equals);
@@ -150,7 +179,7 @@ final class ResourceEndpoint implements PathEndpoint {
     private static boolean accepts(RequestPolicy policy, String type) {
         return policy.accepts().stream()
                 .map(MediaType::baseType)
-                .anyMatch(accepted -> accepted.equals(type) || accepted.equals("*/*"));
+                .anyMatch(accepted -> MediaType.includes(accepted, type));
     }
 
     /** Responds without reading the request body. */
@@ -164,20 +193,21 @@ final class ResourceEndpoint implements PathEndpoint {
     private HttpResponse finishResponse(
             HttpResponse response, RequestPolicy policy, HttpRequest head) {
         services.metrics().recordResponse(api, response.status());
-        HttpResponse decorated = response;
+        HttpResponse decorated =
+                resource.cors().isPresent() ? withoutCorsGrant(response) : response;
         if (resource.version().isDeprecated()) {
             decorated = decorated.withHeader("deprecation", "true");
         }
-        boolean hasCorsHeaders = response.headers().containsKey("access-control-allow-origin");
+
         for (Map.Entry<String, Object> header : policy.headers().entrySet()) {
-            if (!response.headers().containsKey(header.getKey())) {
+            if (!decorated.headers().containsKey(header.getKey())) {
                 // This header always lists the methods of the resource.
                 boolean isMethods = header.getKey().equals("access-control-allow-methods");
                 String value = isMethods ? allowedMethods : String.valueOf(header.getValue());
                 decorated = decorated.withHeader(header.getKey(), value);
             }
         }
-        if (resource.cors().isPresent() && !hasCorsHeaders) {
+        if (resource.cors().isPresent() && !decorated.headers().containsKey(ALLOW_ORIGIN)) {
             String origin = String.join(",", head.header("origin"));
             String methods = head.method().equals("OPTIONS") ? allowedMethods : "";
             for (var header : resource.cors().get().responseHeaders(origin, methods).entrySet()) {
@@ -185,5 +215,16 @@ final class ResourceEndpoint implements PathEndpoint {
             }
         }
         return decorated;
+    }
+
+    /** Removes the headers with which an upstream server could override the path's CORS policy. */
+    private static HttpResponse withoutCorsGrant(HttpResponse response) {
+        var headers = new LinkedHashMap<>(response.headers());
+        headers.keySet()
+                .removeIf(
+                        name ->
+                                name.startsWith("access-control-allow-")
+                                        || name.equals("access-control-max-age"));
+        return new HttpResponse(response.status(), headers, response.body(), response.stream());
     }
 }

@@ -7,6 +7,7 @@ import io.patchbay.support.http.PercentEncoding;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -62,10 +63,20 @@ final class ResponseRenderer {
         if (fields.get(HEADERS) instanceof Map<?, ?> headerFields) {
             for (Map.Entry<?, ?> header : headerFields.entrySet()) {
                 String name = String.valueOf(header.getKey());
-                headers.put(headerName(name), List.of(headerValue(name, header.getValue())));
+                List<?> values =
+                        header.getValue() instanceof List<?> list
+                                ? list
+                                : Collections.singletonList(header.getValue());
+                if (!values.isEmpty()) {
+                    headers.put(
+                            headerName(name),
+                            values.stream().map(value -> headerValue(name, value)).toList());
+                }
             }
         }
-        String contentType = headers.getOrDefault(CONTENT_TYPE, List.of(type)).getFirst();
+        String contentType =
+                headers.getOrDefault(CONTENT_TYPE, List.of(concreteType(type, fields.get("body"))))
+                        .getFirst();
         byte[] body = bodyCodec.encode(MediaType.baseType(contentType), fields.get("body"));
         Object code = fields.get("status_code");
         if (body.length > 0) {
@@ -77,6 +88,14 @@ final class ResponseRenderer {
         return uri == null || "".equals(uri)
                 ? response
                 : response.withHeader("location", location(String.valueOf(uri)));
+    }
+
+    /** Replaces a media range by a type that depends on the body, never on the client. */
+    private static String concreteType(String type, @Nullable Object body) {
+        if (!type.contains("*")) {
+            return type;
+        }
+        return body instanceof byte[] ? "application/octet-stream" : "application/json";
     }
 
     private static int status(int defaultStatus, byte[] body) {

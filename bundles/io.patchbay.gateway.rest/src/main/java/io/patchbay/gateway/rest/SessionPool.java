@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.function.LongSupplier;
 
 import javax.crypto.Mac;
@@ -207,6 +208,16 @@ final class SessionPool implements AutoCloseable {
          */
         CompletionStage<LocalSession> session() {
             return session;
+        }
+
+        /**
+         * Returns whether the session has joined, and neither the realm nor the pool has closed it.
+         */
+        boolean isOpen() {
+            var joined = session.toCompletableFuture();
+            return !isClosed
+                    && joined.state() == Future.State.SUCCESS
+                    && joined.resultNow().isOpen();
         }
 
         private boolean isReusable() {

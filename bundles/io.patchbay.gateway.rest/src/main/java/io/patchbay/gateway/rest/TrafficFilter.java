@@ -9,6 +9,9 @@ import io.patchbay.gateway.rest.traffic.RateLimiter;
 import io.patchbay.gateway.rest.traffic.RateLimiter.Decision;
 import io.patchbay.gateway.rest.traffic.RateLimiter.Scope;
 import io.patchbay.gateway.rest.traffic.ResponseCache;
+import io.patchbay.http.client.UpgradedConnection;
+
+import org.jspecify.annotations.Nullable;
 
 import java.net.InetAddress;
 import java.util.Optional;
@@ -88,8 +91,15 @@ record TrafficFilter(TrafficPolicy policy) {
         }
         Semaphore permits = policy.concurrency().get();
         return permits.tryAcquire()
-                ? next.handle(Optional.empty()).whenComplete((result, failure) -> permits.release())
+                ? next.handle(Optional.empty())
+                        .whenComplete((result, failure) -> release(permits, result))
                 : completedStage(unavailable("too many concurrent requests"));
+    }
+
+    /** Releases the permit, which a WebSocket tunnel holds until it closes. */
+    private static void release(Semaphore permits, @Nullable HttpResponse response) {
+        UpgradedConnection.of(response)
+                .ifPresentOrElse(tunnel -> tunnel.onClose(permits::release), permits::release);
     }
 
     static HttpResponse unavailable(String message) {

@@ -25,7 +25,7 @@ class RequestVariablesTest {
 
     private static Map<String, ?> pathContext(String... referencedPaths) {
         return RequestVariables.pathContext(
-                CONTEXT, Map.of("id", "1%2F2"), Set.of(referencedPaths));
+                CONTEXT, "/a/1%2F2", Map.of("id", "1%2F2"), Set.of(referencedPaths));
     }
 
     @Test

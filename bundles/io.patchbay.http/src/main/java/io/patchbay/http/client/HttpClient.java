@@ -40,7 +40,8 @@ public final class HttpClient {
     /**
      * Sends a request. The future completes on an event loop when the response head arrives. The
      * response body is a stream that the caller must consume or cancel. Canceling the future aborts
-     * the request.
+     * the request. If the server accepts an {@code upgrade} header, the stream is an {@link
+     * UpgradedConnection}.
      *
      * <p>The future fails with {@link java.net.http.HttpTimeoutException} on a timeout, or with
      * another {@link IOException} if the server is unreachable, disconnects without responding or

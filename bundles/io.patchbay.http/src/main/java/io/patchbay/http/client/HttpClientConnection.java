@@ -8,6 +8,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpStatusClass;
@@ -175,11 +176,47 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        if (message instanceof HttpObject part && call != null) {
+        if (message instanceof HttpResponse head && call != null && head.status().code() == 101) {
+            switchProtocols(call, head);
+        } else if (message instanceof HttpObject part && call != null) {
             inboundQueue.add(part);
         } else {
             ReferenceCountUtil.release(message);
             channel.close(); // unsolicited response
+        }
+    }
+
+    /**
+     * Hands the channel to an {@link UpgradedConnection} if the request asked for this protocol.
+     */
+    private void switchProtocols(HttpClientCall upgradeCall, HttpResponse head) {
+        String requested = upgradeCall.headers().get(HttpHeaderNames.UPGRADE);
+        if (requested == null
+                || head.decoderResult().isFailure()
+                || !requested.equalsIgnoreCase(head.headers().get(HttpHeaderNames.UPGRADE))) {
+            onBodyError(
+                    new IOException("The server switched to a protocol that was not requested"));
+            return;
+        }
+        call = null;
+        deadline.cancel();
+        var upgraded = new UpgradedConnection(channel, upgradeCall.request().timeout());
+        channel.pipeline().remove(this);
+        HttpClientCodec codec = channel.pipeline().get(HttpClientCodec.class);
+        codec.removeOutboundHandler();
+        // The decoder is still running. It passes on the bytes that follow the response unchanged.
+        channel.eventLoop()
+                .execute(
+                        () -> {
+                            if (channel.pipeline().context(codec) != null) {
+                                channel.pipeline().remove(codec);
+                            }
+                        });
+        var response =
+                new io.patchbay.api.http.HttpResponse(
+                        101, headers(head), EMPTY, Optional.of(upgraded));
+        if (!upgradeCall.response().complete(response)) {
+            channel.close();
         }
     }
 

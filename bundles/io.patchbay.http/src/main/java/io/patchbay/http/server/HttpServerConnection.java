@@ -1,12 +1,15 @@
 package io.patchbay.http.server;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -20,6 +23,7 @@ import io.netty.handler.codec.http2.Http2StreamChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.patchbay.api.http.HttpResponse;
+import io.patchbay.http.client.UpgradedConnection;
 import io.patchbay.http.message.RequestHead;
 import io.patchbay.http.spi.HttpUpgrade;
 import io.patchbay.http.stream.Deadline;
@@ -365,7 +369,9 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
             OutgoingBody.discard(response);
             reject(currentRequest().memory().shedStatus());
         } else if (response != null) {
-            respond(response, true);
+            UpgradedConnection.of(response)
+                    .ifPresentOrElse(
+                            upstream -> tunnel(response, upstream), () -> respond(response, true));
         } else {
             fail(currentRequest().head().path(), failure);
         }
@@ -470,11 +476,37 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
         } else if (!inboundQueue.isEmpty() || channel instanceof Http2StreamChannel) {
             respond(ResponseWriter.problem(HttpResponseStatus.BAD_REQUEST), false);
         } else if (result instanceof HttpUpgrade.Accepted accepted) {
-            listenerContext.counters().upgraded();
-            request.complete();
-            phase = Phase.CLOSING;
-            Http1Pipeline.switchProtocols(this, channel, accepted);
+            var headers = new DefaultHttpHeaders();
+            accepted.headers().forEach(headers::set);
+            switchProtocols(headers, accepted.handler());
         }
+    }
+
+    /** Relays a 101 response of an upstream server and connects the client to that server. */
+    private void tunnel(HttpResponse response, UpgradedConnection upstream) {
+        if (!inboundQueue.isEmpty()
+                || channel instanceof Http2StreamChannel
+                || !currentRequest().isBodyComplete()) {
+            OutgoingBody.discard(response);
+            respond(ResponseWriter.problem(HttpResponseStatus.BAD_REQUEST), false);
+            return;
+        }
+        var headers = new DefaultHttpHeaders();
+        try {
+            response.headers().forEach((name, values) -> headers.add(name, values));
+        } catch (IllegalArgumentException e) {
+            OutgoingBody.discard(response);
+            fail(currentRequest().head().path(), e);
+            return;
+        }
+        switchProtocols(headers, upstream.connect(channel));
+    }
+
+    private void switchProtocols(HttpHeaders headers, ChannelHandler handler) {
+        listenerContext.counters().upgraded();
+        currentRequest().complete();
+        phase = Phase.CLOSING;
+        Http1Pipeline.switchProtocols(this, channel, headers, handler);
     }
 
     private void onTimeout() {

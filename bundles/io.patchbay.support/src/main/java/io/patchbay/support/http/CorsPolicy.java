@@ -100,7 +100,8 @@ public record CorsPolicy(
         return result;
     }
 
-    private boolean allows(String origin) {
+    /** Returns whether pages of an origin may use the path. */
+    public boolean allows(String origin) {
         return origins.contains("*")
                 || origins.contains(origin)
                 || origins.stream().anyMatch(pattern -> matches(origin, pattern));

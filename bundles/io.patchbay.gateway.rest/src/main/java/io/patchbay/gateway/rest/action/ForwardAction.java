@@ -10,6 +10,7 @@ import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.WampException;
 import io.patchbay.http.client.ClientRequest;
+import io.patchbay.http.client.UpgradedConnection;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpTimeoutException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -42,6 +45,7 @@ public final class ForwardAction implements GatewayActionHandler {
     private static final Set<Integer> RETRIABLE_STATUSES = Set.of(502, 503, 504);
     private static final int MAX_RESPONSE_BYTES = 25_000_000;
     private static final String BAD_GATEWAY = "bondy.error.bad_gateway";
+    private static final String WEBSOCKET = "websocket";
     private static final byte[] EMPTY_BODY = {};
 
     /** Hop-by-hop headers (RFC 9110 section 7.6.1) and headers that are regenerated. */
@@ -151,6 +155,14 @@ public final class ForwardAction implements GatewayActionHandler {
         }
     }
 
+    /** Returns whether a request is a WebSocket opening handshake (RFC 6455 section 4.2.1). */
+    public static boolean isWebSocketUpgrade(HttpRequest request) {
+        return request.header("upgrade").stream().anyMatch(WEBSOCKET::equalsIgnoreCase)
+                && request.method().equals("GET")
+                && !request.exchange().isHead()
+                && request.headers().containsKey("sec-websocket-key");
+    }
+
     private static ActionResult failed(int status, String uri, String message) {
         return new ActionResult.Failed(
                 Map.of(
@@ -219,17 +231,48 @@ public final class ForwardAction implements GatewayActionHandler {
                     String name = String.valueOf(header.getKey()).toLowerCase(Locale.ROOT);
                     if (!excluded.contains(name)
                             && !isSuppressedClientHeader(name, header.getValue())) {
-                        headers.put(name, List.of(String.valueOf(header.getValue())));
+                        headers.put(name, headerValues(name, header.getValue()));
                     }
                 }
             }
             HttpRequest inbound = request.http();
+            if (action.containsKey("body") && !(action.get("body") instanceof byte[])) {
+                headers.remove("content-encoding", inbound.header("content-encoding"));
+            }
+            if (isWebSocketUpgrade(inbound)
+                    && !request.hasResponseTemplate()
+                    && !action.containsKey("body")) {
+                addHandshakeHeaders(headers);
+            }
             Optional<String> client =
                     inbound.connection().address().map(InetAddress::getHostAddress);
             client.ifPresent(address -> headers.put("x-forwarded-for", List.of(address)));
             headers.put("x-forwarded-proto", List.of(inbound.target().scheme()));
             headers.put("x-forwarded-host", List.of(inbound.target().host()));
             return headers;
+        }
+
+        /** Adds the headers that a WebSocket handshake needs, even if the action omits them. */
+        private void addHandshakeHeaders(Map<String, List<String>> headers) {
+            headers.put("connection", List.of("upgrade"));
+            headers.put("upgrade", List.of(WEBSOCKET));
+            for (var header : request.http().headers().entrySet()) {
+                if (header.getKey().startsWith("sec-websocket-")
+                        || header.getKey().equals("origin")) {
+                    headers.putIfAbsent(header.getKey(), header.getValue());
+                }
+            }
+        }
+
+        /** Returns the field lines of a header. An unchanged client header keeps its own lines. */
+        private List<String> headerValues(String name, @Nullable Object value) {
+            if (value instanceof List<?> values) {
+                return values.stream().map(String::valueOf).toList();
+            }
+            List<String> received = request.http().header(name);
+            return !received.isEmpty() && String.join(", ", received).equals(value)
+                    ? received
+                    : List.of(String.valueOf(value));
         }
 
         /**
@@ -297,6 +340,9 @@ public final class ForwardAction implements GatewayActionHandler {
             if (response == null) {
                 return completedStage(upstreamFailure(failure, "upstream server is unreachable"));
             }
+            if (UpgradedConnection.of(response).isPresent()) {
+                return completedStage(passThrough(response));
+            }
             if (response.status() < 200 || response.status() > 599) {
                 aggregateBody(response).cancel(true);
                 String message = "upstream server returned an invalid HTTP status";
@@ -338,7 +384,7 @@ public final class ForwardAction implements GatewayActionHandler {
     private static ActionResult passThrough(HttpResponse response) {
         List<String> connection = response.headers().getOrDefault("connection", List.of());
         Set<String> excluded = excludedHeaders(String.join(",", connection));
-        excluded.remove("content-length");
+        excluded.remove(response.status() == 101 ? "upgrade" : "content-length");
         var headers = new LinkedHashMap<>(response.headers());
         headers.keySet().removeAll(excluded);
         return new ActionResult.DirectResponse(
@@ -352,10 +398,18 @@ public final class ForwardAction implements GatewayActionHandler {
         }
         var headers = new HashMap<String, Object>();
         response.headers().forEach((name, values) -> headers.put(name, String.join(", ", values)));
+        List<String> cookies = response.headers().getOrDefault("set-cookie", List.of());
+        if (cookies.size() > 1) {
+            headers.put("set-cookie", cookies); // cannot be combined (RFC 9110 section 5.3)
+        }
         var view = new HashMap<String, Object>();
         view.put("status_code", (long) response.status());
         view.put("headers", headers);
-        view.put("body", decodeBody(body, String.valueOf(headers.get("content-type"))));
+        boolean isEncoded =
+                !"identity".equals(headers.getOrDefault("content-encoding", "identity"));
+        view.put(
+                "body",
+                isEncoded ? body : decodeBody(body, String.valueOf(headers.get("content-type"))));
         view.put("uri", headers.getOrDefault("location", ""));
         view.put("error_uri", BAD_GATEWAY);
         return response.status() < 400
@@ -364,12 +418,23 @@ public final class ForwardAction implements GatewayActionHandler {
     }
 
     private static @Nullable Object decodeBody(byte[] body, String type) {
+        if (body.length > 0 && (type.contains("msgpack") || type.contains("cbor"))) {
+            return body; // even if it happens to be valid UTF-8
+        }
         try {
             return type.contains("json") && body.length > 0
                     ? Json.readUntrusted(body)
-                    : new String(body, StandardCharsets.UTF_8);
+                    : textOrBinary(body);
         } catch (InvalidJsonException e) {
-            return new String(body, StandardCharsets.UTF_8);
+            return textOrBinary(body);
+        }
+    }
+
+    private static Object textOrBinary(byte[] body) {
+        try {
+            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString();
+        } catch (CharacterCodingException e) {
+            return body;
         }
     }
 }

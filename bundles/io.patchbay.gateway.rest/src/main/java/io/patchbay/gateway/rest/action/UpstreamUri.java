@@ -31,7 +31,7 @@ final class UpstreamUri {
         }
         String base = host.endsWith("/") ? host.substring(0, host.length() - 1) : host;
         String queryPart =
-                query.isEmpty() ? "" : "?" + percentEncode(query, ALLOWED_PUNCTUATION + "?");
+                query.isEmpty() ? "" : "?" + percentEncode(query, ALLOWED_PUNCTUATION + "?[]");
         URI uri = URI.create(base + percentEncode(absolutePath, ALLOWED_PUNCTUATION) + queryPart);
         if (uri.getHost() == null || !uri.getRawPath().startsWith(URI.create(base).getRawPath())) {
             throw new IllegalArgumentException(

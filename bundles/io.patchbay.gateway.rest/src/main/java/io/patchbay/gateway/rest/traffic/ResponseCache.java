@@ -228,6 +228,8 @@ public final class ResponseCache {
                                     values.addAll(header.equalsIgnoreCase(name) ? own : List.of()));
             if (upstream.get(name) instanceof String value) {
                 values.add(value);
+            } else if (upstream.get(name) instanceof List<?> lines) {
+                lines.forEach(line -> values.add(String.valueOf(line)));
             }
             return values;
         }

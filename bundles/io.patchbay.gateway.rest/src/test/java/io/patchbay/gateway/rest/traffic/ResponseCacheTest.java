@@ -168,4 +168,11 @@ class ResponseCacheTest {
                                 .status())
                 .isEqualTo(404);
     }
+
+    @Test
+    void doesNotStoreResponseWhoseUpstreamSetsSeveralCookies() {
+        cache.put(request(), OK, Map.of("set-cookie", List.of("a=1", "b=2")));
+
+        assertThat(cache.get(request())).isEmpty();
+    }
 }
