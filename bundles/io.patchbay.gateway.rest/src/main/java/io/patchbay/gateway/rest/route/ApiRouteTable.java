@@ -5,13 +5,15 @@ import io.patchbay.support.http.PathTrie;
 import io.patchbay.support.http.PathTrie.Match;
 import io.patchbay.support.http.PercentEncoding;
 
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -30,11 +32,23 @@ public final class ApiRouteTable {
     /**
      * The routes of one host.
      *
-     * @param folded the same routes after {@link PathVariants#fold}
+     * @param folded the same routes after {@link PathVariants#fold}, which can merge several
+     * @param foldedByPattern the values of {@code folded}
      */
-    private record Routes(PathTrie<PathEndpoint> exact, PathTrie<PathEndpoint> folded) {
+    private record Routes(
+            PathTrie<PathEndpoint> exact,
+            PathTrie<Set<PathEndpoint>> folded,
+            Map<PathPattern, Set<PathEndpoint>> foldedByPattern) {
         Routes() {
-            this(new PathTrie<>(), new PathTrie<>());
+            this(new PathTrie<>(), new PathTrie<>(), new HashMap<>());
+        }
+
+        void addFolded(PathPattern path, PathEndpoint endpoint) {
+            var pattern =
+                    new PathPattern(path.segments().stream().map(PathVariants::fold).toList());
+            var endpoints = new HashSet<PathEndpoint>();
+            PathPattern key = folded.add(pattern, endpoints).orElse(pattern);
+            foldedByPattern.computeIfAbsent(key, absent -> endpoints).add(endpoint);
         }
     }
 
@@ -53,9 +67,7 @@ public final class ApiRouteTable {
      */
     public Optional<PathPattern> add(String host, PathPattern path, PathEndpoint endpoint) {
         Routes routes = routesFor(host);
-        routes.folded.add(
-                new PathPattern(path.segments().stream().map(PathVariants::fold).toList()),
-                endpoint);
+        routes.addFolded(path, endpoint);
         return routes.exact.add(path, endpoint);
     }
 
@@ -91,11 +103,9 @@ public final class ApiRouteTable {
         return find(host, routes -> routes.exact.find(path));
     }
 
-    private Optional<Match<PathEndpoint>> find(
-            String host, Function<Routes, Optional<Match<PathEndpoint>>> lookup) {
+    private <T> Optional<Match<T>> find(String host, Function<Routes, Optional<Match<T>>> lookup) {
         Routes hostRoutes = exactHosts.get(withoutOuterDots(host));
-        Optional<Match<PathEndpoint>> found =
-                hostRoutes == null ? Optional.empty() : lookup.apply(hostRoutes);
+        Optional<Match<T>> found = hostRoutes == null ? Optional.empty() : lookup.apply(hostRoutes);
         for (HostPattern pattern : hostPatterns.values()) {
             if (found.isEmpty() && pattern.regex.matcher(host).matches()) {
                 found = lookup.apply(pattern.routes);
@@ -121,16 +131,18 @@ public final class ApiRouteTable {
     }
 
     private boolean leavesRoute(String host, String path, PathEndpoint matched) {
-        List<String> segments = Stream.of(path.split("/")).map(PercentEncoding::decode).toList();
-        String folded =
-                segments.stream()
+        List<String> segments =
+                Stream.of(path.split("/"))
+                        .map(PercentEncoding::decode)
                         .map(PathVariants::fold)
-                        .map(PercentEncoding::encode)
-                        .collect(Collectors.joining("/"));
-        Predicate<Match<PathEndpoint>> isOther = match -> !match.endpoint().equals(matched);
+                        .toList();
+        String folded =
+                segments.stream().map(PercentEncoding::encode).collect(Collectors.joining("/"));
         return segments.contains(".")
                 || segments.contains("..")
-                || find(host, path).filter(isOther).isPresent()
-                || find(host, routes -> routes.folded.find(folded)).filter(isOther).isPresent();
+                || find(host, path).filter(match -> !match.endpoint().equals(matched)).isPresent()
+                || find(host, routes -> routes.folded.find(folded))
+                        .filter(match -> !match.endpoint().contains(matched))
+                        .isPresent();
     }
 }

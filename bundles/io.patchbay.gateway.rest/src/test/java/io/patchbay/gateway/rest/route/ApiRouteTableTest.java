@@ -104,6 +104,10 @@ class ApiRouteTableTest {
         add("_", "/f/[...]");
         add("_", "/f/Private/[...]");
         add("_", "/f/admin");
+        add("_", "/f/access keys");
+        add("_", "/f/caf\u00e9");
+        add("_", "/f/Readme");
+        add("_", "/f/README");
         add("_", "/items/:id");
         return routeTable.isAmbiguous(
                 "localhost", path, routeTable.find("localhost", path).orElseThrow().endpoint());
@@ -128,6 +132,27 @@ class ApiRouteTableTest {
                 "/f/admin%20",
                 "/f/private/x",
                 "/f/ADMIN;x",
+                "/f/adm%C4%B1n", // dotless i
+                "/f/ADM%C4%B0N", // capital I with dot
+                "/f/adm%25C4%25B1n",
+                "/f/acce%C5%BFs%20%E2%84%AAeys", // long s, Kelvin sign
+                "/f/acce%E1%BA%9E%20keys", // capital sharp s
+                "/f/access+keys",
+                "/f/CAFE%CC%81", // decomposed
+                "/f/%C3%A0dmin", // diacritic
+                "/f/%EF%BD%81dmin", // fullwidth letter
+                "/f/Private%EF%BC%8Fx", // fullwidth solidus
+                "/f/Private%E2%88%95x", // division slash
+                "/f/admin%EF%BC%9Bx", // fullwidth semicolon
+                "/f/x/%E2%80%A5/admin", // two dot leader
+                "/f/x/..%20/admin",
+                "/f/ad%E2%80%8Cmin", // zero width non-joiner
+                "/f/%E2%80%8B/admin",
+                "/f/admin%C2%A0", // no-break space
+                "/f/%20admin",
+                "/f/admin%2509",
+                "/f/admin::$DATA",
+                "/f/Private:$I30:$INDEX_ALLOCATION/x",
                 "/f/x/%252e%252e/admin",
                 "/f/a%2Fb%5Cc%2541%3Bd/e;f/g%3Fh"
             })
@@ -146,6 +171,11 @@ class ApiRouteTableTest {
                 "/f//Private/x",
                 "/f/Private/a%2Fb",
                 "/f/admin/",
+                "/f/caf%C3%A9",
+                "/f/%E6%97%A5%E6%9C%AC%EF%BC%8F%C4%B1",
+                "/f/admin:cancel",
+                "/f/Readme",
+                "/f/README",
                 "/items/1%2Fadmin"
             })
     void pathThatStaysInItsRouteIsNotAmbiguous(String path) {
