@@ -83,6 +83,7 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.transport.websocket</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.transport.longpoll</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.transport.sse</artifactId></dependency>
+    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.staticfiles</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.auth.anonymous</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.auth.password</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.auth.wampcra</artifactId></dependency>

@@ -49,6 +49,7 @@ final class ConfigFiles {
                     "auth.jwt",
                     "http",
                     "identity.endpoints",
+                    "staticfiles",
                     "transport.longpoll",
                     "transport.rawsocket",
                     "transport.sse",
@@ -66,6 +67,7 @@ final class ConfigFiles {
     private static final Set<String> ENDPOINTS =
             Set.of(
                     "identity.endpoints",
+                    "staticfiles",
                     "transport.longpoll",
                     "transport.sse",
                     "transport.websocket");

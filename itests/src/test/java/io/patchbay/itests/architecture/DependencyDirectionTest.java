@@ -63,6 +63,7 @@ class DependencyDirectionTest {
                     "io.patchbay.transport.websocket",
                     "io.patchbay.transport.longpoll",
                     "io.patchbay.transport.sse",
+                    "io.patchbay.staticfiles",
                     "io.patchbay.serializer.json",
                     "io.patchbay.serializer.msgpack",
                     "io.patchbay.serializer.cbor",

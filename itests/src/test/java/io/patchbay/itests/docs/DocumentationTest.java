@@ -32,6 +32,7 @@ class DocumentationTest {
                 "io.patchbay.transport.websocket.WebSocketTransport$Config",
                 "io.patchbay.transport.longpoll.LongPollTransport$Config",
                 "io.patchbay.transport.sse.SseTransport$Config",
+                "io.patchbay.staticfiles.StaticFilesComponent$Config",
                 "io.patchbay.http.server.HttpListener$Config",
                 "io.patchbay.store.StoreComponent$Config",
                 "io.patchbay.cluster.ClusterComponent$Config",

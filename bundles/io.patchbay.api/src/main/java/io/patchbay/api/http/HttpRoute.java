@@ -23,10 +23,25 @@ public interface HttpRoute extends HttpHandler {
     String CATCH_ALL = "/*";
 
     /**
+     * The path that matches the requests that no other route matches or that the {@link #CATCH_ALL}
+     * route {@linkplain #declines declines}.
+     */
+    String FALLBACK = "*";
+
+    /**
      * Returns an exact path such as {@code /ping}, or a prefix that ends with {@code /*} and
      * matches all paths below it.
      */
     String path();
+
+    /**
+     * Returns whether the listener's {@link #FALLBACK} route should handle a request instead.
+     * Called only for the {@link #CATCH_ALL} route, and only if there is a fallback route. Called
+     * on an event loop; must not block.
+     */
+    default boolean declines(HttpRequest head) {
+        return false;
+    }
 
     /**
      * Handles a request. Called on an event loop; must not block. The stage may complete on any

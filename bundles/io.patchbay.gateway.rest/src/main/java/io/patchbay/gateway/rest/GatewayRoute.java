@@ -26,6 +26,15 @@ record GatewayRoute(Supplier<ApiRouteTable> routeTable) implements HttpRoute {
     }
 
     @Override
+    public boolean declines(HttpRequest head) {
+        try {
+            return routeTable.get().find(head.target().host(), head.target().path()).isEmpty();
+        } catch (IllegalArgumentException e) {
+            return false; // handling() reports the invalid path
+        }
+    }
+
+    @Override
     public RequestHandling handling(HttpRequest head) {
         try {
             ApiRouteTable table = routeTable.get();

@@ -185,7 +185,7 @@ final class InboundRequest {
                 head.toRequest(
                         method, peer, listenerContext.settings().forwardedHeaders(), exchange);
         if (upgrade == null) {
-            handling = route.orElseThrow().handling(request);
+            handling = routeTable.applyFallback(route.orElseThrow(), request).handling(request);
         }
         return head.contentLength() > bodyLimit()
                 ? Optional.of(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE)

@@ -1,5 +1,6 @@
 package io.patchbay.http.server;
 
+import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.http.spi.HttpUpgrade;
 import io.patchbay.support.plugin.Providers;
@@ -67,7 +68,18 @@ final class RouteTable {
                                 byPath.keySet().stream()
                                         .filter(pattern -> matchesPrefix(path, pattern))
                                         .max(Comparator.comparingInt(String::length))
-                                        .map(byPath::get));
+                                        .map(byPath::get))
+                .or(() -> Optional.ofNullable(byPath.get(HttpRoute.FALLBACK)));
+    }
+
+    /** Returns the fallback route if the matched route declines the request, else that route. */
+    HttpRoute applyFallback(HttpRoute matched, HttpRequest head) {
+        HttpRoute fallback = routes.get(HttpRoute.FALLBACK);
+        return fallback != null
+                        && matched.path().equals(HttpRoute.CATCH_ALL)
+                        && matched.declines(head)
+                ? fallback
+                : matched;
     }
 
     private static boolean matchesPrefix(String path, String pattern) {
