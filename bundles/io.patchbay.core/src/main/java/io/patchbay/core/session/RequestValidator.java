@@ -83,11 +83,15 @@ public record RequestValidator(RouterSession session, int type, long id, boolean
         };
     }
 
-    /** Checks that the realm and the grants allow the option {@code disclose_me}. */
+    /**
+     * Checks that the realm and the grants allow the option {@code disclose_me}. Crossbar has no
+     * such permission, so its conventions require none.
+     */
     public boolean authorizeDisclosureOrReject(Action action, Uri uri, DisclosurePolicy policy) {
         if (policy != DisclosurePolicy.NEVER) {
-            return authorizeOrReject(
-                    action, uri, MatchPolicy.EXACT, WampError.DISCLOSE_ME_DISALLOWED);
+            return session.policy().followsCrossbar()
+                    || authorizeOrReject(
+                            action, uri, MatchPolicy.EXACT, WampError.DISCLOSE_ME_DISALLOWED);
         }
         String role = action == Action.DISCLOSE_CALLER ? "caller" : "publisher";
         return reject(

@@ -121,6 +121,19 @@ class PublisherIdentificationTest {
     }
 
     @Test
+    void acceptsDiscloseMeWithoutPermissionUnderCrossbarsConventions() {
+        kit.realms(
+                RouterKit.OPEN_REALM
+                        .replace("wamp.disclose_publisher", "com.example.nothing")
+                        .replaceFirst("\"uri\"", "\"conventions\": \"crossbar\", \"uri\""));
+        subscriber.subscribe(TOPIC);
+
+        publisher.publish(TOPIC, DISCLOSE, Payload.EMPTY);
+
+        assertThat(subscriber.next(Message.Event.class).details()).isEqualTo(publisherDetails());
+    }
+
+    @Test
     void rejectsNonBooleanDiscloseMe() {
         publisher.publish(
                 TOPIC, Dict.of(Map.of("disclose_me", 1L, "acknowledge", true)), Payload.EMPTY);
