@@ -176,7 +176,7 @@ final class RealmLoginAttempt implements LoginAttempt {
     }
 
     private Optional<AuthenticatorConfig> authenticator(String method) {
-        return Optional.ofNullable(policy.dynamicAuth().authenticators().get(method));
+        return policy.authenticator(method, connection);
     }
 
     @Override
@@ -260,7 +260,10 @@ final class RealmLoginAttempt implements LoginAttempt {
      */
     private JoinDecision redirect(DynamicLogin login, Uri realm, Identity authenticated) {
         StoredRealmSecurity target = login.redirectTarget(realm).orElse(null);
-        if (target != null) {
+        if (target != null
+                && target.policy()
+                        .authenticator(authenticated.authmethod(), connection)
+                        .isPresent()) {
             LoginAttempt attempt = target.login(authenticated.authid(), connection);
             if (attempt.allowsMethod(authenticated.authmethod())) {
                 recordSuccess(authenticated);
@@ -283,7 +286,8 @@ final class RealmLoginAttempt implements LoginAttempt {
             // The authentication method has resolved the authid.
             snapshot = AccountSnapshot.of(security, authenticated.authid());
         }
-        JoinDecision decision = security.authorizeJoin(bindToAccount(authenticated), details);
+        JoinDecision decision =
+                security.authorizeJoin(bindToAccount(withSourceRole(authenticated)), details);
         if (decision instanceof JoinDecision.Admitted admitted) {
             Identity identity = admitted.identity();
             if (isSourceAllowed(identity)) {
@@ -296,6 +300,22 @@ final class RealmLoginAttempt implements LoginAttempt {
             recordFailure(authenticated.authmethod());
         }
         return decision;
+    }
+
+    /** Gives a client of the method {@code anonymous} the role that its source names, if any. */
+    private Identity withSourceRole(Identity identity) {
+        if (dynamicLogin != null || !identity.authmethod().equals(PrincipalNames.ANONYMOUS)) {
+            return identity;
+        }
+        return policy.anonymousRole(connection)
+                .map(
+                        role ->
+                                Identity.ofExternal(
+                                        identity.authid(),
+                                        List.of(role),
+                                        identity.authmethod(),
+                                        identity.authprovider()))
+                .orElse(identity);
     }
 
     /**

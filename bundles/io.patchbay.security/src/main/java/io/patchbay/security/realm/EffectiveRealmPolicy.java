@@ -4,6 +4,7 @@ import io.patchbay.api.realm.RealmRules;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.key.KeyRing;
 import io.patchbay.security.password.PasswordOptions;
+import io.patchbay.security.record.AuthenticatorConfig;
 import io.patchbay.security.record.DynamicAuthConfig;
 import io.patchbay.security.record.GrantRecord;
 import io.patchbay.security.record.GroupMembershipGraph;
@@ -20,11 +21,13 @@ import org.jspecify.annotations.Nullable;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -242,12 +245,38 @@ public final class EffectiveRealmPolicy {
     }
 
     /**
-     * Returns the sources for the client's address. A peer without an IP address is local and is
-     * treated as loopback.
+     * Returns the group that the most specific source assigns to an anonymous client. A smaller
+     * range is more specific, and then a source that names the listener.
+     */
+    public Optional<String> anonymousRole(ConnectionInfo connection) {
+        return sourcesFor(connection)
+                .filter(source -> source.authmethod().equals(PrincipalNames.ANONYMOUS))
+                .filter(source -> source.appliesTo(PrincipalNames.ANONYMOUS))
+                .max(
+                        Comparator.<SourceRecord>comparingInt(
+                                        source -> source.cidr().prefixLength())
+                                .thenComparing(source -> source.listener() != null))
+                .map(SourceRecord::role);
+    }
+
+    /** Returns the dynamic authenticator of a method, if it applies to the client's listener. */
+    public Optional<AuthenticatorConfig> authenticator(String method, ConnectionInfo connection) {
+        return Optional.ofNullable(dynamicAuth().authenticators().get(method))
+                .filter(config -> config.appliesTo(connection.listener()));
+    }
+
+    /**
+     * Returns the sources for the client's listener and address. A peer without an IP address is
+     * local and is treated as loopback.
      */
     private Stream<SourceRecord> sourcesFor(ConnectionInfo connection) {
         InetAddress address = connection.address().orElseGet(InetAddress::getLoopbackAddress);
-        return sources.stream().filter(source -> source.cidr().contains(address));
+        return sources.stream()
+                .filter(source -> source.cidr().contains(address))
+                .filter(
+                        source ->
+                                source.listener() == null
+                                        || connection.listener().equals(source.listener()));
     }
 
     /** Returns the given groups and their transitive parents, ignoring unknown groups. */

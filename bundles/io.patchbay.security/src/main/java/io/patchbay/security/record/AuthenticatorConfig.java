@@ -6,6 +6,7 @@ import io.patchbay.wamp.Uri;
 import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -16,24 +17,38 @@ import java.util.Set;
  * @param realm the realm in which the procedure is registered, or {@code null} for the client's
  * @param defaultRole the role of a client for which the procedure returns none, or {@code null}
  * @param allowsStoredUsers whether stored credentials take precedence over the procedure
+ * @param listeners the listeners whose clients the procedure authenticates; empty for all
  */
 public record AuthenticatorConfig(
         Uri procedure,
         @Nullable Uri realm,
         @Nullable String defaultRole,
-        boolean allowsStoredUsers) {
+        boolean allowsStoredUsers,
+        List<String> listeners) {
 
     /** Parses a procedure URI, or an object with the procedure and further settings. */
     static AuthenticatorConfig read(ConfigReader reader) {
         if (!(reader.value() instanceof Map)) {
-            return new AuthenticatorConfig(DynamicAuthConfig.procedure(reader), null, null, true);
+            return new AuthenticatorConfig(
+                    DynamicAuthConfig.procedure(reader), null, null, true, List.of());
         }
-        reader.rejectUnknownKeys(Set.of("procedure", "realm", "default_role", "stored_users"));
+        reader.rejectUnknownKeys(
+                Set.of("procedure", "realm", "default_role", "stored_users", "listeners"));
+        if (List.of().equals(reader.value("listeners"))) {
+            throw reader.invalid("listeners", "at least one listener, or no value for all");
+        }
         return new AuthenticatorConfig(
                 DynamicAuthConfig.procedure(reader.get("procedure")),
                 RealmRecord.readOptionalUri(reader.get("realm")),
                 reader.has("default_role") ? reader.get("default_role").asString() : null,
-                reader.get("stored_users").asBoolean(true));
+                reader.get("stored_users").asBoolean(true),
+                reader.get("listeners").optionalItems("an array of listener names").stream()
+                        .map(SourceRecord::listener)
+                        .toList());
+    }
+
+    public boolean appliesTo(String listener) {
+        return listeners.isEmpty() || listeners.contains(listener);
     }
 
     /** Returns the realm in which the procedure is called for clients of the given realm. */
@@ -42,7 +57,7 @@ public record AuthenticatorConfig(
     }
 
     Object toJson() {
-        if (realm == null && defaultRole == null && allowsStoredUsers) {
+        if (realm == null && defaultRole == null && allowsStoredUsers && listeners.isEmpty()) {
             return procedure.toString();
         }
         var json = new LinkedHashMap<String, Object>();
@@ -54,6 +69,9 @@ public record AuthenticatorConfig(
             json.put("default_role", defaultRole);
         }
         json.put("stored_users", allowsStoredUsers);
+        if (!listeners.isEmpty()) {
+            json.put("listeners", listeners);
+        }
         return json;
     }
 }

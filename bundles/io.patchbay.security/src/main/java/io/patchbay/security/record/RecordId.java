@@ -73,8 +73,9 @@ public record RecordId(String map, String key) {
     }
 
     public static RecordId source(Uri realm, SourceRecord source) {
-        return inRealm(
-                SOURCES, realm, source.username(), source.cidr().toString(), source.authmethod());
+        String name = join(source.username(), source.cidr().toString(), source.authmethod());
+        String listener = source.listener();
+        return inRealm(SOURCES, realm, listener == null ? name : join(name, listener));
     }
 
     /**

@@ -3,7 +3,10 @@ package io.patchbay.security.record;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.support.net.Cidr;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,14 +15,28 @@ import java.util.Set;
  * A source: a rule that allows a user to authenticate with a method from an address range.
  *
  * @param username a username, {@code all} for every non-anonymous client, or {@code anonymous}
+ * @param listener the only listener to which the source applies, or {@code null} for all
+ * @param role the group of the anonymous clients that this source admits, or {@code null}
  */
 public record SourceRecord(
-        String username, String authmethod, Cidr cidr, Map<String, Object> meta) {
-    static final Set<String> FIELDS = Set.of("usernames", "username", "authmethod", "cidr", "meta");
+        String username,
+        String authmethod,
+        Cidr cidr,
+        @Nullable String listener,
+        @Nullable String role,
+        Map<String, Object> meta) {
+    static final Set<String> FIELDS =
+            Set.of("usernames", "username", "authmethod", "cidr", "listener", "role", "meta");
     private static final int MAX_METHOD_LENGTH = 64;
+    private static final int MAX_LISTENER_LENGTH = 254;
 
     /** The key in {@code meta} of a source that applies only while security is disabled. */
     public static final String WHILE_SECURITY_DISABLED = "x_while_security_disabled";
+
+    /** Creates a source for all listeners. */
+    public SourceRecord(String username, String authmethod, Cidr cidr, Map<String, Object> meta) {
+        this(username, authmethod, cidr, null, null, meta);
+    }
 
     /** Parses a source definition into one source per user. */
     public static List<SourceRecord> read(ConfigReader source) {
@@ -28,7 +45,19 @@ public record SourceRecord(
             String username = username(name);
             String authmethod = authmethod(source.get("authmethod"));
             Cidr cidr = cidr(source.get("cidr"));
-            sources.add(new SourceRecord(username, authmethod, cidr, source.get("meta").asMap()));
+            String listener = source.has("listener") ? listener(source.get("listener")) : null;
+            String role = source.has("role") ? PrincipalNames.readGroup(source.get("role")) : null;
+            if (role != null && !authmethod.equals(PrincipalNames.ANONYMOUS)) {
+                throw source.invalid("role", "no value, unless authmethod is \"anonymous\"");
+            }
+            sources.add(
+                    new SourceRecord(
+                            username,
+                            authmethod,
+                            cidr,
+                            listener,
+                            role,
+                            source.get("meta").asMap()));
         }
         return sources;
     }
@@ -72,6 +101,16 @@ public record SourceRecord(
         return method;
     }
 
+    static String listener(ConfigReader reader) {
+        String name = reader.asString();
+        if (name.isEmpty()
+                || name.length() > MAX_LISTENER_LENGTH
+                || name.chars().anyMatch(Character::isISOControl)) {
+            throw reader.invalid("the name of a listener, such as \"http-public\"");
+        }
+        return name;
+    }
+
     private static Cidr cidr(ConfigReader reader) {
         try {
             return Cidr.parse(reader.asString());
@@ -81,10 +120,18 @@ public record SourceRecord(
     }
 
     public Map<String, Object> toJson() {
-        List<String> usernames = List.of(username);
-        String range = cidr.toString();
-        return Map.of(
-                "usernames", usernames, "authmethod", authmethod, "cidr", range, "meta", meta);
+        var json = new LinkedHashMap<String, Object>();
+        json.put("usernames", List.of(username));
+        json.put("authmethod", authmethod);
+        json.put("cidr", cidr.toString());
+        if (listener != null) {
+            json.put("listener", listener);
+        }
+        if (role != null) {
+            json.put("role", role);
+        }
+        json.put("meta", meta);
+        return json;
     }
 
     public boolean requiresDisabledSecurity() {

@@ -67,7 +67,7 @@ final class WebSocketEndpoint implements HttpUpgrade, AutoCloseable {
                 yield new Rejected(rejected.response());
             }
             case OpeningHandshake.Negotiated negotiated -> {
-                ConnectionInfo info = connectionInfo(request);
+                ConnectionInfo info = connectionInfo(request, currentSettings.listenerAlias());
                 Consumer<Channel> open =
                         channel -> open(channel, info, negotiated, currentSettings);
                 yield new Accepted(negotiated.headers(), NettyChannels.initializer(open));
@@ -117,11 +117,11 @@ final class WebSocketEndpoint implements HttpUpgrade, AutoCloseable {
         channel.pipeline().addLast(connection.reader());
     }
 
-    private static ConnectionInfo connectionInfo(HttpRequest request) {
+    private static ConnectionInfo connectionInfo(HttpRequest request, String listenerAlias) {
         ConnectionInfo http = request.connection();
         return new ConnectionInfo(
                 "websocket",
-                http.listener(),
+                listenerAlias.isEmpty() ? http.listener() : listenerAlias,
                 http.remote(),
                 http.secure(),
                 http.peerCertificates(),

@@ -12,12 +12,14 @@ import java.util.Map;
  * The validated WebSocket configuration.
  *
  * @param listener the name of the HTTP listener
+ * @param listenerAlias the listener name of this endpoint's connections; empty for the real one
  * @param messageLimitBytes the maximum inbound message size after reassembly and decompression
  * @param frameTimeout the time allowed for receiving a complete message
  * @param pingInterval the idle time before a ping is sent; zero disables pings
  */
 record WebSocketSettings(
         String listener,
+        String listenerAlias,
         String path,
         AllowedOrigins origins,
         int messageLimitBytes,
@@ -49,6 +51,7 @@ record WebSocketSettings(
         }
         return new WebSocketSettings(
                 listener,
+                settings.getString("listener.alias", ""),
                 path,
                 AllowedOrigins.of(settings, "origins"),
                 settings.getInt("message.limit.bytes", MIN_LIMIT_BYTES, MAX_LIMIT_BYTES),

@@ -47,6 +47,11 @@ public final class WebSocketTransport implements MetricSource, ReadyCheck {
         @AttributeDefinition(description = "Name of the HTTP listener")
         String listener() default "public";
 
+        @AttributeDefinition(
+                description =
+                        "Listener name that sources and session details use for this endpoint")
+        String listener_alias() default "";
+
         @AttributeDefinition(description = "Path of the endpoint")
         String path() default "/ws";
 
