@@ -31,6 +31,7 @@
     <module>io.patchbay.transport.longpoll</module>
     <module>io.patchbay.transport.sse</module>
     <module>io.patchbay.staticfiles</module>
+    <module>io.patchbay.migration</module>
     <module>io.patchbay.serializer.json</module>
     <module>io.patchbay.serializer.msgpack</module>
     <module>io.patchbay.serializer.cbor</module>

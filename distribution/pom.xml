@@ -84,6 +84,7 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.transport.longpoll</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.transport.sse</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.staticfiles</artifactId></dependency>
+    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.migration</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.auth.anonymous</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.auth.password</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.auth.wampcra</artifactId></dependency>
@@ -104,6 +105,9 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.management.rest</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.gateway.rest</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.metrics</artifactId></dependency>
+
+    <!-- system/: used only by "patchbay import" -->
+    <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></dependency>
 
     <!-- connectors/: optional plug-ins -->
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.bridge.kafka</artifactId></dependency>

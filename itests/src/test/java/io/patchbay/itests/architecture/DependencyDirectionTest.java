@@ -64,6 +64,7 @@ class DependencyDirectionTest {
                     "io.patchbay.transport.longpoll",
                     "io.patchbay.transport.sse",
                     "io.patchbay.staticfiles",
+                    "io.patchbay.migration",
                     "io.patchbay.serializer.json",
                     "io.patchbay.serializer.msgpack",
                     "io.patchbay.serializer.cbor",

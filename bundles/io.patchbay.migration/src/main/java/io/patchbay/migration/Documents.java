@@ -1,0 +1,101 @@
+package io.patchbay.migration;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.util.DefaultIndenter;
+import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
+
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
+import io.patchbay.json.InvalidJsonException;
+import io.patchbay.json.Json;
+
+import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.constructor.SafeConstructor;
+import org.yaml.snakeyaml.error.YAMLException;
+
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Reads and builds JSON and YAML documents, represented as maps, lists and values. */
+final class Documents {
+    private Documents() {}
+
+    /** Parses a file as YAML if its extension says so, and otherwise as JSON. */
+    static ConfigReader read(Path file) throws IOException {
+        String name = file.toString();
+        String text = Files.readString(file);
+        if (!name.matches(".*\\.ya?ml(\\.\\w+)?")) {
+            return parseJson(name, text);
+        }
+        try {
+            return ConfigReader.of(
+                    name,
+                    withStringKeys(new Yaml(new SafeConstructor(new LoaderOptions())).load(text)));
+        } catch (YAMLException e) {
+            throw new ConfigException(name + ": " + e.getMessage());
+        }
+    }
+
+    static ConfigReader parseJson(String source, String text) {
+        try {
+            return ConfigReader.of(source, Json.read(text.getBytes(StandardCharsets.UTF_8)));
+        } catch (InvalidJsonException e) {
+            throw new ConfigException(source + ": " + e.getMessage());
+        }
+    }
+
+    private static @Nullable Object withStringKeys(@Nullable Object value) {
+        if (value instanceof Map<?, ?> map) {
+            var copy = new LinkedHashMap<String, @Nullable Object>();
+            map.forEach((key, field) -> copy.put(String.valueOf(key), withStringKeys(field)));
+            return copy;
+        }
+        return value instanceof List<?> list
+                ? list.stream().map(Documents::withStringKeys).toList()
+                : value;
+    }
+
+    /** Returns the fields of an optional object, in order. */
+    static Map<String, ConfigReader> fields(ConfigReader object) {
+        var fields = new LinkedHashMap<String, ConfigReader>();
+        object.asMap().keySet().forEach(key -> fields.put(key, object.get(key)));
+        return fields;
+    }
+
+    static List<ConfigReader> items(ConfigReader object, String key) {
+        return object.get(key).optionalItems("an array");
+    }
+
+    /** Returns a mutable, ordered object with the given alternating keys and values. */
+    static Map<String, Object> object(Object... keysAndValues) {
+        var object = new LinkedHashMap<String, Object>();
+        for (int i = 0; i < keysAndValues.length; i += 2) {
+            object.put((String) keysAndValues[i], keysAndValues[i + 1]);
+        }
+        return object;
+    }
+
+    static String toIndentedJson(Object document) throws IOException {
+        var factory = new JsonFactory();
+        var text = new StringWriter();
+        try (JsonParser parser = factory.createParser(Json.write(document));
+                JsonGenerator generator = factory.createGenerator(text)) {
+            var printer = new DefaultPrettyPrinter();
+            printer.indentArraysWith(DefaultIndenter.SYSTEM_LINEFEED_INSTANCE);
+            generator.setPrettyPrinter(printer);
+            parser.nextToken();
+            generator.copyCurrentStructure(parser);
+        }
+        return text + "\n";
+    }
+}

@@ -1,0 +1,104 @@
+package io.patchbay.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+
+class BondyImporterTest {
+    @TempDir Path folder;
+
+    @Test
+    void translatesListenersUnitsAndFiles() throws IOException {
+        Files.writeString(folder.resolve("shop.json"), "[{\"uri\": \"shop\", \"oauth2\": {}}]");
+
+        ImportResult result =
+                translate(
+                        """
+                api_gateway.http.enabled = off
+                api_gateway.https.enabled = on # replaces http
+                api_gateway.https.port = ${PORT}
+                api_gateway.https.verify = verify_peer
+                api_gateway.https.cors.allowed_origins = https://shop.example
+                wamp.tcp.ip = 10.0.0.1
+                wamp.call_timeout = 1m30s
+                wamp.websocket.max_frame_size = 2MB
+                security.config_file = $(platform_etc_dir)/shop.json
+                security.allow_anonymous_user = off
+                oauth2.password_grant.duration = 5m
+                bridge.edge.endpoint = hub:18082
+                cluster.peer_port = 1
+                novel.key = 1
+                """);
+
+        assertThat(result.settings("http-public"))
+                .containsEntry("port", "$[env:PORT]")
+                .containsEntry("tls.client.auth", "need");
+        assertThat(result.settings("http-admin")).containsEntry("host", "127.0.0.1");
+        assertThat(result.settings("transport.rawsocket-default"))
+                .containsEntry("host", "10.0.0.1");
+        assertThat(result.settings("transport.websocket-public"))
+                .containsEntry("frame.limit.bytes", 2L << 20)
+                .containsEntry("origins", "https://shop.example");
+        assertThat(result.settings("core")).containsEntry("call.timeout.ms", 90_000L);
+        assertThat(result.settings("security")).containsEntry("oauth2.access.lifetime.s", 300L);
+        assertThat(result.settings("relay")).containsEntry("bridge.edge.endpoint", "hub:18082");
+        assertThat(result.realms).containsExactly(Map.of("uri", "shop"));
+        assertThat(result.report())
+                .contains("cluster.peer_port", "novel.key", "keycert.pem")
+                .doesNotContain("wamp.tcp.ip");
+        result.write(folder.resolve("out"), folder);
+        assertThat(folder.resolve("out/etc/features.properties"))
+                .content()
+                .contains("auth-anonymous = false");
+    }
+
+    @Test
+    void failsInsteadOfAssumingAPermissiveDefault() {
+        assertThatThrownBy(() -> translate("security.allow_anonymous_user = ${UNSET}"))
+                .hasMessageContaining("UNSET");
+        assertThatThrownBy(() -> translate("security.allow_anonymous_user = no"))
+                .hasMessageContaining("on or off");
+        assertThatThrownBy(() -> translate("include conf.d/*.conf"))
+                .hasMessageContaining("includes are not supported");
+    }
+
+    @Test
+    void resolvesPlaceholdersInTheRealmFileOrItsTemplate() throws IOException {
+        Files.writeString(folder.resolve("a.json.template"), "[{\"uri\": \"${REALM}\"}]");
+        Files.writeString(folder.resolve("b.json"), "[{\"uri\": \"${UNSET}\"}]");
+
+        assertThat(translate("security.config_file = a.json").realms)
+                .containsExactly(Map.of("uri", "shop"));
+        assertThatThrownBy(() -> translate("security.config_file = b.json"))
+                .hasMessageContaining("UNSET");
+    }
+
+    @Test
+    void opensAnUnsecuredRealmOnlyIfItHasNoSources() throws IOException {
+        Files.writeString(
+                folder.resolve("a.json"),
+                """
+                [{"uri": "open", "security_enabled": false, "authmethods": ["anonymous"]},
+                 {"uri": "local", "is_security_enabled": false,
+                  "sources": [{"usernames": "all", "authmethod": "password", "cidr": "::1/128"}]}]""");
+
+        ImportResult result = translate("security.config_file = a.json");
+
+        assertThat(result.realms.get(0).toString())
+                .contains("authmethod=anonymous, cidr=0.0.0.0/0");
+        assertThat(result.realms.get(1).toString()).doesNotContain("/0");
+        assertThat(result.report()).contains("realm local").doesNotContain("realm open");
+    }
+
+    private ImportResult translate(String text) throws IOException {
+        return BondyImporter.translate(
+                Files.writeString(folder.resolve("bondy.conf"), text), Map.of("REALM", "shop"));
+    }
+}
