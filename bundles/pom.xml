@@ -55,6 +55,7 @@
     <module>io.patchbay.gateway.outbound</module>
     <module>io.patchbay.management.wamp</module>
     <module>io.patchbay.management.rest</module>
+    <module>io.patchbay.console</module>
     <module>io.patchbay.gateway.rest</module>
     <module>io.patchbay.metrics</module>
     <module>io.patchbay.store</module>

@@ -34,6 +34,7 @@ final class ConfigFiles {
             Set.of(
                     "bridge",
                     "cluster",
+                    "console",
                     "core",
                     "deployer",
                     "gateway.outbound",
@@ -66,6 +67,7 @@ final class ConfigFiles {
     /** Components that select their HTTP listener with the key {@code listener}. */
     private static final Set<String> ENDPOINTS =
             Set.of(
+                    "console",
                     "identity.endpoints",
                     "staticfiles",
                     "transport.longpoll",

@@ -89,6 +89,7 @@ class DependencyDirectionTest {
                     "io.patchbay.auth.oauth2",
                     "io.patchbay.management.wamp",
                     "io.patchbay.management.rest",
+                    "io.patchbay.console",
                     "io.patchbay.gateway.rest",
                     "io.patchbay.metrics",
                     "io.patchbay.store",

@@ -28,6 +28,7 @@ class DocumentationTest {
                 "io.patchbay.identity.endpoints.LoginEndpointsComponent$Config",
                 "io.patchbay.net.EventLoops$Config",
                 "io.patchbay.deployer.DeployerComponent$Config",
+                "io.patchbay.console.ConsoleComponent$Config",
                 "io.patchbay.transport.rawsocket.RawSocketTransport$Config",
                 "io.patchbay.transport.websocket.WebSocketTransport$Config",
                 "io.patchbay.transport.longpoll.LongPollTransport$Config",

@@ -76,6 +76,7 @@ final class Browser implements AutoCloseable {
                                 "--disable-dev-shm-usage",
                                 "--disable-background-networking",
                                 "--no-first-run",
+                                "--force-prefers-reduced-motion", // no colors in transition
                                 "--remote-debugging-port=0",
                                 "--user-data-dir=" + folder.resolve("chromium")));
         if (System.getProperty("user.name", "").equals("root")) {
@@ -104,6 +105,20 @@ final class Browser implements AutoCloseable {
             output.append(line).append('\n');
         }
         throw new IOException("Chromium exited during startup: " + output);
+    }
+
+    /** Runs a script in every later document before its own, regardless of its security policy. */
+    void inject(String script) {
+        send("Page.enable", JSON.createObjectNode(), page);
+        ObjectNode parameters = JSON.createObjectNode().put("source", script);
+        send("Page.addScriptToEvaluateOnNewDocument", parameters, page);
+    }
+
+    /** Sets the size of the viewport in CSS pixels. */
+    void resize(int width, int height) {
+        ObjectNode metrics = JSON.createObjectNode().put("width", width).put("height", height);
+        metrics.put("deviceScaleFactor", 1).put("mobile", false);
+        send("Emulation.setDeviceMetricsOverride", metrics, page);
     }
 
     /** Navigates to a URL and waits until the page has loaded. */
@@ -139,6 +154,8 @@ final class Browser implements AutoCloseable {
     void await(String condition) {
         Awaitility.await(condition)
                 .atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(25))
                 .ignoreException(IllegalStateException.class)
                 .until(() -> evaluate("!!(" + condition + ")").asBoolean());
     }

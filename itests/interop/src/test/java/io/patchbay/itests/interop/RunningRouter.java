@@ -39,7 +39,8 @@ final class RunningRouter implements AutoCloseable {
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private final Process process;
 
-    private RunningRouter(Path base, Certificate certificate) throws IOException {
+    private RunningRouter(Path base, Certificate certificate, Map<String, String> environment)
+            throws IOException {
         this.base = base;
         this.certificate = certificate;
         // The path of a Unix domain socket is limited in length.
@@ -59,14 +60,21 @@ final class RunningRouter implements AutoCloseable {
                                 "PATCHBAY_RAWSOCKET_HOST", "127.0.0.1",
                                 "PATCHBAY_RAWSOCKET_PORT", "0",
                                 "PATCHBAY_CLUSTER_PORT", "0"));
+        builder.environment().putAll(environment);
         this.process = builder.start();
         Thread.ofVirtual().name("router").start(this::readOutput);
     }
 
     /** Starts a router in the given base directory and waits until it is ready. */
     static RunningRouter start(Path base, Certificate certificate) {
+        return start(base, certificate, Map.of());
+    }
+
+    /** Starts a router with additional environment variables. */
+    static RunningRouter start(
+            Path base, Certificate certificate, Map<String, String> environment) {
         try {
-            var router = new RunningRouter(base, certificate);
+            var router = new RunningRouter(base, certificate, environment);
             router.ready.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             return router;
         } catch (IOException e) {
@@ -195,6 +203,11 @@ final class RunningRouter implements AutoCloseable {
     /** Sends SIGTERM to the router. */
     void terminate() {
         process.destroy();
+    }
+
+    /** Sends SIGKILL to the router. */
+    void kill() {
+        process.destroyForcibly();
     }
 
     /** Waits for the router to exit and returns its exit code. */

@@ -1,0 +1,114 @@
+// The admin API client and the browser login.
+
+const ROOT = new URL('../..', import.meta.url).pathname.replace(/\/$/, '');
+const LOGIN_KEY = 'patchbay.login';
+const TIMEOUT_MS = 65_000;
+
+export const MASTER_REALM = 'com.leapsight.bondy';
+
+/** Dispatches "change" after a login or logout. The detail of the event explains a logout. */
+export const loginEvents = new EventTarget();
+
+export class ApiError extends Error {
+  /** @param status the HTTP status, or 0 if there was no response */
+  constructor(status, message) {
+    super(message);
+    this.status = status;
+  }
+}
+
+/** A template tag that percent-encodes the values in a path. */
+export function path(strings, ...values) {
+  // Browsers resolve these segments even if they are encoded, which would select another resource.
+  if (values.some((value) => value === '.' || value === '..')) {
+    throw new ApiError(400, 'A browser cannot address the names "." and ".."');
+  }
+  return String.raw({ raw: strings }, ...values.map(encodeURIComponent));
+}
+
+/** Returns the authid and CSRF token, or null if the user is not logged in. */
+export function currentLogin() {
+  const login = JSON.parse(localStorage.getItem(LOGIN_KEY));
+  return login?.expires_at > Date.now() / 1000 ? login : null;
+}
+
+function setLogin(login, detail) {
+  localStorage.setItem(LOGIN_KEY, JSON.stringify(login));
+  loginEvents.dispatchEvent(new CustomEvent('change', { detail }));
+}
+
+addEventListener('storage', (event) => {
+  if (event.key === LOGIN_KEY) {
+    loginEvents.dispatchEvent(new CustomEvent('change'));
+  }
+});
+
+async function send(method, target, { query = {}, headers = {}, body, timeoutMs = TIMEOUT_MS }) {
+  const parameters = new URLSearchParams(Object.entries(query).filter(([, value]) => value != null));
+  const url = ROOT + target + (parameters.size ? `?${parameters}` : '');
+  const signal = AbortSignal.timeout(timeoutMs);
+  try {
+    const response = await fetch(url, { method, headers, body, signal, cache: 'no-store' });
+    return { status: response.status, text: await response.text() };
+  } catch {
+    throw new ApiError(0, 'The router does not respond.');
+  }
+}
+
+function parse({ status, text }) {
+  let value;
+  try {
+    value = text ? JSON.parse(text) : null;
+  } catch {
+    throw new ApiError(status, `The server sent an unexpected response with status ${status}.`);
+  }
+  if (status >= 400) {
+    throw new ApiError(status, value?.message ?? `The request failed with status ${status}.`);
+  }
+  return value;
+}
+
+async function request(method, target, { query, body } = {}) {
+  const token = currentLogin()?.csrf_token;
+  const headers = { 'x-csrf-token': token ?? 'none' };
+  const isJar = body instanceof Blob;
+  if (body !== undefined) {
+    headers['content-type'] = isJar ? 'application/java-archive' : 'application/json';
+  }
+  const content = isJar ? body : JSON.stringify(body);
+  const response = await send(method, target, { query, headers, body: content });
+  if (response.status === 401 && token === currentLogin()?.csrf_token) {
+    setLogin(null, 'Your login has expired or was revoked.');
+  }
+  return parse(response);
+}
+
+export const api = {
+  get: (target, query) => request('GET', target, { query }),
+  post: (target, body, query) => request('POST', target, { body, query }),
+  put: (target, body) => request('PUT', target, { body }),
+  delete: (target, query) => request('DELETE', target, { query }),
+};
+
+/** Requests a path that needs no login, and returns the status and text of the response. */
+export function getPublic(target) {
+  return send('GET', target, { timeoutMs: 10_000 });
+}
+
+export async function logIn(username, password) {
+  const bytes = new TextEncoder().encode(`${username}:${password}`);
+  const headers = {
+    authorization: `Basic ${btoa(String.fromCharCode(...bytes))}`,
+    'x-csrf-token': 'none',
+  };
+  setLogin(parse(await send('POST', '/login', { headers })));
+}
+
+/** Logs out. Without the token the cookie is useless, even if the revocation fails. */
+export async function logOut() {
+  try {
+    await api.delete('/login');
+  } finally {
+    setLogin(null);
+  }
+}

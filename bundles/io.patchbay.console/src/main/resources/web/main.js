@@ -1,0 +1,103 @@
+// Starts the console, opens the page of the current location and refreshes its data.
+//
+// A page has an id, a title, a description, an icon, optionally isPerRealm, and open(params). That
+// function returns an instance with the resources to load, view() and optionally actions().
+
+import { currentLogin, loginEvents } from './core/api.js';
+import { monitor } from './core/monitor.js';
+import { realms, selectRealm } from './core/realms.js';
+import { currentLocation } from './core/router.js';
+import { applyTheme } from './core/theme.js';
+import { html, mount, update } from './core/view.js';
+import { apisPage } from './pages/apis.js';
+import { bridgesPage } from './pages/bridges.js';
+import { bundlesPage, featuresPage } from './pages/bundles.js';
+import { clusterPage } from './pages/cluster.js';
+import { grantsPage, sourcesPage } from './pages/grants.js';
+import { loginView } from './pages/login.js';
+import { mappingPage } from './pages/mapping.js';
+import { overviewPage } from './pages/overview.js';
+import { permissionsPage } from './pages/permissions.js';
+import { playgroundPage } from './pages/playground.js';
+import { realmsPage } from './pages/realms.js';
+import { registrationsPage, sessionsPage, subscriptionsPage } from './pages/routing.js';
+import { groupsPage, usersPage } from './pages/users.js';
+import { emptyState } from './ui/elements.js';
+import { actionEvents, closeDialog, overlays } from './ui/overlays.js';
+import { shell } from './ui/shell.js';
+
+const POLL_INTERVAL_MS = 2000;
+
+const SECTIONS = {
+  Monitoring: [overviewPage, clusterPage],
+  Routing: [sessionsPage, registrationsPage, subscriptionsPage, playgroundPage],
+  'Access control': [realmsPage, usersPage, groupsPage, grantsPage, sourcesPage, permissionsPage],
+  Integration: [apisPage, bridgesPage],
+  System: [bundlesPage, featuresPage],
+};
+const PAGES = [...Object.values(SECTIONS).flat(), mappingPage];
+const NOT_FOUND = {
+  title: 'Page not found',
+  open: () => ({ view: () => emptyState('signpost-split', 'There is no such page', 'Choose one from the menu.') }),
+};
+
+/** The page, its realm and its instance; null while the login form is shown. */
+let current = null;
+
+const resources = () => current?.instance?.resources ?? [];
+
+async function openPage() {
+  closeDialog();
+  const { page: id, params } = currentLocation();
+  const page = PAGES.find((candidate) => candidate.id === id) ?? NOT_FOUND;
+  const opened = currentLogin() && { page };
+  current = opened;
+  document.title = `${opened ? page.title : 'Log in'} · Patchbay`;
+  if (!opened) {
+    return;
+  }
+  if (page.isPerRealm) {
+    await realms.load();
+    if (current !== opened) {
+      return;
+    }
+    opened.realm = selectRealm(params.realm);
+  }
+  opened.instance = page.open({ ...params, realm: opened.realm });
+  resources().forEach((resource) => resource.load());
+  update();
+}
+
+/** Polls live resources, and others only until they load. */
+function poll() {
+  if (current) {
+    monitor.poll();
+  }
+  if (!document.hidden) {
+    resources()
+      .filter((resource) => current.instance.isLive || resource.error?.status === 0)
+      .forEach((resource) => resource.poll());
+  }
+}
+
+function start() {
+  openPage();
+  if (current) {
+    monitor.poll();
+  }
+}
+
+addEventListener('hashchange', () => {
+  openPage();
+  document.querySelector('main')?.focus();
+  scrollTo(0, 0);
+});
+loginEvents.addEventListener('change', () => {
+  realms.data = undefined;
+  start();
+});
+actionEvents.addEventListener('change', () => resources().forEach((resource) => resource.load()));
+setInterval(poll, POLL_INTERVAL_MS);
+applyTheme();
+start();
+mount(() => html`${current ? shell(SECTIONS, current) : loginView()}${overlays()}`);

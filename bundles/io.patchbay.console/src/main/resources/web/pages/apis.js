@@ -1,0 +1,117 @@
+import { api, path } from '../core/api.js';
+import { dateTime, integer, json } from '../core/format.js';
+import { monitor } from '../core/monitor.js';
+import { Resource } from '../core/resource.js';
+import { html, nothing } from '../core/view.js';
+import { badge, button, emptyState, iconButton, loaded, status, withNote } from '../ui/elements.js';
+import { confirmDialog, jsonDialog, showDialog, toastFailure } from '../ui/overlays.js';
+import { filteredTable, table } from '../ui/table.js';
+
+const EXAMPLE = {
+  id: 'com.example.hello',
+  realm_uri: 'realm1',
+  versions: {
+    '1.0': {
+      base_path: '/hello',
+      paths: { '/sessions': { get: { action: { type: 'wamp_call', procedure: 'wamp.session.count' } } } },
+    },
+  },
+};
+
+function loadDialog(title, value) {
+  jsonDialog({
+    title,
+    value,
+    text: 'Enter an API specification or an OpenAPI document as JSON.',
+    action: async (specification) => {
+      const { id, revision } = await api.post('/services/load_api_spec', specification);
+      return `Loaded revision ${revision} of ${id}.`;
+    },
+  });
+}
+
+async function edit({ id }) {
+  const { ts, ...specification } = await api.get(path`/api_specs/${id}`);
+  loadDialog(`Edit ${id}`, specification);
+}
+
+async function downloadOpenApi({ id }) {
+  const content = json(await api.get(path`/api_specs/${id}/openapi`));
+  const href = URL.createObjectURL(new Blob([content], { type: 'application/json' }));
+  Object.assign(document.createElement('a'), { href, download: `${id}.openapi.json` }).click();
+  URL.revokeObjectURL(href);
+}
+
+function rollBack({ id, revision }) {
+  confirmDialog('Roll back', `This loads revision ${revision} of ${id} again, as a new revision.`, async () => {
+    await api.put(path`/api_specs/${id}/revision/${revision}`);
+    return `Rolled ${id} back to revision ${revision}.`;
+  });
+}
+
+function showHistory(current) {
+  const history = new Resource(() => api.get(path`/api_specs/${current.id}/history`));
+  const spec = {
+    key: (row) => row.revision,
+    columns: [
+      { title: 'Revision', cell: (row) => row.revision },
+      { title: 'Loaded', cell: (row) => dateTime(row.ts) },
+      { title: 'Author', cell: (row) => row.author },
+    ],
+    actions: (row) => (row.revision === current.revision
+      ? badge('current', 'primary')
+      : iconButton(`Roll back to revision ${row.revision}`, 'arrow-counterclockwise', () => rollBack(row))),
+    empty: nothing,
+  };
+  history.load();
+  showDialog(`Revisions of ${current.id}`, () => loaded(history, (rows) => table(rows, spec)));
+}
+
+function remove({ id }) {
+  confirmDialog('Delete API', `The gateway will stop serving ${id}.`, async () => {
+    await api.delete(path`/api_specs/${id}`);
+    return `Deleted API ${id}.`;
+  });
+}
+
+function responses(id, statusPrefix = '') {
+  const filter = (labels) => labels.api === id && labels.status.startsWith(statusPrefix);
+  return integer(monitor.data?.scrape.sum('patchbay_gateway_responses_total', filter));
+}
+
+const APIS = {
+  noun: 'API',
+  key: (row) => row.id,
+  text: (row) => `${row.id} ${row.name ?? ''} ${row.realm_uri}`,
+  columns: [
+    { title: 'API', cell: (row) => withNote(html`<strong>${row.id}</strong>`, row.name !== row.id && row.name) },
+    { title: 'State', cell: (row) =>
+      withNote(row.active ? status('active', 'success') : status('failed', 'danger'), row.error, 'danger-emphasis') },
+    { title: 'Realm', cell: (row) => row.realm_uri },
+    { title: 'Revision', cell: (row) => withNote(row.revision, dateTime(row.ts)) },
+    { title: 'Responses', isNumeric: true, cell: (row) => responses(row.id) },
+    { title: '4xx', isNumeric: true, cell: (row) => responses(row.id, '4') },
+    { title: '5xx', isNumeric: true, cell: (row) => responses(row.id, '5') },
+  ],
+  actions: (row) => html`
+    ${iconButton(`Download the OpenAPI document of ${row.id}`, 'download', () => downloadOpenApi(row).catch(toastFailure))}
+    ${iconButton(`Show the revisions of ${row.id}`, 'clock-history', () => showHistory(row))}
+    ${iconButton(`Delete ${row.id}`, 'trash', () => remove(row))}
+    ${iconButton(`Edit ${row.id}`, 'pencil', () => edit(row).catch(toastFailure))}`,
+  empty: emptyState('globe2', 'No APIs', 'Load a specification to serve procedures and topics over HTTP.'),
+};
+
+export const apisPage = {
+  id: 'apis',
+  title: 'APIs',
+  icon: 'globe2',
+  description: 'The REST APIs that the gateway serves. The counts are those of this node.',
+  open() {
+    const apis = new Resource(() => api.get('/api_specs'));
+    return {
+      resources: [apis],
+      actions: () => button('Load API', 'plus-lg', () => loadDialog('Load an API', EXAMPLE)),
+      view: filteredTable(apis, APIS),
+    };
+  },
+};

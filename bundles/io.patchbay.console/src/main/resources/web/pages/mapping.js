@@ -1,0 +1,123 @@
+// One bridge mapping and its dead letters.
+
+import { api, path } from '../core/api.js';
+import { bytes, dateTime, duration, integer, plural } from '../core/format.js';
+import { metricFor } from '../core/monitor.js';
+import { PagedList, Resource } from '../core/resource.js';
+import { html, nothing } from '../core/view.js';
+import { alert, button, card, emptyState, figures, iconButton, jsonBlock, loaded, mono, status } from '../ui/elements.js';
+import { confirmDialog, jsonDialog, perform, showDialog } from '../ui/overlays.js';
+import { pagedTable } from '../ui/table.js';
+
+const LEVELS = { running: 'success', paused: 'warning', failing: 'danger' };
+
+export function mappingState({ state = 'unknown' }) {
+  return status(state, LEVELS[state] ?? 'secondary');
+}
+
+/** Describes the source and the destination of a mapping. */
+export function route({ bridge, match, action }) {
+  return match
+    ? `${match.topic} in ${match.realm} → ${bridge}`
+    : `${bridge} → ${action.topic ?? action.procedure ?? 'topics'} in ${action.realm}`;
+}
+
+/** Returns the age of the oldest queued event, or the records that an inbound mapping has not read. */
+export function lag({ name, match }, { oldest_ms: oldest = 0 }) {
+  const records = metricFor('patchbay_bridge_lag', 'mapping', name);
+  return match || records === undefined ? duration(oldest / 1000) : plural(records, 'record');
+}
+
+export function setPaused({ name }, isPaused) {
+  perform(async () => {
+    await (isPaused ? api.put : api.delete)(path`/bridges/${name}/paused`);
+    return `${isPaused ? 'Paused' : 'Resumed'} mapping ${name}.`;
+  });
+}
+
+export function editMapping(definition) {
+  jsonDialog({
+    title: `Edit mapping ${definition.name}`,
+    value: definition,
+    action: async (edited) => {
+      await api.put(path`/bridges/${definition.name}`, edited);
+      return `Updated mapping ${definition.name}.`;
+    },
+  });
+}
+
+export function removeMapping({ name }) {
+  confirmDialog('Remove mapping', `Mapping ${name} will stop. Its queued events stay on disk.`, async () => {
+    await api.delete(path`/bridges/${name}`);
+    return `Removed mapping ${name}.`;
+  });
+}
+
+/** Replays one dead letter, or all if the ID is undefined. */
+function replay(name, id) {
+  perform(async () => `Replayed ${plural(await api.post(path`/bridges/${name}/dead_letters`, undefined, { ids: id }), 'dead letter')}.`);
+}
+
+function purge(name, id) {
+  const subject = id === undefined ? `all dead letters of ${name}` : `dead letter ${id}`;
+  confirmDialog('Purge', `This permanently deletes ${subject}.`, async () =>
+    `Purged ${plural(await api.delete(path`/bridges/${name}/dead_letters`, { ids: id }), 'dead letter')}.`);
+}
+
+function summary({ definition, state }) {
+  const dropped = Object.values(state.dropped ?? {}).reduce((sum, count) => sum + count, 0);
+  return html`
+    ${figures([
+      { label: 'State', value: mappingState(state), note: `Link ${definition.bridge}` },
+      { label: 'Queued', value: integer(state.queued ?? 0), note: bytes(state.queued_bytes ?? 0) },
+      { label: 'Lag', value: lag(definition, state), note: `${integer(state.retried)} retries` },
+      { label: 'Delivered', value: integer(state.delivered), note: `of ${integer(state.received)} received` },
+      { label: 'Dead letters', value: integer(state.dead_letters), note: `${integer(dropped)} events dropped` },
+    ])}
+    ${state.error ? alert(state.error) : nothing}`;
+}
+
+export const mappingPage = {
+  id: 'mapping',
+  parent: 'bridges',
+  title: 'Mapping',
+  open({ name }) {
+    const mapping = new Resource(async () => {
+      const [definition, state] = await Promise.all([api.get(path`/bridges/${name}`), api.get(path`/bridges/${name}/status`)]);
+      return { definition, state };
+    });
+    const deadLetters = new PagedList((query) => api.get(path`/bridges/${name}/dead_letters`, query), 'id');
+    const spec = {
+      key: (letter) => letter.id,
+      columns: [
+        { title: 'ID', cell: (letter) => mono(letter.id) },
+        { title: 'Time', cell: (letter) => html`<span class="text-nowrap">${dateTime(letter.time)}</span>` },
+        { title: 'Cause', cell: (letter) => letter.cause },
+      ],
+      actions: ({ id, content }) => html`
+        ${iconButton(`Show dead letter ${id}`, 'eye', () => showDialog(`Dead letter ${id}`, () => jsonBlock(content), true))}
+        ${iconButton(`Purge dead letter ${id}`, 'trash', () => purge(name, id))}
+        ${iconButton(`Replay dead letter ${id}`, 'arrow-repeat', () => replay(name, id))}`,
+      empty: emptyState('envelope-check', 'No dead letters', 'Events that cannot be delivered are kept here.'),
+    };
+    const bulkActions = () => (deadLetters.data?.rows.length ? html`
+      ${button('Purge all', 'trash', () => purge(name), 'default')}
+      ${button('Replay all', 'arrow-repeat', () => replay(name))}` : nothing);
+    return {
+      title: `Mapping ${name}`,
+      get description() {
+        return mapping.data && route(mapping.data.definition);
+      },
+      resources: [mapping, deadLetters],
+      isLive: true,
+      actions: () => mapping.data && html`
+        ${button('Edit', 'pencil', () => editMapping(mapping.data.definition), 'default')}
+        ${mapping.data.state.state === 'paused'
+          ? button('Resume', 'play-circle', () => setPaused({ name }, false))
+          : button('Pause', 'pause-circle', () => setPaused({ name }, true), 'default')}`,
+      view: () => loaded(mapping, (data) => html`
+        ${summary(data)}
+        ${card('Dead letters', pagedTable(deadLetters, spec), bulkActions())}`),
+    };
+  },
+};

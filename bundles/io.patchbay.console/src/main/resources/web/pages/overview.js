@@ -1,0 +1,70 @@
+import { bytes, compact, duration, integer, percent, plural } from '../core/format.js';
+import { history, monitor } from '../core/monitor.js';
+import { link } from '../core/router.js';
+import { html, nothing } from '../core/view.js';
+import { chart } from '../ui/chart.js';
+import { card, figures, icon, loaded } from '../ui/elements.js';
+
+const POWERS_OF_TWO = Array.from({ length: 44 }, (_, exponent) => 2 ** exponent);
+
+const CHARTS = [
+  { title: 'Messages per second', format: compact, minRange: 10,
+    series: [{ label: 'Received', key: 'received' }, { label: 'Sent', key: 'sent' }] },
+  { title: 'Call latency', format: duration, minRange: 0.001, emptyText: 'No calls yet',
+    series: [{ label: 'Median', key: 'median' }, { label: '99th percentile', key: 'p99' }] },
+  { title: 'Errors per second', format: compact, minRange: 1,
+    series: [
+      { label: 'Rejected requests', key: 'rejected' },
+      { label: 'Failed logins', key: 'failedLogins' },
+      { label: 'Dropped events', key: 'dropped' },
+    ] },
+  { title: 'Memory budget', format: bytes, minRange: 1024, increments: POWERS_OF_TWO,
+    series: [{ label: 'Used', key: 'memory' }, { label: 'Limit', key: 'memoryLimit', isLimit: true }] },
+];
+
+function keyFigures(scrape) {
+  const { memory, memoryLimit, received, sent } = history.at(-1);
+  const uptime = scrape.time - scrape.value('process_start_time_seconds');
+  const unreachable = scrape.samples('patchbay_cluster_link_up').filter(({ value }) => value === 0).length;
+  const nodes = scrape.value('patchbay_cluster_nodes') ?? 1;
+  return figures([
+    { label: 'Sessions', icon: 'plug', value: integer(scrape.sum('patchbay_sessions')),
+      note: plural(scrape.sum('patchbay_realm_subscriptions'), 'subscription') },
+    { label: 'Messages/s', icon: 'arrow-left-right', value: compact(received === null ? NaN : received + sent),
+      note: `${plural(scrape.sum('patchbay_calls_pending'), 'call')} pending` },
+    { label: 'Memory budget', icon: 'memory', value: percent(memory / memoryLimit),
+      note: `${bytes(memory)} of ${bytes(memoryLimit)}` },
+    { label: 'Nodes', icon: 'diagram-3', value: unreachable ? `${nodes} of ${nodes + unreachable}` : nodes,
+      note: unreachable ? `${unreachable} unreachable` : 'All reachable' },
+    { label: 'Uptime', icon: 'clock-history', value: duration(Math.max(1, Math.round(uptime))),
+      note: `Java ${scrape.samples('jvm_info')[0]?.labels.version ?? ''}` },
+  ]);
+}
+
+function alarmList(alarms) {
+  return html`
+    <ul class="list-group list-group-flush alarms">
+      ${alarms.length ? nothing : html`
+        <li class="list-group-item"><span class="text-success">${icon('check-circle-fill')}</span>No active alarms.</li>`}
+      ${alarms.map(({ level, text, page }) => html`
+        <li class="list-group-item">
+          <span class="text-${level}">${icon(level === 'danger' ? 'exclamation-octagon-fill' : 'exclamation-triangle-fill')}</span>
+          <span class="visually-hidden">${level === 'danger' ? 'Critical:' : 'Warning:'}</span>
+          <span>${text}</span>
+          ${page ? html`<a class="ms-auto" href=${link(page)}>Inspect</a>` : nothing}
+        </li>`)}
+    </ul>`;
+}
+
+export const overviewPage = {
+  id: 'overview',
+  title: 'Overview',
+  icon: 'speedometer2',
+  description: 'Live activity of this node, for up to the last five minutes.',
+  open: () => ({
+    view: () => loaded(monitor, ({ scrape, alarms }) => html`
+      ${keyFigures(scrape)}
+      ${card('Alarms', alarmList(alarms))}
+      <div class="columns">${CHARTS.map((spec) => card(spec.title, chart(spec, history)))}</div>`),
+  }),
+};

@@ -1,0 +1,103 @@
+// The frame around every page: navigation, header and page title.
+
+import { currentLogin, logOut } from '../core/api.js';
+import { plural } from '../core/format.js';
+import { monitor } from '../core/monitor.js';
+import { realms } from '../core/realms.js';
+import { link, navigate } from '../core/router.js';
+import { currentTheme, toggleTheme } from '../core/theme.js';
+import { html, keyed, nothing, update } from '../core/view.js';
+import { alert, icon, iconButton, loadingState, status } from './elements.js';
+import { toast } from './overlays.js';
+
+let isMenuOpen = false;
+
+function setMenuOpen(isOpen) {
+  isMenuOpen = isOpen;
+  update();
+}
+
+export function brand() {
+  return html`<div class="brand"><img src="logo.svg" alt="" width="30" height="30">Patchbay</div>`;
+}
+
+export function themeButton() {
+  return currentTheme() === 'dark'
+    ? iconButton('Use the light theme', 'sun', toggleTheme)
+    : iconButton('Use the dark theme', 'moon-stars', toggleTheme);
+}
+
+function sidebar(sections, currentId) {
+  return html`
+    <nav class="sidebar ${isMenuOpen ? 'open' : ''}" aria-label="Main" @click=${() => setMenuOpen(false)}>
+      ${brand()}
+      ${Object.entries(sections).map(([section, pages]) => html`
+        <div class="nav-section">${section}</div>
+        ${pages.map((page) => html`
+          <a href=${link(page.id)} aria-current=${page.id === currentId ? 'page' : nothing}>
+            ${icon(page.icon)} ${page.title}
+          </a>`)}`)}
+    </nav>`;
+}
+
+function health() {
+  if (monitor.error) {
+    return monitor.error.status ? status('No metrics', 'secondary') : status('Unreachable', 'danger');
+  }
+  const alarms = monitor.data?.alarms;
+  if (!alarms) {
+    return status('Connecting', 'secondary');
+  }
+  return alarms.length ? status(plural(alarms.length, 'alarm'), alarms[0].level) : status('Healthy', 'success');
+}
+
+function header() {
+  const onLogOut = () => logOut().catch((error) => toast(`The login was not revoked. ${error.message}`, true));
+  return html`
+    <header class="topbar">
+      <span class="d-lg-none">${iconButton('Menu', 'list', () => setMenuOpen(!isMenuOpen))}</span>
+      <a class="health" href=${link('overview')}>${health()}</a>
+      <span class="mono text-body-secondary d-none d-sm-inline">${location.host}</span>
+      <span class="ms-auto text-truncate">${icon('person-circle')} ${currentLogin()?.authid}</span>
+      ${themeButton()}
+      ${iconButton('Log out', 'box-arrow-right', onLogOut)}
+    </header>`;
+}
+
+function realmPicker(page, realm) {
+  const onChange = (event) => navigate(page.id, { realm: event.target.value });
+  const uris = new Set([...realms.data?.map(({ uri }) => uri) ?? [], realm]);
+  // A user who may not list the realms can still name one.
+  return html`
+    <div class="input-group realm-picker">
+      <label class="input-group-text" for="realm-picker">Realm</label>
+      ${realms.data ? html`
+        <select id="realm-picker" class="form-select" @change=${onChange}>
+          ${[...uris].map((uri) => html`<option .value=${uri} .selected=${uri === realm}>${uri}</option>`)}
+        </select>` : html`<input id="realm-picker" class="form-control" .value=${realm} @change=${onChange}>`}
+    </div>`;
+}
+
+function content({ page, realm, instance }) {
+  return keyed(instance, html`
+    <div class="page-header">
+      <div>
+        <h1>${instance?.title ?? page.title}</h1>
+        <p>${instance?.description ?? page.description}</p>
+      </div>
+      <div class="actions">${realm ? realmPicker(page, realm) : nothing}${instance?.actions?.()}</div>
+    </div>
+    ${monitor.error?.status === 0
+      ? alert('The router does not respond. The data may be out of date; the console keeps trying.')
+      : nothing}
+    ${instance ? instance.view() : loadingState()}`);
+}
+
+export function shell(sections, current) {
+  return html`
+    ${sidebar(sections, current.page.parent ?? current.page.id)}
+    <div class="workspace">
+      ${header()}
+      <main tabindex="-1">${content(current)}</main>
+    </div>`;
+}

@@ -1,0 +1,248 @@
+package io.patchbay.itests.interop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.net.httpserver.HttpServer;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Uses every page of the web console in Chromium, and checks it with axe-core. Any script error or
+ * violation of the Content-Security-Policy fails a test.
+ */
+class ConsoleIT {
+    private static final String PASSWORD = "pässword of the console";
+    private static final String MARKUP = "<img src=x onerror=alert(1)>";
+
+    @TempDir static Path folder;
+
+    private static Browser browser;
+    private static Certificate certificate;
+    private static RunningRouter router;
+    private static ConsoleUser user;
+
+    @BeforeAll
+    static void start() throws IOException {
+        Runtimes.node(); // installs axe-core
+        browser = Browser.start(folder);
+        browser.resize(1280, 900);
+        browser.inject(Files.readString(Path.of("node_modules/axe-core/axe.min.js")));
+        browser.inject(Files.readString(Path.of("src/test/js/console-driver.js")));
+        user = new ConsoleUser(browser);
+        certificate = Certificate.create(folder);
+        router = startNode("first", "");
+        browser.open("http://127.0.0.1:" + router.port("http-admin") + "/console");
+    }
+
+    private static RunningRouter startNode(String name, String seeds) {
+        return RunningRouter.start(
+                folder.resolve(name),
+                certificate,
+                Map.of("PATCHBAY_NODE_NAME", name, "PATCHBAY_CLUSTER_SEEDS", seeds));
+    }
+
+    @AfterAll
+    static void stop() {
+        if (browser != null) {
+            browser.close();
+        }
+        if (router != null) {
+            router.close();
+        }
+    }
+
+    @BeforeEach
+    void logIn() throws IOException {
+        browser.evaluate("localStorage.clear(); globalThis.isStale = true; location.reload()");
+        String password = Files.readString(folder.resolve("first/data/admin-password")).strip();
+        user.await("!globalThis.isStale");
+        user.fill("Username", "admin")
+                .fill("Password", password)
+                .click("Log in")
+                .await("document.querySelector('nav')");
+    }
+
+    @AfterEach
+    void pageHadNoErrors() {
+        assertThat(browser.evaluate("driver.problems")).isEmpty();
+    }
+
+    @Test
+    void everyPageLoadsAndIsAccessible() {
+        JsonNode titles =
+                browser.evaluate(
+                        "[...document.querySelectorAll('nav a')].map(a => a.innerText.trim())");
+        assertThat(titles).isNotEmpty();
+
+        for (JsonNode title : titles) {
+            user.visit(title.asText()).checkAccessibility();
+            assertThat(browser.evaluate("document.querySelector('.failed')?.innerText").asText())
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void returnsToLoginAfterRevocationAndRejectsWrongPassword() {
+        user.visit("Sessions");
+        assertThat(browser.evaluate("document.cookie").asText()).isEmpty();
+
+        browser.evaluate("import('./core/api.js').then(({ api }) => api.delete('/login'))");
+
+        user.sees("Your login has expired or was revoked.");
+        user.fill("Username", "nobody").fill("Password", "wrong").click("Log in");
+        user.sees("The username or password is wrong").checkAccessibility();
+    }
+
+    @Test
+    void createsRealmAndUserThenExplainsDenialAndCalls() {
+        user.visit("Realms").click("Create realm").fill("URI", "com.shop");
+        user.fill("Description", MARKUP).checkAccessibility().submit("Create").sees(MARKUP);
+        user.visit("Groups").click("Add group").fill("Name", "clerks").submit("Add");
+        user.visit("Users").sees("No users").click("Add user").fill("Username", "ann");
+        user.fill("Password", PASSWORD).choose("clerks").submit("Add");
+
+        user.visit("Playground").fill("User", "ann").fill("Password or ticket", PASSWORD);
+        user.click("Join com.shop").fill("Procedure or topic", "com.shop.echo").click("Call");
+        user.click("Why was this denied?").sees("No grant allows wamp.call on 'com.shop.echo'");
+        user.click("Add a grant").choose("wamp.register").choose("wamp.publish");
+        user.choose("wamp.subscribe").submit("Add");
+        user.sees("The grant to user/ann on 'com.shop.echo' (exact) allows").checkAccessibility();
+
+        user.visit("Playground").fill("Procedure or topic", "com.shop.echo");
+        user.choose("Register").click("Register an echo").sees("registered com.shop.echo");
+        user.choose("Call").fill("Arguments", "[42]").click("Call").sees("result com.shop.echo");
+        user.choose("Subscribe").click("Subscribe").sees("subscribed com.shop.echo");
+        user.choose("Publish").click("Publish").sees("event com.shop.echo").checkAccessibility();
+        user.visit("Registrations").sees("com.shop.echo exact single");
+        user.visit("Subscriptions").sees("com.shop.echo exact");
+
+        user.visit("Grants").click("Edit the grant to user/ann on com.shop.echo");
+        user.choose("wamp.call").submit("Save").sees("exact wamp.publish wamp.register");
+        user.visit("Users").click("Edit ann").choose("Enabled").submit("Save").sees("Disabled");
+        user.visit("Playground").sees("left com.shop");
+    }
+
+    @Test
+    void paginatesSearchesAndEndsSessions() {
+        browser.evaluate(
+                """
+                globalThis.sockets = [];
+                Promise.all(Array.from({ length: 30 }, (_, i) => new Promise((welcomed) => {
+                  const agent = i === 7 ? '%s' : 'test';
+                  sockets[i] = new WebSocket('%s', 'wamp.2.json');
+                  sockets[i].onopen = () =>
+                    sockets[i].send(JSON.stringify([1, '%s', { agent, roles: { caller: {} } }]));
+                  sockets[i].onmessage = ({ data }) => welcomed(sockets[i].last = JSON.parse(data));
+                }))).then(() => location.hash = '#/sessions?realm=%3$s')
+                """
+                        .formatted(
+                                MARKUP,
+                                router.url(Transport.WEBSOCKET),
+                                RunningRouter.RESTRICTED_REALM));
+        String rows = "document.querySelectorAll('tbody tr').length === ";
+        String id = browser.evaluate("String(sockets[7].last[1])").asText();
+
+        user.sees("30 sessions").await(rows + 25).checkAccessibility();
+        user.click("Next").sees("Page 2").await(rows + 5);
+        user.fill("Search by user, role or address", "onerror").await(rows + 1);
+        user.sees(MARKUP).click("End session " + id).fill("Message to the client", "bye");
+        user.submit("End session").sees("No matches");
+        user.await("sockets[7].last[1].message === 'bye'");
+    }
+
+    @Test
+    void installsFeatureAndShowsWhyBundleWasRejected() throws IOException {
+        user.visit("Features")
+                .click("Install mqtt")
+                .await("driver.find('button', 'Uninstall mqtt')");
+        user.visit("Bundles").sees("BridgeConnector:mqtt");
+
+        Files.writeString(folder.resolve("first/deploy/broken.jar"), "not a jar");
+
+        user.sees("deploy/broken.jar – Rejected").checkAccessibility();
+        user.visit("Overview").sees("Bundle broken.jar is in the state \"rejected\"");
+    }
+
+    @Test
+    void addsBridgeAndReplaysDeadLetter() throws IOException {
+        var status = new AtomicInteger(400);
+        var webhook =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        webhook.createContext(
+                "/",
+                exchange -> {
+                    exchange.sendResponseHeaders(status.get(), -1);
+                    exchange.close();
+                });
+        webhook.start();
+        try {
+            user.visit("Bridges").click("Add link").fill("Name", "erp").fill("Connector", "http");
+            user.fill("URL", "http://127.0.0.1:" + webhook.getAddress().getPort()).submit("Add");
+            user.click("Add mapping").fill("Name", "orders").fill("Realm", "realm1");
+            user.fill("WAMP topic", "com.orders").submit("Add").sees("com.orders in realm1");
+            user.sees("Running").click("Pause orders").sees("→ erp Paused");
+
+            browser.evaluate("location.hash = '#/playground?realm=realm1&uri=com.orders'");
+            user.click("Join realm1").choose("Publish").click("Publish").sees("published com.");
+            user.visit("Bridges").sees("Paused 1 ").click("orders").click("Resume");
+            user.await("driver.find('button', 'Replay all')").checkAccessibility();
+
+            status.set(204);
+            user.click("Replay all").sees("Delivered 1 of").sees("No dead letters");
+        } finally {
+            webhook.stop(0);
+        }
+    }
+
+    @Test
+    void estimatesQuantilesFromTheIncreaseOfHistogramBuckets() {
+        JsonNode quantiles =
+                browser.evaluate(
+                        """
+                        import('./core/metrics.js').then(({ Scrape }) => {
+                          const scrape = (...counts) => new Scrape(['2.0', '10.0', '+Inf']
+                            .map((le, i) => `h_bucket{realm="a}",le="${le}"} ${counts[i]}`).join('\\n'));
+                          const [before, after] = [scrape(50, 50, 50), scrape(54, 58, 60)];
+                          return [0.2, 0.6, 0.99].map((q) => after.quantile(before, 'h', q))
+                            .concat(after.quantile(after, 'h', 0.5));
+                        })
+                        """);
+
+        assertThat(quantiles).hasToString("[1,6,10,null]");
+    }
+
+    @Test
+    void loadsAndRollsBackApi() {
+        user.visit("APIs").click("Load API").submit("Save").sees("Active realm1 1 ");
+        user.click("Edit com.example.hello").submit("Save").sees("Active realm1 2 ");
+        user.click("Show the revisions of com.example.hello").click("Roll back to revision 1");
+        user.submit("Roll back").sees("Active realm1 3 ").checkAccessibility();
+    }
+
+    @Test
+    void showsNodeThatJoinsAndDies() {
+        user.visit("Cluster").sees("This node runs alone");
+
+        try (RunningRouter second = startNode("second", "127.0.0.1:" + router.port("cluster"))) {
+            user.sees("second Connected 127.0.0.1:");
+            second.kill();
+            user.await("driver.find('button', 'Forget second')").checkAccessibility();
+        }
+
+        user.visit("Overview").sees("Node second is unreachable.");
+    }
+}
