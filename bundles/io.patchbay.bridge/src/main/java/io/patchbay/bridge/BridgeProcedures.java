@@ -292,10 +292,11 @@ final class BridgeProcedures {
 
     /**
      * Converts the caller's IDs, which start at 1 like WAMP IDs, to internal IDs. An empty list
-     * selects all dead letters.
+     * selects all dead letters. The admin API passes the ID as a keyword argument.
      */
     private static List<Long> ids(ManagementCall call) {
-        return switch (call.arguments().get("ids")) {
+        Object ids = call.has("ids") ? call.arguments().get("ids") : call.keywords().get("ids");
+        return switch (ids) {
             case null -> List.of();
             case Long id -> List.of(id - 1);
             case List<?> list when list.stream().allMatch(Long.class::isInstance) ->

@@ -713,9 +713,13 @@ class AdminPathsIT {
             expect(404, admin.send("POST", "/bridges/nothing/restart"));
             server.respondWith(400);
             addUser("bridged2");
-            RouterProcess.eventually().until(() -> getList(deadLetters).size() == 1);
-            Object id = Caller.dict(getList(deadLetters).getFirst()).get("id");
-            admin.sendOk("DELETE", deadLetters + "?ids=" + id);
+            addUser("bridged3");
+            RouterProcess.eventually().until(() -> getList(deadLetters).size() == 2);
+            List<?> ids = listField(deadLetters, "id");
+            admin.sendOk("DELETE", deadLetters + "?ids=" + ids.getFirst());
+            assertThat(getList(deadLetters)).hasSize(1);
+            server.respondWith(204);
+            admin.sendOk("POST", deadLetters + "?ids=" + ids.getLast());
             assertThat(getList(deadLetters)).isEmpty();
 
             admin.sendOk("DELETE", "/bridges/people");
