@@ -278,7 +278,7 @@ class CliIT {
                 .doesNotContain(Files.readString(password));
         // An explicit URL gets neither the context's password nor the local token.
         remote.expect(4, "realm list --admin-url " + admin);
-        cli.expect(4, "realm list --admin-url " + admin);
+        cli.expect(4, "realm create intruder --admin-url " + admin);
         assertThat(remote.expect(2, "call com.example.add").err())
                 .contains("context prod has no --url");
         remote.run("context delete prod");
@@ -318,8 +318,6 @@ class CliIT {
         assertThat(new String(process.getInputStream().readAllBytes(), UTF_8)).isEqualTo("42\n");
         assertThat(process.waitFor()).isZero();
         assertThat(cli.run("status")).contains("websocket", "ws://127.0.0.1:");
-        try (var doctor = cli.start("doctor").awaitText("store")) {
-            assertThat(doctor.out()).contains("the router is running as process");
-        }
+        cli.start("doctor").awaitText("the router is running as process").close();
     }
 }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.HttpRetryException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
@@ -132,6 +133,8 @@ final class AdminClient {
         }
         try {
             return exchange(http, content);
+        } catch (HttpRetryException e) {
+            throw error(e.responseCode(), null); // how the JDK reports 401 for a streamed request
         } catch (IOException e) {
             throw new CommandException(
                     ExitCode.UNREACHABLE,

@@ -378,7 +378,8 @@ public final class SecurityCommands {
         terminal.println(
                 (isAllowed ? "Allowed: " : "Denied: ")
                         + Values.text(Values.get(decision, "message")));
-        terminal.println("Roles: " + Values.text(Values.get(decision, "roles")));
+        String roles = Values.text(Values.get(decision, "roles"));
+        terminal.println("Roles: " + (roles.isEmpty() ? "(none)" : roles));
         List<Object> grants = withEffects(Values.get(decision, "grants"));
         if (!grants.isEmpty()) {
             terminal.println("Matching grants:");

@@ -11,6 +11,7 @@ import io.patchbay.cli.command.Option;
 import io.patchbay.launcher.InstanceConfiguration;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -167,6 +168,11 @@ public record LocalInstance(Path base) {
             return Files.readAllLines(base.resolve("data").resolve(dataFile));
         } catch (NoSuchFileException e) {
             return List.of();
+        } catch (AccessDeniedException e) {
+            throw new CommandException(
+                    ExitCode.DENIED,
+                    e.getFile() + ": permission denied",
+                    "Run this command as the account that runs the router, or use --url or --admin-url.");
         }
     }
 }

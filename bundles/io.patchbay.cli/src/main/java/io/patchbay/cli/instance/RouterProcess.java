@@ -34,8 +34,16 @@ record RouterProcess(Environment environment, LocalInstance instance) {
                         new ArrayList<>(
                                 List.of(environment.home().resolve("bin/patchbay").toString())));
         builder.command().addAll(arguments);
-        builder.environment().clear();
-        builder.environment().putAll(environment.variables());
+        // Unchanged variables keep their bytes, even if they are invalid in the locale's charset.
+        builder.environment().keySet().retainAll(environment.variables().keySet());
+        environment
+                .variables()
+                .forEach(
+                        (name, value) -> {
+                            if (!value.equals(builder.environment().get(name))) {
+                                builder.environment().put(name, value);
+                            }
+                        });
         builder.environment()
                 .putAll(
                         Map.of(
