@@ -18,6 +18,10 @@ final class BridgeMetrics {
             collectCounters(mapping, sink);
             collectReplies(mapping.stats, sink);
             collectGauges(mapping, sink);
+            mapping.stats.deliveryDurations.collect(
+                    sink,
+                    "delivery_duration_seconds",
+                    "Time from receiving an event or record until the destination accepted it");
         }
         for (var link : bridges.links().entrySet()) {
             var sink = new ScopedSink(target, PREFIX, "link", link.getKey());

@@ -419,7 +419,7 @@ public final class Router {
     }
 
     MetricSource newMetrics() {
-        return new RouterMetrics(context, connections, realms);
+        return new RouterMetrics(context, connections, realms, handshakeService);
     }
 
     private void applySettings(CoreSettings settings) {

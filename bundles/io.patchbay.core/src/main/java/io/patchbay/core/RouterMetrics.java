@@ -3,12 +3,22 @@ package io.patchbay.core;
 import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.core.broker.Broker;
+import io.patchbay.core.connection.HandshakeService;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmRegistry;
+import io.patchbay.core.runtime.RealmCounters;
 import io.patchbay.support.memory.PressureAction;
+import io.patchbay.support.metrics.LatencyHistogramFamily;
+import io.patchbay.wamp.Uri;
+
+import java.util.function.Predicate;
 
 /** Reports the metrics of the router and its realms. Thread-safe. */
-record RouterMetrics(RouterContext context, ClientConnections connections, RealmRegistry realms)
+record RouterMetrics(
+        RouterContext context,
+        ClientConnections connections,
+        RealmRegistry realms,
+        HandshakeService handshakes)
         implements MetricSource {
     @Override
     public void collect(Sink sink) {
@@ -20,8 +30,13 @@ record RouterMetrics(RouterContext context, ClientConnections connections, Realm
                 realms.taps().rejectedEvents());
         sink.gauge(
                 "patchbay_connections_active", "Open WAMP client connections", connections.count());
+        LatencyHistogramFamily callDurations = context.counters().callDurations;
         for (Realm realm : realms.all()) {
             realm.quotas().collect(sink);
+            RealmCounters counters = realm.policy().counters();
+            counters.collect(sink, realm.uri());
+            callDurations.initialize(counters.callLabels(true));
+            callDurations.initialize(counters.callLabels(false));
             for (PressureAction action : PressureAction.values()) {
                 sink.counter(
                         "patchbay_realm_memory_actions_total",
@@ -37,6 +52,9 @@ record RouterMetrics(RouterContext context, ClientConnections connections, Realm
                     (name, help, value) ->
                             sink.gauge(name, help, value, "realm", realm.uri().toString()));
         }
+        Predicate<String> realmExists = uri -> realms.find(Uri.of(uri)).isPresent();
+        callDurations.collect(sink, realmExists);
+        handshakes.loginDurations().collect(sink, realmExists);
     }
 
     /** Reports gauges with the label of one realm. */

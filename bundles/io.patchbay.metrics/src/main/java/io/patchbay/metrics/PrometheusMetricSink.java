@@ -3,10 +3,13 @@ package io.patchbay.metrics;
 import io.patchbay.api.metrics.MetricSource;
 import io.prometheus.metrics.config.EscapingScheme;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
@@ -16,6 +19,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -29,6 +33,17 @@ final class PrometheusMetricSink implements MetricSource.Sink {
     private static final String TOTAL_SUFFIX = "_total";
 
     private final Map<String, MetricFamily> families = new TreeMap<>();
+    private final Map<String, HistogramFamily> histograms = new TreeMap<>();
+
+    /** The series of one histogram from all sources. Series with identical labels are summed. */
+    private record HistogramFamily(
+            String name, String help, Map<Labels, HistogramDataPointSnapshot> points) {
+        MetricSnapshot snapshot() {
+            var family = HistogramSnapshot.builder().name(name).help(help);
+            points.values().forEach(family::dataPoint);
+            return family.build();
+        }
+    }
 
     /** The samples of one metric from all sources. Samples with identical labels are summed. */
     private record MetricFamily(
@@ -74,10 +89,62 @@ final class PrometheusMetricSink implements MetricSource.Sink {
         add(name, help, false, value, labels);
     }
 
-    private void add(String name, String help, boolean counter, double value, String... labels) {
+    @Override
+    public void histogram(
+            String name,
+            String help,
+            double[] upperBounds,
+            long[] counts,
+            double sum,
+            String... labels) {
+        checkName(name, families);
+        Labels checked = labels(name, labels);
+        if (checked.contains("le")) {
+            throw new IllegalArgumentException(name + ": the label 'le' is reserved");
+        }
+        var point = point(checked, ClassicHistogramBuckets.of(upperBounds, counts), sum);
+        histograms
+                .computeIfAbsent(name, n -> new HistogramFamily(n, help, new LinkedHashMap<>()))
+                .points()
+                .merge(checked, point, PrometheusMetricSink::sum);
+    }
+
+    private static HistogramDataPointSnapshot point(
+            Labels labels, ClassicHistogramBuckets buckets, double sum) {
+        return HistogramDataPointSnapshot.builder()
+                .labels(labels)
+                .classicHistogramBuckets(buckets)
+                .sum(sum)
+                .build();
+    }
+
+    private static HistogramDataPointSnapshot sum(
+            HistogramDataPointSnapshot first, HistogramDataPointSnapshot second) {
+        var counts = new TreeMap<Double, Long>();
+        for (var point : List.of(first, second)) {
+            for (var bucket : point.getClassicBuckets()) {
+                counts.merge(bucket.getUpperBound(), bucket.getCount(), Long::sum);
+            }
+        }
+        var buckets =
+                ClassicHistogramBuckets.of(
+                        List.copyOf(counts.keySet()), List.copyOf(counts.values()));
+        return point(first.getLabels(), buckets, first.getSum() + second.getSum());
+    }
+
+    /** Checks that the name is valid and is not used by a metric of another type. */
+    private static void checkName(String name, Map<String, ?> otherTypes) {
         if (!PrometheusNaming.isValidLegacyMetricName(name)) {
             throw new IllegalArgumentException("invalid metric name '" + name + "'");
         }
+        if (otherTypes.containsKey(name)) {
+            throw new IllegalArgumentException(
+                    name + ": reported as both a histogram and another type");
+        }
+    }
+
+    private void add(String name, String help, boolean counter, double value, String... labels) {
+        checkName(name, histograms);
         Labels checked = labels(name, labels);
         MetricFamily family =
                 families.computeIfAbsent(
@@ -105,6 +172,7 @@ final class PrometheusMetricSink implements MetricSource.Sink {
     byte[] encode() {
         var snapshots = MetricSnapshots.builder();
         families.values().forEach(family -> snapshots.metricSnapshot(family.snapshot()));
+        histograms.values().forEach(family -> snapshots.metricSnapshot(family.snapshot()));
         var out = new ByteArrayOutputStream(16 * 1024);
         try {
             PrometheusTextFormatWriter.create()

@@ -60,6 +60,38 @@ class MetricsRouteTest {
     }
 
     @Test
+    void exposesCumulativeBucketsAndSumsIdenticalHistograms() throws Exception {
+        double[] bounds = {0.5, Double.POSITIVE_INFINITY};
+        route.bind(sink -> sink.histogram("patchbay_h_seconds", "H", bounds, new long[] {1, 2}, 7));
+        route.bind(sink -> sink.histogram("patchbay_h_seconds", "H", bounds, new long[] {3, 0}, 1));
+
+        assertThat(text(get()))
+                .contains(
+                        """
+      # TYPE patchbay_h_seconds histogram
+      patchbay_h_seconds_bucket{le="0.5"} 4
+      patchbay_h_seconds_bucket{le="+Inf"} 6
+      patchbay_h_seconds_count 6
+      patchbay_h_seconds_sum 8.0
+      """);
+    }
+
+    @Test
+    void isolatesSourcesWithInvalidHistograms() throws Exception {
+        double[] bounds = {Double.POSITIVE_INFINITY};
+        long[] counts = {1};
+        route.bind(sink -> sink.histogram("patchbay_finite", "H", new double[] {1}, counts, 1));
+        route.bind(sink -> sink.histogram("patchbay_le", "H", bounds, counts, 1, "le", "1"));
+        route.bind(
+                sink -> {
+                    sink.gauge("patchbay_z", "Z", 1);
+                    sink.histogram("patchbay_z", "Z", bounds, counts, 1);
+                });
+
+        assertThat(text(get())).contains("patchbay_z 1.0\n").doesNotContain("_bucket");
+    }
+
+    @Test
     void escapesLabelValues() throws Exception {
         route.bind(sink -> sink.gauge("patchbay_open", "Open", 3, "path", "a\"b\\c\nd"));
 

@@ -431,6 +431,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
             requestMemory.add(-pending.requestBytes);
             queue.inFlight--;
             if (completion.failure == null) {
+                stats.deliveryDurations.record(System.nanoTime() - pending.arrivalNanos);
                 stats.delivered.increment();
                 stats.clearOngoingError();
                 complete(pending);

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 final class PendingRecord {
     final BridgeRecord record;
     final long memoryBytes;
+    final long arrivalNanos = System.nanoTime();
     final CompletableFuture<Void> done = new CompletableFuture<>();
 
     /** Whether this is a replayed dead letter, which gets one attempt. */

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -279,6 +280,8 @@ final class OutboxDispatcher {
             case SendResult.Accepted accepted -> {
                 stats.clearOngoingError();
                 item.queue.resetBackoff();
+                long ageMillis = System.currentTimeMillis() - item.entry.event().timestamp();
+                stats.deliveryDurations.record(TimeUnit.MILLISECONDS.toNanos(ageMillis));
                 acknowledge(item, stats.delivered);
             }
             case SendResult.Rejected rejected -> {

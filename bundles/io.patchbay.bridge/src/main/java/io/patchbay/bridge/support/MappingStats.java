@@ -1,5 +1,7 @@
 package io.patchbay.bridge.support;
 
+import io.patchbay.support.metrics.LatencyHistogram;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.atomic.LongAdder;
@@ -24,6 +26,9 @@ public final class MappingStats {
     public final LongAdder returned = new LongAdder();
 
     public final LongAdder delivered = new LongAdder();
+
+    /** The time from the publication of an event, or the arrival of a record, to its delivery. */
+    public final LatencyHistogram deliveryDurations = new LatencyHistogram();
 
     /** Events taken over from the queues of other nodes. */
     public final LongAdder takenOver = new LongAdder();

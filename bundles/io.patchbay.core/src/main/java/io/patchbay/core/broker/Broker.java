@@ -321,6 +321,7 @@ public final class Broker {
         if (!validatePublishOrReject(validator, message, options)) {
             return;
         }
+        policy.counters().publications.increment();
         Dict details = details(session, message.topic(), options);
         SubscriberFilter filter =
                 options.excludesMe() ? options.filter().excluding(session.id()) : options.filter();

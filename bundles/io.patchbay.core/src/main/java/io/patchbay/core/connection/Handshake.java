@@ -21,6 +21,7 @@ import io.patchbay.core.session.ClientFeatures;
 import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.SessionMemory;
+import io.patchbay.support.metrics.LatencyHistogramFamily;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
@@ -62,6 +63,7 @@ public final class Handshake {
     private final Hello hello;
     private final Uri requestedRealm;
     private final long id = Ids.random();
+    private final long startNanos;
     private @Nullable Realm realm;
     private @Nullable RealmSecurity security;
     private @Nullable LoginAttempt login;
@@ -81,6 +83,7 @@ public final class Handshake {
         this.client = client;
         this.hello = hello;
         this.requestedRealm = requestedRealm;
+        this.startNanos = client.loop().nanoTime();
     }
 
     /**
@@ -101,12 +104,11 @@ public final class Handshake {
             throw new ProtocolViolationException("HELLO announces none of the client roles");
         }
         if (requestedRealm.toString().isEmpty()) {
-            client.abort(
-                    WampError.INVALID_URI, "HELLO names no realm, and default.realm is not set");
+            abort(WampError.INVALID_URI, "HELLO names no realm, and default.realm is not set");
             return;
         }
         if (!requestedRealm.isValid(UriRule.LOOSE)) {
-            client.abort(WampError.INVALID_URI, "'" + requestedRealm + "' is not a valid realm");
+            abort(WampError.INVALID_URI, "'" + requestedRealm + "' is not a valid realm");
             return;
         }
         findRealm();
@@ -136,7 +138,7 @@ public final class Handshake {
         String text = "there is no realm '" + requestedRealm + "'";
         service.realms
                 .find(requestedRealm)
-                .ifPresentOrElse(this::join, () -> client.abort(WampError.NO_SUCH_REALM, text));
+                .ifPresentOrElse(this::join, () -> abort(WampError.NO_SUCH_REALM, text));
     }
 
     /**
@@ -164,7 +166,7 @@ public final class Handshake {
 
     private void join(Realm found) {
         if (!service.acceptsSessions(found)) {
-            client.abort(WampError.UNAVAILABLE, ISOLATED);
+            abort(WampError.UNAVAILABLE, ISOLATED);
             return;
         }
         RealmSecurity current = found.security();
@@ -179,7 +181,7 @@ public final class Handshake {
         login = attempt;
         Optional<NamedMethod> chosen = selectMethod(attempt);
         if (chosen.isEmpty()) {
-            client.abort(
+            abort(
                     WampError.NO_MATCHING_AUTH_METHOD,
                     "realm '%s' allows none of the offered authentication methods for this connection"
                             .formatted(found.uri()));
@@ -362,23 +364,22 @@ public final class Handshake {
     private void admit(Identity identity) {
         Realm joinedRealm = Objects.requireNonNull(realm);
         if (!SessionMemory.admitsSession(joinedRealm.policy().memory(), id)) {
-            client.abort(WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
+            abort(WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
             return;
         }
         if (!admitOrAbort(joinedRealm, identity)) {
             return;
         }
         if (!Objects.requireNonNull(login).confirmJoin(identity)) {
-            client.abort(
+            abort(
                     WampError.AUTHENTICATION_FAILED,
                     "the user account changed during authentication");
         } else if (joinedRealm.security() != security) {
-            client.abort(
-                    WampError.UNAVAILABLE,
-                    "the security bundle was replaced during authentication");
+            abort(WampError.UNAVAILABLE, "the security bundle was replaced during authentication");
         } else if (!service.acceptsSessions(joinedRealm)) {
-            client.abort(WampError.UNAVAILABLE, ISOLATED);
+            abort(WampError.UNAVAILABLE, ISOLATED);
         } else {
+            recordDuration("success");
             client.welcome();
         }
     }
@@ -390,7 +391,7 @@ public final class Handshake {
         try {
             quota = joinedRealm.quotas().admit(id, identity, countsForUser, client.loop());
         } catch (QuotaExceededException e) {
-            client.abort(WampException.QUOTA_EXCEEDED, String.valueOf(e.getMessage()));
+            abort(WampException.QUOTA_EXCEEDED, String.valueOf(e.getMessage()));
             return false;
         }
         try {
@@ -403,20 +404,33 @@ public final class Handshake {
         return true;
     }
 
+    private void abort(Uri reason, String text) {
+        recordDuration("failure");
+        client.abort(reason, text);
+    }
+
+    /** Uses only existing realms and installed methods as labels, which a client cannot extend. */
+    private void recordDuration(String outcome) {
+        String realmLabel = realm == null ? LatencyHistogramFamily.OTHER : realm.uri().toString();
+        List<String> labels = List.of(realmLabel, method.isEmpty() ? "none" : method, outcome);
+        service.loginDurations().record(labels, client.loop().nanoTime() - startNanos);
+    }
+
     private void reject(Rejected rejection) {
-        client.abort(rejection.reason(), rejection.message());
+        abort(rejection.reason(), rejection.message());
     }
 
     private void handleFailure(@Nullable Throwable failure) {
         Throwable cause = WampException.unwrap(failure);
         if (cause instanceof WampException wampException) {
-            client.abort(wampException.error(), "authentication is temporarily unavailable");
+            abort(wampException.error(), "authentication is temporarily unavailable");
         } else if (cause instanceof LoginRejectedException rejected) {
             Objects.requireNonNull(login).recordFailure(method);
+            recordDuration("failure");
             client.abortWithApplicationError(
                     rejected.rejection().reason(), rejected.rejection().message());
         } else if (cause instanceof InvalidOptionException invalid) {
-            client.abort(WampError.INVALID_ARGUMENT, String.valueOf(invalid.getMessage()));
+            abort(WampError.INVALID_ARGUMENT, String.valueOf(invalid.getMessage()));
         } else {
             PluginGuard.logFailure(
                     LOG,

@@ -7,6 +7,7 @@ import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmRegistry;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.support.metrics.LatencyHistogramFamily;
 import io.patchbay.support.plugin.Providers;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message.Hello;
@@ -15,6 +16,7 @@ import io.patchbay.wamp.Uri;
 import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -35,12 +37,22 @@ public final class HandshakeService {
     private volatile BiFunction<Uri, ConnectionInfo, CompletionStage<Boolean>> realmCreator =
             NO_AUTO_CREATE;
 
+    private final LatencyHistogramFamily loginDurations =
+            new LatencyHistogramFamily(
+                    "patchbay_login_duration_seconds",
+                    "Time from HELLO to WELCOME or to the rejection of the client",
+                    List.of("realm"),
+                    List.of("method", "outcome"));
     private volatile boolean isolated;
     private volatile @Nullable Uri defaultRealm;
 
     public HandshakeService(RealmRegistry realms, String agent) {
         this.realms = realms;
         this.agent = agent;
+    }
+
+    public LatencyHistogramFamily loginDurations() {
+        return loginDurations;
     }
 
     public void add(String name, AuthMethod method) {

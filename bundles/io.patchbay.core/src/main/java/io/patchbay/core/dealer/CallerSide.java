@@ -15,6 +15,7 @@ import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.function.Predicate;
 
 /**
@@ -220,7 +221,7 @@ final class CallerSide {
         if (!call.caller.isRemote() || call.isPinned) {
             fail(call, error, text);
         } else if (call.callerState.calls().close(call)) {
-            cleanUp(call);
+            cleanUp(call, error);
             returnToOrigin(call.caller, call.request, payload, error, text);
         }
     }
@@ -246,7 +247,7 @@ final class CallerSide {
         if (!call.callerState.calls().close(call)) {
             return;
         }
-        cleanUp(call);
+        cleanUp(call, response instanceof Message.Error failure ? failure.error() : null);
         if (!caller.send(response)) {
             caller.send(error(call.request, WampError.PAYLOAD_SIZE_EXCEEDED, TOO_LARGE));
         }
@@ -254,14 +255,25 @@ final class CallerSide {
 
     /** Cancels a call whose caller's session has ended. */
     static void onCallerEnded(PendingCall call) {
-        cleanUp(call);
+        cleanUp(call, WampError.CANCELED);
         cancelInvocation(call, CancelMode.KILL_NO_WAIT, WampError.CANCELED);
     }
 
-    /** Releases the resources of a closed call. */
-    private static void cleanUp(PendingCall call) {
+    /**
+     * Releases the resources of a closed call and records its outcome.
+     *
+     * @param error the error that ended the call, or {@code null} after a result
+     */
+    private static void cleanUp(PendingCall call, @Nullable Uri error) {
+        RouterSession caller = call.caller;
         call.callerState.calls().cleanUp(call);
-        call.caller.counters().callsClosed.increment();
+        caller.counters().callsClosed.increment();
+        if (!caller.isRemote()) {
+            List<String> labels = caller.policy().counters().callLabels(error == null);
+            caller.counters()
+                    .callDurations
+                    .record(labels, caller.loop().nanoTime() - call.startNanos);
+        }
         if (call.timeout != null) {
             call.timeout.stop();
         }

@@ -276,7 +276,9 @@ public final class Dealer {
         if (call == null) {
             return; // the call has already completed
         }
-        if (caller.authorize(Action.CANCEL, call.procedure, MatchPolicy.EXACT) != Decision.ALLOW) {
+        Decision decision = caller.authorize(Action.CANCEL, call.procedure, MatchPolicy.EXACT);
+        if (decision != Decision.ALLOW) {
+            caller.reportDenial(Action.CANCEL, call.procedure, MatchPolicy.EXACT, decision);
             caller.counters().rejected(WampError.NOT_AUTHORIZED); // CANCEL has no error response
             return;
         }

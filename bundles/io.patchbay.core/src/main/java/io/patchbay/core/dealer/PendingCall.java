@@ -29,6 +29,9 @@ public final class PendingCall {
     final long request;
     final CallOptions options;
 
+    /** The time at which the call was routed, on the clock of the caller's event loop. */
+    final long startNanos;
+
     /** The caller's trust level, or negative if it is not reported to the callee. */
     final int trustLevel;
 
@@ -79,6 +82,7 @@ public final class PendingCall {
         this.procedure = message.procedure();
         this.request = message.request();
         this.options = options;
+        this.startNanos = caller.isRemote() ? 0 : caller.loop().nanoTime();
         this.callee = callee;
         this.expectsMore = options.progress();
         this.chargedBytes =

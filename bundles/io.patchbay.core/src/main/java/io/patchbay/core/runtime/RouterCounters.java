@@ -1,6 +1,7 @@
 package io.patchbay.core.runtime;
 
 import io.patchbay.api.metrics.MetricSource;
+import io.patchbay.support.metrics.LatencyHistogramFamily;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
 
@@ -86,6 +87,13 @@ public final class RouterCounters {
             counter(
                     "patchbay_internal_errors_total",
                     "Internal errors in sessions and routing channels");
+    public final LatencyHistogramFamily callDurations =
+            new LatencyHistogramFamily(
+                    "patchbay_call_duration_seconds",
+                    "Time from routing a call to its final response, on the caller's node",
+                    List.of("realm"),
+                    List.of("outcome"));
+
     public final ProtocolViolationLogger protocolViolations = new ProtocolViolationLogger();
 
     private final Map<Uri, LongAdder> aborted = new ConcurrentHashMap<>();

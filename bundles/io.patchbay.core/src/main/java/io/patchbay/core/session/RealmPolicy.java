@@ -7,6 +7,7 @@ import io.patchbay.api.realm.HistoryRule;
 import io.patchbay.api.realm.RealmRules;
 import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.api.realm.RetentionLimits;
+import io.patchbay.core.runtime.RealmCounters;
 import io.patchbay.support.memory.RealmMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
@@ -21,6 +22,7 @@ import java.util.Set;
 /** The current security policy, rules and features of a realm. Thread-safe. */
 public final class RealmPolicy {
     private final RealmMemory memory;
+    private final RealmCounters counters;
     private volatile RealmSecurity security;
     private volatile RealmRules rules;
     private volatile Set<Feature> disabledFeatures;
@@ -28,12 +30,17 @@ public final class RealmPolicy {
 
     public RealmPolicy(RealmSecurity security, RealmMemory memory) {
         this.memory = memory;
+        this.counters = new RealmCounters(security.uri());
         update(security);
     }
 
     /** Returns the realm's memory budget. */
     public RealmMemory memory() {
         return memory;
+    }
+
+    public RealmCounters counters() {
+        return counters;
     }
 
     /** Applies a security policy and its current rules. Must not be called concurrently. */

@@ -1,5 +1,6 @@
 package io.patchbay.core.session;
 
+import io.patchbay.api.access.Decision;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.realm.DisclosurePolicy;
 import io.patchbay.api.session.WampException;
@@ -72,7 +73,11 @@ public record RequestValidator(RouterSession session, int type, long id, boolean
      * @param deniedError the error URI to send on denial
      */
     public boolean authorizeOrReject(Action action, Uri uri, MatchPolicy match, Uri deniedError) {
-        return switch (session.authorize(action, uri, match)) {
+        Decision decision = session.authorize(action, uri, match);
+        if (decision != Decision.ALLOW) {
+            session.reportDenial(action, uri, match, decision);
+        }
+        return switch (decision) {
             case ALLOW -> true;
             case DENY ->
                     reject(deniedError, action.permission() + " on '" + uri + "' is not granted");

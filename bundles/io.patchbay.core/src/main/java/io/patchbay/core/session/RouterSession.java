@@ -331,6 +331,11 @@ public final class RouterSession implements Session, FlowControlled {
         return Decision.ALLOW;
     }
 
+    /** Counts a request that is rejected because of the result of {@link #authorize}. */
+    public void reportDenial(Action action, Uri uri, MatchPolicy match, Decision decision) {
+        policy.counters().denials.increment();
+    }
+
     @Override
     public SessionPermissions permissions() {
         SessionPermissions current = permissions;

@@ -1,5 +1,6 @@
 package io.patchbay.gateway.rest;
 
+import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.cluster.Cluster;
 import io.patchbay.api.gateway.GatewayActionHandler;
 import io.patchbay.api.health.ReadyCheck;
@@ -240,7 +241,7 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
 
     @Override
     public void collect(Sink sink) {
-        metrics.collect(sink);
+        metrics.collect(sink, registry.ids());
         fileOwnership.collect(sink);
         sink.gauge(
                 "patchbay_gateway_apis_failed",

@@ -19,6 +19,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -39,7 +40,7 @@ final class ApiRegistry {
     private final GatewayExchange.Services services;
     private final IntSupplier nodeCount;
     private final Consumer<Boolean> setRouteEnabled;
-    private Map<String, CompileResult> compiled = Map.of();
+    private volatile Map<String, CompileResult> compiled = Map.of();
     private volatile ApiRouteTable routeTable = new ApiRouteTable();
     private volatile Map<String, String> errors = Map.of();
 
@@ -61,6 +62,11 @@ final class ApiRegistry {
         this.services = services;
         this.nodeCount = nodeCount;
         this.setRouteEnabled = setRouteEnabled;
+    }
+
+    /** Returns the IDs of all stored APIs. */
+    Set<String> ids() {
+        return compiled.keySet();
     }
 
     ApiRouteTable routeTable() {

@@ -1,21 +1,32 @@
 package io.patchbay.gateway.rest;
 
 import io.patchbay.api.metrics.MetricSource.Sink;
+import io.patchbay.gateway.rest.spec.ApiOperation;
+import io.patchbay.gateway.rest.spec.ApiResource;
+import io.patchbay.support.metrics.LatencyHistogramFamily;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Response counts by status class and total request duration, per API. Thread-safe. */
+/** Response counts per API and request durations per route. Thread-safe. */
 final class GatewayMetrics {
     private static final int STATUS_CLASSES = 6;
 
     private final Map<String, ApiCounters> countersByApi = new ConcurrentHashMap<>();
 
+    private final LatencyHistogramFamily durations =
+            new LatencyHistogramFamily(
+                    "patchbay_gateway_request_duration_seconds",
+                    "Time from the start of an API operation to its response headers",
+                    List.of("api", "route"),
+                    List.of("method", "status"));
+
     private static final class ApiCounters {
         private final LongAdder[] responses = new LongAdder[STATUS_CLASSES];
-        private final LongAdder nanos = new LongAdder();
 
         ApiCounters() {
             Arrays.setAll(responses, index -> new LongAdder());
@@ -30,11 +41,21 @@ final class GatewayMetrics {
         countersFor(api).responses[Math.min(status / 100, STATUS_CLASSES - 1)].increment();
     }
 
-    void recordDuration(String api, long nanos) {
-        countersFor(api).nanos.add(nanos);
+    void recordDuration(ApiOperation operation, int status, long nanos) {
+        ApiResource resource = operation.resource();
+        List<String> labels =
+                List.of(
+                        resource.version().api(),
+                        resource.path(),
+                        operation.method(),
+                        Integer.toString(status));
+        durations.record(labels, nanos);
     }
 
-    void collect(Sink sink) {
+    /** Reports the metrics, after removing those of deleted APIs. */
+    void collect(Sink sink, Set<String> apis) {
+        durations.collect(sink, apis::contains);
+        countersByApi.keySet().retainAll(apis);
         countersByApi.forEach((api, counters) -> collect(sink, api, counters));
     }
 
@@ -47,11 +68,5 @@ final class GatewayMetrics {
                     counters.responses[i].doubleValue(),
                     labels);
         }
-        sink.counter(
-                "patchbay_gateway_request_duration_seconds_total",
-                "Total request processing time by API, in seconds",
-                counters.nanos.sum() / 1e9,
-                "api",
-                api);
     }
 }

@@ -121,7 +121,9 @@ final class ResourceEndpoint implements PathEndpoint {
         return filtered.thenApply(
                 response -> {
                     invalidateCache(request, response);
-                    services.metrics().recordDuration(api, System.nanoTime() - startNanos);
+                    services.metrics()
+                            .recordDuration(
+                                    operation, response.status(), System.nanoTime() - startNanos);
                     return finishResponse(response, operation.requestPolicy(), request)
                             .withHeader("x-request-id", trace.id());
                 });

@@ -30,6 +30,17 @@ public final class ScopedSink implements Sink {
         target.gauge(prefix + name, help, value, withCommon(labels));
     }
 
+    @Override
+    public void histogram(
+            String name,
+            String help,
+            double[] upperBounds,
+            long[] counts,
+            double sum,
+            String... labels) {
+        target.histogram(prefix + name, help, upperBounds, counts, sum, withCommon(labels));
+    }
+
     private String[] withCommon(String[] labels) {
         return Stream.concat(Stream.of(commonLabels), Stream.of(labels)).toArray(String[]::new);
     }
