@@ -57,6 +57,7 @@ final class EmbeddedFramework {
             Framework framework = newFramework(properties);
             framework.init(EmbeddedFramework::logFrameworkEvent);
             ScrLogBridge.register(framework.getBundleContext());
+            LogLevels.register(framework.getBundleContext());
             var kernel = new EmbeddedFramework(framework);
             for (var bundle :
                     catalog.bundles(catalog.withDependencies(List.of(FeatureCatalog.PLATFORM)))) {

@@ -1,11 +1,12 @@
 package io.patchbay.launcher;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.encoder.JsonEncoder;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LoggerContextListener;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
@@ -19,22 +20,28 @@ import java.nio.file.Path;
 
 /**
  * Configures Logback from {@code etc/logging.properties}: the console, a size-rotated log file and
- * a size-rotated audit file. Logback loads this class as a service and skips further configurators.
- * An {@code etc/logback.xml} replaces this setup; none is shipped because parsing it takes a fifth
- * of the startup time.
+ * separate audit and access files. Logback loads this class as a service and skips further
+ * configurators. An {@code etc/logback.xml} replaces this setup; none is shipped because parsing it
+ * takes a fifth of the startup time.
  */
 public final class LogSetup extends ContextAwareBase implements Configurator {
     /** The logger to which the management API writes audit records as JSON lines. */
     private static final String AUDIT_LOGGER = "io.patchbay.audit";
 
+    /** The logger to which HTTP listeners write one line per request at level INFO. */
+    private static final String ACCESS_LOGGER = "io.patchbay.access";
+
+    private static final String ACCESS_PATTERN = "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %kvp%n";
     private static final String CONSOLE_PATTERN =
-            "%d{HH:mm:ss.SSS} %-5level [%thread] %logger{24} - %msg %kvp%n";
+            "%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level [%thread] %logger{24} - %msg %kvp%n";
     private static final String FILE_PATTERN =
             "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level [%thread] %logger - %msg %kvp%n";
 
     @Override
     public ExecutionStatus configure(LoggerContext logging) {
         if (System.getProperty("logback.configurationFile") != null) {
+            setDefaultLevels(logging);
+            logging.addListener(new DefaultLevelRestorer());
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;
         }
         configure(logging, Path.of(System.getProperty("patchbay.base", ".")));
@@ -43,9 +50,12 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
 
     void configure(LoggerContext logging, Path base) {
         var settings = LogSettings.read(base);
+        setDefaultLevels(logging);
         settings.levels().forEach((name, level) -> logging.getLogger(name).setLevel(level));
         Logger root = logging.getLogger(Logger.ROOT_LOGGER_NAME);
-        root.addAppender(consoleAppender(settings));
+        Appender<ILoggingEvent> console = consoleAppender(settings);
+        root.addAppender(console);
+        Appender<ILoggingEvent> accessTarget = console;
         if (settings.file()) {
             Path directory = base.resolve("log");
             root.addAppender(
@@ -54,7 +64,42 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
             audit.addAppender(
                     fileAppender(directory, "audit", started(patternEncoder("%msg%n")), settings));
             audit.setAdditive(false);
+            accessTarget =
+                    fileAppender(directory, "access", encoder(settings, ACCESS_PATTERN), settings);
         }
+        var accessAppender = new NonBlockingAppender(accessTarget);
+        accessAppender.start();
+        Logger access = logging.getLogger(ACCESS_LOGGER);
+        access.addAppender(accessAppender);
+        access.setAdditive(false);
+    }
+
+    /** Keeps the audit and access logs independent of the levels of their parent loggers. */
+    private static void setDefaultLevels(LoggerContext logging) {
+        logging.getLogger(AUDIT_LOGGER).setLevel(Level.INFO);
+        logging.getLogger(ACCESS_LOGGER).setLevel(Level.OFF);
+    }
+
+    /** Applies the default levels again when Logback reloads {@code logback.xml}. */
+    private static final class DefaultLevelRestorer implements LoggerContextListener {
+        @Override
+        public boolean isResetResistant() {
+            return true;
+        }
+
+        @Override
+        public void onReset(LoggerContext logging) {
+            setDefaultLevels(logging);
+        }
+
+        @Override
+        public void onStart(LoggerContext logging) {}
+
+        @Override
+        public void onStop(LoggerContext logging) {}
+
+        @Override
+        public void onLevelChange(Logger logger, Level level) {}
     }
 
     private Appender<ILoggingEvent> consoleAppender(LogSettings settings) {
@@ -100,7 +145,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     }
 
     private Encoder<ILoggingEvent> encoder(LogSettings settings, String pattern) {
-        return started(settings.json() ? new JsonEncoder() : patternEncoder(pattern));
+        return started(settings.json() ? new JsonLineEncoder() : patternEncoder(pattern));
     }
 
     private Encoder<ILoggingEvent> started(Encoder<ILoggingEvent> encoder) {

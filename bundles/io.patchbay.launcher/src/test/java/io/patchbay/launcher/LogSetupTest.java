@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 class LogSetupTest {
     private final LoggerContext logging = new LoggerContext();
@@ -39,7 +40,11 @@ class LogSetupTest {
 
         logging.getLogger("acme").atInfo().addKeyValue("realm", "realm1").log("joined");
 
-        assertThat(logLines()).singleElement().asString().startsWith("{").contains("\"realm1\"");
+        assertThat(logLines())
+                .singleElement()
+                .asString()
+                .startsWith("{\"time\":\"2")
+                .endsWith("\"message\":\"joined\",\"realm\":\"realm1\"}");
     }
 
     @Test
@@ -61,6 +66,46 @@ class LogSetupTest {
         assertThat(Files.readAllLines(base.resolve("log/audit.log")))
                 .containsExactly("{\"who\":\"ann\"}");
         assertThat(logLines()).isEmpty();
+    }
+
+    @Test
+    void jsonLineHasFormattedMessageNumbersAndException() throws IOException {
+        configure("format = json");
+
+        logging.getLogger("acme")
+                .atWarn()
+                .addKeyValue("bytes", 7)
+                .setCause(new IOException("broken"))
+                .log("got {}", "a\"\nb");
+
+        assertThat(logLines())
+                .singleElement()
+                .asString()
+                .contains("\"message\":\"got a\\\"\\nb\"", "IOException: broken\\n", "\"bytes\":7");
+    }
+
+    @Test
+    void rootLevelNeitherDisablesAuditLogNorEnablesAccessLog() throws IOException {
+        configure("level = ERROR\nlevel.io.patchbay.core = DEBUG");
+        assertThat(logging.getLogger("io.patchbay.audit").isInfoEnabled()).isTrue();
+
+        new LogLevels(logging).put("ROOT", "TRACE");
+        assertThat(logging.getLogger("io.patchbay.access").isInfoEnabled()).isFalse();
+    }
+
+    @Test
+    void removingOverrideRestoresConfiguredLevel() throws IOException {
+        configure("level.acme = WARN");
+        var levels = new LogLevels(logging);
+        Map<String, String> configured = Map.copyOf(levels);
+
+        levels.put("acme", "DEBUG");
+        levels.put("acme", "TRACE");
+        levels.put("other", "OFF");
+        assertThat(logging.getLogger("acme.child").isTraceEnabled()).isTrue();
+        List.of("acme", "other", "ROOT").forEach(levels::remove);
+
+        assertThat(Map.copyOf(levels)).containsEntry("acme", "WARN").isEqualTo(configured);
     }
 
     @Test

@@ -86,6 +86,33 @@ class AdminPathsIT {
     }
 
     @Test
+    @Exercises({"GET /log_levels", "PUT /log_levels/{logger}", "DELETE /log_levels/{logger}"})
+    void enablesAndDisablesAccessLogAtRuntime() throws Exception {
+        String path = "/log_levels/io.patchbay.access";
+        Map<String, String> off = Map.of("logger", "io.patchbay.access", "level", "OFF");
+        Path file = router.base().resolve("log/access.log");
+        expect(400, admin.send("PUT", path, ADMIN, Map.of("level", "LOUD")));
+        expect(
+                400,
+                admin.send("PUT", "/log_levels/io.patchbay.audit", ADMIN, Map.of("level", "OFF")));
+        assertThat(file).isEmptyFile();
+
+        admin.sendOk("PUT", path, Map.of("level", "INFO"));
+        assertThat(getList("/log_levels").contains(off)).isFalse();
+        router.get("/logged?token=secret");
+        RouterProcess.eventually()
+                .untilAsserted(
+                        () ->
+                                assertThat(file)
+                                        .content()
+                                        .contains("path=\"/logged\" status=\"404\""));
+        assertThat(file).content().doesNotContain("secret");
+
+        admin.sendOk("DELETE", path);
+        assertThat(getList("/log_levels").contains(off)).isTrue();
+    }
+
+    @Test
     void everyEndpointIsCovered() throws Exception {
         Map<?, ?> document = expectObject(200, admin.send("GET", "/openapi.json", "", null));
         var served = new TreeSet<String>();

@@ -413,4 +413,23 @@ class ManagementIT {
             assertThat(watcher.event().args()).containsExactly("com.acme", "eve");
         }
     }
+
+    @Test
+    @Exercises({"bondy.log.level.list", "bondy.log.level.set", "bondy.log.level.reset"})
+    void onlyMasterRealmChangesLogLevels() throws IOException {
+        Map<String, String> entry = Map.of("logger", "com.example", "level", "DEBUG");
+        try (Caller admin = router.admin();
+                Caller operator = router.operator()) {
+            assertThat(operator.call("bondy.log.level.set", "com.example", "debug").error())
+                    .isEqualTo(ManagedRouter.NOT_AUTHORIZED);
+            router.process()
+                    .awaitLog(
+                            "Request denied", "boss", "bondy.log.level.set", "requires a session");
+
+            admin.result("bondy.log.level.set", "com.example", "debug");
+            assertThat(Caller.list(admin.result("bondy.log.level.list"))).contains(entry);
+            admin.result("bondy.log.level.reset", "com.example");
+            assertThat(Caller.list(admin.result("bondy.log.level.list"))).doesNotContain(entry);
+        }
+    }
 }

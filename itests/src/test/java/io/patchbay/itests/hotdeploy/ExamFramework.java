@@ -187,6 +187,7 @@ final class ExamFramework implements AutoCloseable {
                           <appender name="OUT" class="ch.qos.logback.core.ConsoleAppender">
                             <encoder><pattern>%d %level [%thread] %logger - %msg%n</pattern></encoder>
                           </appender>
+                          <logger name="io.patchbay.access" level="OFF"/>
                           <root level="INFO"><appender-ref ref="OUT"/></root>
                         </configuration>
                         """)

@@ -101,6 +101,20 @@ public interface HttpExchange {
         return false;
     }
 
+    /**
+     * Returns the ID under which the access log lists the request: the client's {@code
+     * x-request-id} if that has 1 to 128 visible ASCII characters, otherwise a random one. Empty if
+     * the request has no connection.
+     */
+    default String requestId() {
+        return "";
+    }
+
+    /** Returns whether the client has disconnected or the request was abandoned. */
+    default boolean isAborted() {
+        return false;
+    }
+
     /** Returns how many bytes of the response body have been written to the socket so far. */
     default long writtenBytes() {
         return 0;

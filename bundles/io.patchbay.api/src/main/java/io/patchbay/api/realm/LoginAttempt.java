@@ -73,4 +73,12 @@ public interface LoginAttempt {
 
     /** Records that the client failed to authenticate with the method. */
     void recordFailure(String method);
+
+    /**
+     * Returns the most likely reason why authentication with the method failed. It reveals whether
+     * the user exists, so it is only for the log and must not be sent to the client.
+     */
+    default String failureReason(String method) {
+        return "invalid credentials";
+    }
 }

@@ -405,8 +405,18 @@ public final class Handshake {
     }
 
     private void abort(Uri reason, String text) {
-        recordDuration("failure");
+        reportFailure(text);
         client.abort(reason, text);
+    }
+
+    private void reportFailure(String reason) {
+        recordDuration("failure");
+        service.securityLog.loginFailed(
+                realm == null ? null : realm.uri(),
+                hello.details().string("authid"),
+                method.isEmpty() ? String.join(",", offeredMethods) : method,
+                client.info(),
+                reason);
     }
 
     /** Uses only existing realms and installed methods as labels, which a client cannot extend. */
@@ -417,7 +427,11 @@ public final class Handshake {
     }
 
     private void reject(Rejected rejection) {
-        abort(rejection.reason(), rejection.message());
+        reportFailure(
+                login != null && rejection.equals(JoinDecision.AUTHENTICATION_FAILED)
+                        ? login.failureReason(method)
+                        : rejection.message());
+        client.abort(rejection.reason(), rejection.message());
     }
 
     private void handleFailure(@Nullable Throwable failure) {
@@ -426,7 +440,8 @@ public final class Handshake {
             abort(wampException.error(), "authentication is temporarily unavailable");
         } else if (cause instanceof LoginRejectedException rejected) {
             Objects.requireNonNull(login).recordFailure(method);
-            recordDuration("failure");
+            reportFailure(
+                    "rejected by the dynamic authenticator: " + rejected.rejection().reason());
             client.abortWithApplicationError(
                     rejected.rejection().reason(), rejected.rejection().message());
         } else if (cause instanceof InvalidOptionException invalid) {
@@ -441,7 +456,9 @@ public final class Handshake {
                             .map(HandshakeService.NamedMethod::method)
                             .orElse(null),
                     cause);
-            reject(JoinDecision.AUTHENTICATION_FAILED);
+            reportFailure("internal error in the authentication method");
+            client.abort(
+                    WampError.AUTHENTICATION_FAILED, JoinDecision.AUTHENTICATION_FAILED.message());
         }
     }
 }

@@ -7,6 +7,7 @@ import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmRegistry;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.support.log.SecurityEventLog;
 import io.patchbay.support.metrics.LatencyHistogramFamily;
 import io.patchbay.support.plugin.Providers;
 import io.patchbay.wamp.Dict;
@@ -32,6 +33,7 @@ public final class HandshakeService {
             (realm, client) -> CompletableFuture.completedStage(false);
 
     final RealmRegistry realms;
+    final SecurityEventLog securityLog = new SecurityEventLog();
     private final String agent;
     private final Providers<AuthMethod> methods = new Providers<>(AuthMethod.class);
     private volatile BiFunction<Uri, ConnectionInfo, CompletionStage<Boolean>> realmCreator =

@@ -331,10 +331,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
     }
 
     void closeSlowConsumer() {
-        LOG.info(
-                "Disconnecting slow consumer {} with {} outbound bytes pending",
-                connection.info().remote(),
-                connection.pendingBytes());
+
         finish(CloseReason.TOO_SLOW);
     }
 

@@ -52,7 +52,7 @@ final class AuthorizationQueue {
      */
     void add(long size, Runnable task) {
         if (tasks.size() >= session.limits().maxPendingCalls()) {
-            session.closeSlowConsumer();
+            session.closeSlowConsumer("too many requests are waiting for authorization");
             return;
         }
         tasks.addLast(charged(size, task));

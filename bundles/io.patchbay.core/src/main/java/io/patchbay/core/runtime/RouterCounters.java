@@ -1,9 +1,13 @@
 package io.patchbay.core.runtime;
 
 import io.patchbay.api.metrics.MetricSource;
+import io.patchbay.support.log.RateLimitedLog;
+import io.patchbay.support.log.SecurityEventLog;
 import io.patchbay.support.metrics.LatencyHistogramFamily;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
+
+import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -95,6 +99,9 @@ public final class RouterCounters {
                     List.of("outcome"));
 
     public final ProtocolViolationLogger protocolViolations = new ProtocolViolationLogger();
+    public final SecurityEventLog securityLog = new SecurityEventLog();
+    public final RateLimitedLog slowConsumerLog =
+            new RateLimitedLog(LoggerFactory.getLogger("io.patchbay.core.session"));
 
     private final Map<Uri, LongAdder> aborted = new ConcurrentHashMap<>();
     private final Map<Uri, LongAdder> rejected = new ConcurrentHashMap<>();

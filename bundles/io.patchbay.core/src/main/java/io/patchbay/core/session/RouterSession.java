@@ -16,6 +16,7 @@ import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.runtime.SessionLimits;
+import io.patchbay.support.log.LogFields;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.support.memory.MemoryBudget.Use;
@@ -105,7 +106,7 @@ public final class RouterSession implements Session, FlowControlled {
     private MemoryAccount openAccount(boolean hasOwnQueue) {
         MemoryBudget realm = policy.memory();
         return hasOwnQueue && !isInProcess()
-                ? realm.open(this, () -> loopState.loop().execute(output::shed))
+                ? realm.open(this, () -> loopState.loop().execute(this::shed))
                 : realm.openUnsheddable(this);
     }
 
@@ -331,9 +332,18 @@ public final class RouterSession implements Session, FlowControlled {
         return Decision.ALLOW;
     }
 
-    /** Counts a request that is rejected because of the result of {@link #authorize}. */
+    /** Counts and logs a request that is rejected because of the result of {@link #authorize}. */
     public void reportDenial(Action action, Uri uri, MatchPolicy match, Decision decision) {
         policy.counters().denials.increment();
+        String reason;
+        if (decision == Decision.FAILED) {
+            reason = "an authorizer failed or timed out";
+        } else if (permissions().isGranted(action, uri, match)) {
+            reason = "an authorizer denied the request";
+        } else {
+            reason = "no grant allows the request, or a deny rule matches";
+        }
+        counters().securityLog.denied(this, action.permission(), uri, reason);
     }
 
     @Override
@@ -597,11 +607,47 @@ public final class RouterSession implements Session, FlowControlled {
         return pauses > 0;
     }
 
-    public void closeSlowConsumer() {
+    /** Disconnects the client and logs the reason. */
+    public void closeSlowConsumer(String reason) {
         if (open) {
             counters().sessionsTooSlow.increment();
+            logDisconnect("Disconnecting slow consumer", reason);
             output.closeSlowConsumer();
         }
+    }
+
+    private void shed() {
+        logDisconnect(
+                output.pendingBytes() > 0 ? "Disconnecting slow consumer" : "Disconnecting client",
+                "the memory budget is exhausted");
+        output.shed();
+    }
+
+    private void logDisconnect(String message, String reason) {
+        if (context.sharesQueue()) {
+            return; // the channel logs the node
+        }
+        String address = LogFields.address(connection);
+        counters()
+                .slowConsumerLog
+                .warn(
+                        realm() + " " + address,
+                        identity.authid(),
+                        message,
+                        "realm",
+                        realm(),
+                        "authid",
+                        identity.authid(),
+                        "session",
+                        id,
+                        "address",
+                        address,
+                        "transport",
+                        connection.transport(),
+                        "pending_bytes",
+                        output.pendingBytes(),
+                        "reason",
+                        reason);
     }
 
     /** Closes the session with GOODBYE and the given details. Thread-safe. */

@@ -134,7 +134,7 @@ final class SlowConsumerHandler {
             credit = Math.max(credit, size);
         }
         if (!tryReserve(0) && charge(0) - reserved > times(UNRESERVED_FACTOR)) {
-            session.loop().execute(session::closeSlowConsumer);
+            session.loop().execute(() -> session.closeSlowConsumer("the outbound queue is full"));
         }
     }
 
@@ -259,7 +259,7 @@ final class SlowConsumerHandler {
         long timeouts = overflowed || inputPaused || reserved > 0 ? 1 : SINGLE_MESSAGE_TIMEOUTS;
         if (now - lastProgressNanos
                 >= timeouts * session.limits().slowConsumerTimeout().toNanos()) {
-            session.closeSlowConsumer();
+            session.closeSlowConsumer("the client read nothing within slow.consumer.timeout.ms");
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.transport.CloseReason;
+import io.patchbay.core.CapturedLog;
 import io.patchbay.core.RouterKit;
 import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.testkit.TestClient;
@@ -18,6 +19,7 @@ import io.patchbay.wamp.codec.MessageCodec;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -37,6 +39,7 @@ class SlowSubscriberTest {
 
     private final RouterKit kit = new RouterKit(2);
     private final int timers = kit.loop(0).pendingTimers();
+    @RegisterExtension private final CapturedLog log = new CapturedLog("io.patchbay.core.session");
     private TestClient slow;
     private TestClient fast;
 
@@ -106,6 +109,14 @@ class SlowSubscriberTest {
         kit.advance(Duration.ofSeconds(11));
         assertThat(slow.connection().closeReason()).isEqualTo(CloseReason.TOO_SLOW);
         assertThat(kit.counters().sessionsTooSlow.sum()).isOne();
+        assertThat(log.lines())
+                .singleElement()
+                .asString()
+                .contains(
+                        "slow consumer",
+                        "session=\"" + slow.session(),
+                        "127.0.0.1",
+                        "read nothing");
         assertThat(publisher.connection().isReading()).isTrue();
         assertThat(fast.connection().isClosed()).isFalse();
     }

@@ -9,6 +9,7 @@ import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.support.http.BoundedHttpClient;
 import io.patchbay.support.http.ResponseTooLargeException;
+import io.patchbay.support.log.RateLimitedLog;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.support.memory.NodeMemory;
@@ -21,6 +22,8 @@ import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -63,6 +66,8 @@ final class HttpServiceInvoker {
 
     private static final int MAX_RESPONSE_BYTES = 25_000_000;
 
+    private static final Logger LOG = LoggerFactory.getLogger(HttpServiceInvoker.class);
+
     /** A body is held as bytes and as text, which can take two bytes per character. */
     private static final int BODY_COPIES = 3;
 
@@ -75,6 +80,7 @@ final class HttpServiceInvoker {
     private final String baseUrl;
     private final Optional<AccessTokenProvider> tokenProvider;
     private final Semaphore permits;
+    private final RateLimitedLog failureLog = new RateLimitedLog(LOG);
 
     HttpServiceInvoker(BoundedHttpClient client, ServiceSpec service, SecretReferences secrets) {
         this.client = client;
@@ -86,17 +92,18 @@ final class HttpServiceInvoker {
     }
 
     LocalSession.CallHandler handler(Procedure procedure) {
-        return (details, payload) -> invoke(procedure, payload);
+        return (details, payload) -> invoke(procedure, details, payload);
     }
 
-    private CompletionStage<Payload> invoke(Procedure procedure, Payload payload) {
+    private CompletionStage<Payload> invoke(Procedure procedure, Dict details, Payload payload) {
         if (!permits.tryAcquire()) {
             throw failure(
                     ManagementError.TOO_MANY_REQUESTS,
                     "too many concurrent requests to the service");
         }
         try {
-            var request = new PendingRequest(procedure, new LinkedHashMap<>(payload.kwargs()));
+            var request =
+                    new PendingRequest(procedure, details, new LinkedHashMap<>(payload.kwargs()));
             request.reserveRequest();
             CompletableFuture<Payload> future = request.send().toCompletableFuture();
             future.whenComplete(
@@ -117,6 +124,8 @@ final class HttpServiceInvoker {
      * is canceled.
      */
     private final class PendingRequest {
+        private final Procedure procedure;
+        private final Dict details;
         private final String method;
         private final String uri;
         private final Map<String, String> headers;
@@ -128,7 +137,9 @@ final class HttpServiceInvoker {
         private int retryCount;
         private boolean mayRefreshToken = true;
 
-        PendingRequest(Procedure procedure, Map<String, Object> arguments) {
+        PendingRequest(Procedure procedure, Dict details, Map<String, Object> arguments) {
+            this.procedure = procedure;
+            this.details = details;
             headers = parseHeaders(arguments.remove(HEADERS));
             method = procedure.method().name();
             String path = baseUrl + new ServicePathTemplate(procedure.path()).expand(arguments);
@@ -216,6 +227,9 @@ final class HttpServiceInvoker {
                 return CompletableFuture.supplyAsync(this::send, afterDelay)
                         .thenCompose(next -> next);
             }
+            if ((response == null || status >= 500) && !finished.isDone()) {
+                logFailure(response == null ? String.valueOf(cause) : "HTTP status " + status);
+            }
             if (response == null) {
                 return CompletableFuture.failedStage(toWampException(cause));
             }
@@ -223,6 +237,26 @@ final class HttpServiceInvoker {
                 reserve(Json.estimateStructureBytes(response.body()));
             }
             return toResult(response);
+        }
+
+        /** Omits the request's URI, which may contain arguments and credentials. */
+        private void logFailure(String reason) {
+            failureLog.warn(
+                    procedure.uri(),
+                    reason,
+                    "Upstream request failed",
+                    "realm",
+                    procedure.realm(),
+                    "procedure",
+                    procedure.uri(),
+                    "upstream",
+                    URI.create(baseUrl).getHost(),
+                    "authid",
+                    details.get("caller_authid"),
+                    "request_id",
+                    details.get("_request_id"),
+                    "reason",
+                    reason);
         }
 
         private HttpRequest toHttpRequest(RequestCredential credential) {

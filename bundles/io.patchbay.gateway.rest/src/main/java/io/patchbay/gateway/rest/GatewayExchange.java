@@ -22,6 +22,8 @@ import io.patchbay.gateway.rest.traffic.RateLimiter;
 import io.patchbay.gateway.rest.traffic.ResponseCache;
 import io.patchbay.http.client.UpgradedConnection;
 import io.patchbay.support.http.PathPattern;
+import io.patchbay.support.log.LogFields;
+import io.patchbay.support.log.RateLimitedLog;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
@@ -52,6 +54,8 @@ final class GatewayExchange {
     private static final String BAD_GATEWAY = "bondy.error.bad_gateway";
     private static final String NO_PROCEDURE = WampError.NO_SUCH_PROCEDURE.toString();
     private static final String INVALID_EXPRESSION = "bondy.error.http_gateway.invalid_expression";
+
+    private static final RateLimitedLog UPSTREAM_LOG = new RateLimitedLog(LOG);
 
     private final Services services;
     private final ApiOperation operation;
@@ -275,9 +279,54 @@ final class GatewayExchange {
                         output.map(parts -> progress -> parts.write("part", body(progress))),
                         () -> output.flatMap(ProgressiveResponse::backPressure));
         Optional<CircuitBreakerRegistry.Policy> breaker = operation.trafficPolicy().breaker();
-        return breaker.isPresent()
-                ? performWithCircuitBreaker(request, breaker.get())
-                : action.type().perform(request);
+        CompletionStage<ActionResult> performed =
+                breaker.isPresent()
+                        ? performWithCircuitBreaker(request, breaker.get())
+                        : action.type().perform(request);
+        return performed.whenComplete((result, failure) -> logServerError(request, result));
+    }
+
+    private void logServerError(ActionRequest request, @Nullable ActionResult result) {
+        int status =
+                switch (result) {
+                    case ActionResult.Failed failed -> status(failed.error());
+                    case ActionResult.DirectResponse direct -> direct.response().status();
+                    case null, default -> 0;
+                };
+        if (status < 500 || http.exchange().isAborted()) {
+            return;
+        }
+        String reason = "the upstream server returned this status, or its circuit breaker is open";
+        if (result instanceof ActionResult.Failed failed) {
+            reason =
+                    errorUri(failed.error())
+                            + ": "
+                            + (failed.cause() == null ? message(failed.error()) : failed.cause());
+        }
+        UPSTREAM_LOG.warn(
+                version.api(),
+                List.of(operation.pointer(), status),
+                "Upstream request failed",
+                "api",
+                version.api(),
+                "method",
+                operation.method(),
+                "route",
+                operation.resource().path(),
+                "upstream",
+                action.type().upstream(request.action()),
+                "status",
+                status,
+                "realm",
+                version.realm(),
+                "authid",
+                request.session().identity().authid(),
+                "address",
+                LogFields.address(http.connection()),
+                "request_id",
+                trace.id(),
+                "reason",
+                reason);
     }
 
     /**

@@ -124,8 +124,8 @@ final class ResourceEndpoint implements PathEndpoint {
                     services.metrics()
                             .recordDuration(
                                     operation, response.status(), System.nanoTime() - startNanos);
-                    return finishResponse(response, operation.requestPolicy(), request)
-                            .withHeader("x-request-id", trace.id());
+                    return trace.addTo(
+                            finishResponse(response, operation.requestPolicy(), request));
                 });
     }
 

@@ -1,11 +1,11 @@
 package io.patchbay.gateway.rest;
 
 import io.patchbay.api.http.HttpRequest;
+import io.patchbay.api.http.HttpResponse;
 import io.patchbay.wamp.Dict;
 
-import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 
 /**
@@ -15,13 +15,11 @@ import java.util.regex.Pattern;
  * @param options the call options that propagate the ID and any W3C Trace Context to the callee
  */
 record TraceContext(String id, Dict options) {
-    private static final Pattern ID = Pattern.compile("[\\x21-\\x7e]{1,128}");
     private static final Pattern TRACEPARENT =
             Pattern.compile("[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}.*");
 
     static TraceContext of(HttpRequest request) {
-        String clientRequestId = singleValue(request.header("x-request-id"));
-        String id = ID.matcher(clientRequestId).matches() ? clientRequestId : randomId();
+        String id = request.exchange().requestId();
         Dict options = Dict.of("_request_id", id);
         String parent = singleValue(request.header("traceparent"));
         if (TRACEPARENT.matcher(parent).matches()) {
@@ -32,13 +30,14 @@ record TraceContext(String id, Dict options) {
         return new TraceContext(id, options);
     }
 
-    private static String singleValue(List<String> values) {
-        return values.size() == 1 ? values.getFirst() : "";
+    /** Sets the request ID of a response, replacing one that an upstream server has echoed. */
+    HttpResponse addTo(HttpResponse response) {
+        var headers = new LinkedHashMap<>(response.headers());
+        headers.put("x-request-id", List.of(id));
+        return new HttpResponse(response.status(), headers, response.body(), response.stream());
     }
 
-    private static String randomId() {
-        var random = ThreadLocalRandom.current();
-        HexFormat hex = HexFormat.of();
-        return hex.toHexDigits(random.nextLong()) + hex.toHexDigits(random.nextLong());
+    private static String singleValue(List<String> values) {
+        return values.size() == 1 ? values.getFirst() : "";
     }
 }

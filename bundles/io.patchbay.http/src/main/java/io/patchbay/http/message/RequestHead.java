@@ -14,11 +14,14 @@ import io.patchbay.api.http.TargetUri;
 import io.patchbay.api.transport.ConnectionInfo;
 
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
 
 /**
  * A parsed request line and headers, with their validation.
@@ -29,6 +32,7 @@ import java.util.Optional;
 public record RequestHead(
         HttpRequest head, Optional<RequestTarget> target, Optional<UriAuthority> authority) {
     private static final byte[] EMPTY = {};
+    private static final Pattern REQUEST_ID = Pattern.compile("[\\x21-\\x7e]{1,128}");
 
     /** The prefix of the headers that Netty adds to HTTP/2 requests. */
     private static final String INTERNAL_HEADER_PREFIX = "x-http2-";
@@ -123,6 +127,17 @@ public record RequestHead(
 
     public boolean isHead() {
         return head.method().equals(HttpMethod.HEAD);
+    }
+
+    /** Returns the client's request ID if it is valid, otherwise a new random one. */
+    public String resolveRequestId() {
+        List<String> values = head.headers().getAll("x-request-id");
+        if (values.size() == 1 && REQUEST_ID.matcher(values.getFirst()).matches()) {
+            return values.getFirst();
+        }
+        var random = ThreadLocalRandom.current();
+        HexFormat hex = HexFormat.of();
+        return hex.toHexDigits(random.nextLong()) + hex.toHexDigits(random.nextLong());
     }
 
     public String path() {

@@ -395,6 +395,7 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
             return;
         }
         InboundRequest request = currentRequest();
+        request.setStatus(response.status());
         responseCount++;
         closeAfterResponse =
                 closeAfterResponse || responseCount == listenerContext.limits().requestsMax();
@@ -504,6 +505,7 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
 
     private void switchProtocols(HttpHeaders headers, ChannelHandler handler) {
         listenerContext.counters().upgraded();
+        currentRequest().setStatus(HttpResponseStatus.SWITCHING_PROTOCOLS.code());
         currentRequest().complete();
         phase = Phase.CLOSING;
         Http1Pipeline.switchProtocols(this, channel, headers, handler);

@@ -53,6 +53,7 @@ final class InboundRequest {
     private final ServerExchange exchange;
     private final EventLoop loop;
     private final RequestMemoryAccount memory;
+    private @Nullable AccessLogEntry accessLogEntry = AccessLogEntry.start();
     private Runnable onBodyWanted = () -> {};
     private @Nullable CompletableFuture<byte[]> deferredBody;
     private @Nullable CompletableFuture<Boolean> handlerDone;
@@ -83,7 +84,7 @@ final class InboundRequest {
         this.exchange =
                 new ServerExchange(
                         owner,
-                        head.isHead(),
+                        head,
                         listenerContext.routeTable(),
                         memory,
                         channelMemory,
@@ -116,6 +117,7 @@ final class InboundRequest {
     /** Releases the request's memory once its handler has completed or timed out. */
     @SuppressWarnings("FutureReturnValueIgnored") // releasing cannot fail
     void close() {
+        writeAccessLog();
         if (handlerDone != null && !handlerDone.isDone()) {
             handlerDone
                     .completeOnTimeout(false, responseTimeout().toMillis(), TimeUnit.MILLISECONDS)
@@ -310,6 +312,7 @@ final class InboundRequest {
 
     /** Completes the exchange and releases the body after the response was sent. */
     void complete() {
+        writeAccessLog();
         exchange.complete();
         dropBody();
     }
@@ -324,6 +327,22 @@ final class InboundRequest {
             deferredBody.completeExceptionally(cause);
         }
         dropBody();
+    }
+
+    /** Records the response status for the access log. */
+    void setStatus(int status) {
+        if (accessLogEntry != null) {
+            accessLogEntry.setStatus(status);
+        }
+    }
+
+    private void writeAccessLog() {
+        if (accessLogEntry != null) {
+            ConnectionInfo client =
+                    request == null ? listenerContext.connectionInfo().get() : request.connection();
+            accessLogEntry.write(head, client, exchange);
+            accessLogEntry = null;
+        }
     }
 
     private void dropBody() {

@@ -3,6 +3,7 @@ package io.patchbay.http.server;
 import io.patchbay.api.http.BodyWriter;
 import io.patchbay.api.http.HttpExchange;
 import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.http.message.RequestHead;
 import io.patchbay.http.stream.IncomingBody;
 import io.patchbay.http.stream.RequestMemoryAccount;
 import io.patchbay.net.ChannelMemoryAccount;
@@ -38,6 +39,7 @@ final class ServerExchange implements HttpExchange {
 
     private final EventLoopExecutor loop;
     private final boolean isHead;
+    private final String requestId;
     private final RouteTable routeTable;
     private final boolean wasDeploying;
     private final RequestMemoryAccount memory;
@@ -50,7 +52,7 @@ final class ServerExchange implements HttpExchange {
 
     ServerExchange(
             EventLoopExecutor loop,
-            boolean isHead,
+            RequestHead head,
             RouteTable routeTable,
             RequestMemoryAccount memory,
             ChannelMemoryAccount channelMemory,
@@ -59,7 +61,8 @@ final class ServerExchange implements HttpExchange {
         this.channelMemory = channelMemory;
         this.bodyReader = bodyReader;
         this.loop = loop;
-        this.isHead = isHead;
+        this.isHead = head.isHead();
+        this.requestId = head.resolveRequestId();
         this.routeTable = routeTable;
         this.wasDeploying = routeTable.isDeploying();
     }
@@ -115,6 +118,16 @@ final class ServerExchange implements HttpExchange {
     @Override
     public boolean reserveMemory(long bytes) {
         return memory.reserve(bytes);
+    }
+
+    @Override
+    public String requestId() {
+        return requestId;
+    }
+
+    @Override
+    public synchronized boolean isAborted() {
+        return state == State.ABORTED;
     }
 
     @Override

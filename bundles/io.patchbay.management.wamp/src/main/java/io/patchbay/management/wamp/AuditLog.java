@@ -24,7 +24,9 @@ import java.util.TreeMap;
  * secrets. Thread-safe.
  */
 final class AuditLog {
-    private static final Logger LOG = LoggerFactory.getLogger("io.patchbay.audit");
+    static final String LOGGER_NAME = "io.patchbay.audit";
+
+    private static final Logger LOG = LoggerFactory.getLogger(LOGGER_NAME);
 
     /** The last URI components of read-only procedures, which are not audited. */
     private static final Set<String> READ_ONLY_VERBS =
@@ -51,6 +53,9 @@ final class AuditLog {
                     "client_id",
                     "filename",
                     "groups",
+                    "id",
+                    "level",
+                    "logger",
                     "name",
                     "path",
                     "permissions",

@@ -8,6 +8,7 @@ import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.session.WampException;
 import io.patchbay.api.store.StoreException;
+import io.patchbay.support.log.SecurityEventLog;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
@@ -34,6 +35,7 @@ final class ManagementDispatcher {
     private final LocalSessions sessions;
     private final ProcedureRegistry registry;
     private final Executor worker;
+    private final SecurityEventLog securityLog = new SecurityEventLog();
 
     ManagementDispatcher(LocalSessions sessions, ProcedureRegistry registry, Executor worker) {
         this.sessions = sessions;
@@ -76,13 +78,13 @@ final class ManagementDispatcher {
         }
     }
 
-    private static ManagementCall authorizeAndParse(
+    private ManagementCall authorizeAndParse(
             ManagementProcedure procedure, Session caller, Payload payload) {
         try {
             checkGranted(caller, procedure);
             return ManagementCallParser.parse(procedure, caller, decode(payload));
         } catch (WampException e) {
-            AuditLog.logRejected(procedure, caller, e);
+            logRejected(procedure, caller, e);
             throw e;
         }
     }
@@ -128,7 +130,7 @@ final class ManagementDispatcher {
     }
 
     /** Asks dynamic authorizers about the canonical URI, unless the dealer already has. */
-    private static CompletionStage<Void> authorizeAlias(
+    private CompletionStage<Void> authorizeAlias(
             ManagementProcedure procedure, Session caller, Dict details) {
         Uri uri = canonicalUri(procedure);
         if (!caller.permissions().requiresAsyncCheck()
@@ -141,10 +143,18 @@ final class ManagementDispatcher {
                         isAllowed -> {
                             if (!isAllowed) {
                                 WampException rejection = notAuthorized(uri);
-                                AuditLog.logRejected(procedure, caller, rejection);
+                                logRejected(procedure, caller, rejection);
                                 throw rejection;
                             }
                         });
+    }
+
+    private void logRejected(ManagementProcedure procedure, Session caller, WampException failure) {
+        AuditLog.logRejected(procedure, caller, failure);
+        if (failure.error().equals(WampError.NOT_AUTHORIZED)) {
+            String reason = String.valueOf(failure.payload().args().getFirst());
+            securityLog.denied(caller, Action.CALL.permission(), canonicalUri(procedure), reason);
+        }
     }
 
     private static Uri canonicalUri(ManagementProcedure procedure) {

@@ -400,4 +400,24 @@ final class RealmLoginAttempt implements LoginAttempt {
             service.successfulLogins.remove(authidKey(authid));
         }
     }
+
+    @Override
+    public String failureReason(String method) {
+        if (dynamicLogin != null) {
+            return "rejected by the dynamic authenticator or by a source rule";
+        }
+        AccountSnapshot loaded = snapshot;
+        Account user = loaded == null ? null : loaded.account().orElse(null);
+        if (user == null) {
+            return loaded == null || !isGuessable(method)
+                    ? "invalid, expired or revoked credentials"
+                    : "unknown user";
+        }
+        if (!user.isEnabled()) {
+            return "the user is disabled";
+        }
+        return policy.hasSource(method, user.username(), connection)
+                ? "invalid credentials"
+                : "no source allows this user and method from this address";
+    }
 }

@@ -1,4 +1,4 @@
-/** Rate limiting for log messages that a peer can trigger repeatedly. */
+/** Rate limiting and sanitizing of log messages that a peer can trigger repeatedly. */
 @NullMarked
 @Export
 @Version("1.0.0")

@@ -163,7 +163,7 @@ public final class ForwardAction implements GatewayActionHandler {
                 && request.headers().containsKey("sec-websocket-key");
     }
 
-    private static ActionResult failed(int status, String uri, String message) {
+    private static ActionResult.Failed failed(int status, String uri, String message) {
         return new ActionResult.Failed(
                 Map.of(
                         "status_code", (long) status,
@@ -200,6 +200,18 @@ public final class ForwardAction implements GatewayActionHandler {
 
         private Duration millis(String name) {
             return Duration.ofMillis(Math.max(1, number(name)));
+        }
+
+        /** Sets a correlation header, unless the action gives it a value of its own. */
+        private void propagate(Map<String, List<String>> headers, String name, String option) {
+            String value = request.traceOptions().string(option);
+            List<String> current = headers.get(name);
+            if (value != null
+                    && (current == null
+                            || String.join(", ", current)
+                                    .equals(String.join(", ", request.http().header(name))))) {
+                headers.put(name, List.of(value));
+            }
         }
 
         private String text(String name) {
@@ -249,6 +261,7 @@ public final class ForwardAction implements GatewayActionHandler {
             client.ifPresent(address -> headers.put("x-forwarded-for", List.of(address)));
             headers.put("x-forwarded-proto", List.of(inbound.target().scheme()));
             headers.put("x-forwarded-host", List.of(inbound.target().host()));
+            propagate(headers, "x-request-id", "_request_id");
             return headers;
         }
 
@@ -366,9 +379,11 @@ public final class ForwardAction implements GatewayActionHandler {
     private static ActionResult upstreamFailure(
             @Nullable Throwable failure, String fallbackMessage) {
         Throwable cause = WampException.unwrap(failure);
-        return cause instanceof HttpTimeoutException || cause instanceof TimeoutException
-                ? failed(504, "bondy.error.timeout", "upstream server timed out")
-                : failed(502, BAD_GATEWAY, fallbackMessage);
+        ActionResult.Failed result =
+                cause instanceof HttpTimeoutException || cause instanceof TimeoutException
+                        ? failed(504, "bondy.error.timeout", "upstream server timed out")
+                        : failed(502, BAD_GATEWAY, fallbackMessage);
+        return new ActionResult.Failed(result.error(), cause);
     }
 
     private static Set<String> excludedHeaders(@Nullable Object connection) {

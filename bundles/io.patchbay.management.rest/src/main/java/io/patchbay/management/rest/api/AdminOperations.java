@@ -58,6 +58,7 @@ final class AdminOperations {
         all.addAll(routing());
         all.addAll(apis());
         all.addAll(backups());
+        all.addAll(logLevels());
         all.addAll(bridges());
         all.addAll(cluster());
         all.addAll(bundles());
@@ -289,6 +290,16 @@ final class AdminOperations {
                                 "bondy.http_gateway.api.rollback",
                                 "Roll back an API to an earlier revision")
                         .lastAsId());
+    }
+
+    private static List<AdminOperation> logLevels() {
+        String logger = "/log_levels/:logger";
+        return List.of(
+                get("/log_levels", "bondy.log.level.list", "List the log levels of this node"),
+                put(logger, "bondy.log.level.set", "Set a log level until this node restarts")
+                        .bodyField("level")
+                        .schema("LogLevel"),
+                delete(logger, "bondy.log.level.reset", "Restore the configured log level"));
     }
 
     private static List<AdminOperation> backups() {

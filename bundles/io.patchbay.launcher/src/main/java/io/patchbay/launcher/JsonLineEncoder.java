@@ -1,0 +1,58 @@
+package io.patchbay.launcher;
+
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxyUtil;
+import ch.qos.logback.core.encoder.EncoderBase;
+import ch.qos.logback.core.encoder.JsonEscapeUtil;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.StringJoiner;
+
+/**
+ * Encodes a log event as one flat JSON object per line. Logback's own encoder nests each key-value
+ * pair in an array, which log collectors cannot index.
+ */
+final class JsonLineEncoder extends EncoderBase<ILoggingEvent> {
+    @Override
+    public byte[] encode(ILoggingEvent event) {
+        var fields = new LinkedHashMap<String, Object>();
+        fields.put("time", event.getInstant());
+        fields.put("level", event.getLevel());
+        fields.put("logger", event.getLoggerName());
+        fields.put("thread", event.getThreadName());
+        fields.put("message", event.getFormattedMessage());
+        if (event.getThrowableProxy() != null) {
+            fields.put("exception", ThrowableProxyUtil.asString(event.getThrowableProxy()));
+        }
+        if (event.getKeyValuePairs() != null) {
+            event.getKeyValuePairs().forEach(pair -> fields.putIfAbsent(pair.key, pair.value));
+        }
+        var line = new StringJoiner(",", "{", "}\n");
+        fields.forEach((name, value) -> line.add(toJson(name) + ':' + toJson(value)));
+        return line.toString().getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static String toJson(@Nullable Object value) {
+        boolean isLiteral =
+                value == null
+                        || value instanceof Long
+                        || value instanceof Integer
+                        || value instanceof Boolean
+                        || (value instanceof Double number && Double.isFinite(number));
+        String text = String.valueOf(value);
+        return isLiteral ? text : '"' + JsonEscapeUtil.jsonEscapeString(text) + '"';
+    }
+
+    @Override
+    public byte[] headerBytes() {
+        return new byte[0];
+    }
+
+    @Override
+    public byte[] footerBytes() {
+        return new byte[0];
+    }
+}

@@ -1,0 +1,108 @@
+package io.patchbay.management.wamp;
+
+import io.patchbay.api.management.ManagementCall;
+import io.patchbay.api.management.ManagementError;
+import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.management.ManagementProcedures;
+import io.patchbay.api.session.WampException;
+import io.patchbay.wamp.Payload;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.slf4j.Logger;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
+
+/** Provides the {@code bondy.log.level.*} procedures, which act on this node until it restarts. */
+@Component
+public final class LogLevelProcedures implements ManagementProcedures {
+    private static final String LOGGER = "logger";
+    private static final String LEVEL = "level";
+    private static final List<String> LEVELS =
+            List.of("TRACE", "DEBUG", "INFO", "WARN", "ERROR", "OFF");
+    private static final Pattern LOGGER_NAME = Pattern.compile("(?!\\.)[\\w.$-]{1,200}(?<!\\.)");
+
+    private final Map<String, String> levels;
+    private final boolean isAvailable;
+
+    /**
+     * @param levels the launcher's view of the log levels by logger name, in which removing an
+     *     entry restores the configured level; {@code null} in a framework without the launcher
+     */
+    @Activate
+    @SuppressWarnings("unchecked") // DS would inject the service properties into a Map parameter
+    public LogLevelProcedures(
+            @Reference(
+                            service = Map.class,
+                            target = "(patchbay.logging=levels)",
+                            cardinality = ReferenceCardinality.OPTIONAL)
+                    @Nullable Object levels) {
+        this.isAvailable = levels != null;
+        this.levels = levels == null ? Map.of() : (Map<String, String>) levels;
+    }
+
+    @Override
+    public Collection<ManagementProcedure> procedures() {
+        if (!isAvailable) {
+            return List.of();
+        }
+        return List.of(
+                ManagementProcedure.onMaster("log.level.list", this::list),
+                ManagementProcedure.onMaster("log.level.set", this::set, LOGGER, LEVEL),
+                ManagementProcedure.onMaster("log.level.reset", this::reset, LOGGER));
+    }
+
+    private CompletionStage<Payload> list(ManagementCall call) {
+        List<?> entries =
+                levels.entrySet().stream()
+                        .map(entry -> view(entry.getKey(), entry.getValue()))
+                        .toList();
+        return CompletableFuture.completedStage(call.listResult(entries));
+    }
+
+    private CompletionStage<Payload> set(ManagementCall call) {
+        String logger = logger(call);
+        String level = call.stringArg(LEVEL).toUpperCase(Locale.ROOT);
+        if (!LEVELS.contains(level)) {
+            throw invalid(LEVEL, "one of " + LEVELS);
+        }
+        levels.put(logger, level);
+        return CompletableFuture.completedStage(Payload.of(view(logger, level)));
+    }
+
+    private CompletionStage<Payload> reset(ManagementCall call) {
+        levels.remove(logger(call));
+        return CompletableFuture.completedStage(Payload.EMPTY);
+    }
+
+    private static String logger(ManagementCall call) {
+        String name = call.stringArg(LOGGER);
+        if (!LOGGER_NAME.matcher(name).matches()) {
+            throw invalid(LOGGER, "a logger name such as io.patchbay.core, or ROOT");
+        }
+        if (name.equals(AuditLog.LOGGER_NAME)) {
+            throw invalid(LOGGER, "allowed: the audit log cannot be changed at runtime");
+        }
+        return name.equalsIgnoreCase(Logger.ROOT_LOGGER_NAME) ? Logger.ROOT_LOGGER_NAME : name;
+    }
+
+    private static Object view(String logger, String level) {
+        return Map.of(LOGGER, logger, LEVEL, level);
+    }
+
+    private static WampException invalid(String argument, String expected) {
+        return ManagementError.exception(
+                ManagementError.INVALID_VALUE,
+                "argument '" + argument + "' is not " + expected,
+                argument);
+    }
+}

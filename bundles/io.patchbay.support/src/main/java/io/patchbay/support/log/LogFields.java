@@ -1,0 +1,55 @@
+package io.patchbay.support.log;
+
+import io.patchbay.api.transport.ConnectionInfo;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.spi.LoggingEventBuilder;
+
+import java.net.InetAddress;
+import java.util.regex.Pattern;
+
+/** Adds values that a peer controls to a log line as key-value pairs. */
+public final class LogFields {
+    private static final int MAX_LENGTH = 256;
+
+    /** Characters that could forge a line or a field in the text format. */
+    private static final Pattern UNSAFE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}\"\\\\]");
+
+    private LogFields() {}
+
+    /**
+     * Adds the fields to the line and returns it. A {@code null} value is omitted. Values other
+     * than numbers become strings of at most 256 characters without control characters, quotes and
+     * backslashes.
+     *
+     * @param fields alternating names and values
+     */
+    public static LoggingEventBuilder add(LoggingEventBuilder line, @Nullable Object... fields) {
+        LoggingEventBuilder result = line;
+        for (int i = 0; i < fields.length; i += 2) {
+            Object value = fields[i + 1];
+            if (value != null) {
+                result = result.addKeyValue(String.valueOf(fields[i]), sanitize(value));
+            }
+        }
+        return result;
+    }
+
+    /** Returns the peer's IP address without its port, or the name of a local socket. */
+    public static String address(ConnectionInfo connection) {
+        return connection
+                .address()
+                .map(InetAddress::getHostAddress)
+                .orElseGet(() -> connection.remote().toString());
+    }
+
+    private static Object sanitize(Object value) {
+        if (value instanceof Number) {
+            return value;
+        }
+        String text = value.toString();
+        String shortened =
+                text.length() > MAX_LENGTH ? text.substring(0, MAX_LENGTH - 3) + "..." : text;
+        return UNSAFE.matcher(shortened).replaceAll("?");
+    }
+}

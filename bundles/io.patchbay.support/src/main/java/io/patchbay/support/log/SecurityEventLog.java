@@ -1,0 +1,83 @@
+package io.patchbay.support.log;
+
+import io.patchbay.api.session.Identity;
+import io.patchbay.api.session.Session;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Logs failed logins and denied requests to the logger {@code io.patchbay.security.events},
+ * rate-limited per realm and client address. Thread-safe.
+ */
+public final class SecurityEventLog {
+    private static final Logger LOG = LoggerFactory.getLogger("io.patchbay.security.events");
+
+    private final RateLimitedLog log = new RateLimitedLog(LOG);
+
+    /**
+     * Logs a rejected login.
+     *
+     * @param realm an existing realm, or {@code null} if the requested one does not exist
+     * @param authid the claimed identity, or {@code null} if the client named none
+     * @param reason the actual cause, which may be more specific than the client is told
+     */
+    public void loginFailed(
+            @Nullable Uri realm,
+            @Nullable String authid,
+            String method,
+            ConnectionInfo connection,
+            String reason) {
+        String address = LogFields.address(connection);
+        log.warn(
+                realm + " " + address,
+                Arrays.asList(authid, method),
+                "Login failed",
+                "realm",
+                realm,
+                "authid",
+                authid,
+                "authmethod",
+                method,
+                "address",
+                address,
+                "transport",
+                connection.transport(),
+                "listener",
+                connection.listener(),
+                "reason",
+                reason);
+    }
+
+    /** Logs that a session was denied a permission, such as {@code wamp.call}, on a URI. */
+    public void denied(Session session, String permission, Uri uri, String reason) {
+        String address = LogFields.address(session.connection());
+        Identity identity = session.identity();
+        log.warn(
+                session.realm() + " " + address,
+                List.of(identity.authid(), permission, uri),
+                "Request denied",
+                "realm",
+                session.realm(),
+                "authid",
+                identity.authid(),
+                "authrole",
+                identity.authrole(),
+                "session",
+                session.id(),
+                "address",
+                address,
+                "permission",
+                permission,
+                "uri",
+                uri,
+                "reason",
+                reason);
+    }
+}
