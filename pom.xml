@@ -85,6 +85,7 @@
     <pax.url.version>2.6.14</pax.url.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
     <protobuf.version>4.36.2</protobuf.version>
     <reactor.version>3.8.8</reactor.version>
     <scalecube.version>2.7.10</scalecube.version>
@@ -138,6 +139,7 @@
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.management.rest</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.gateway.rest</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.tracing</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.metrics</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.store</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.cluster</artifactId><version>${project.version}</version></dependency>
@@ -196,6 +198,11 @@
       <dependency><groupId>io.scalecube</groupId><artifactId>scalecube-cluster</artifactId><version>${scalecube.version}</version></dependency>
       <dependency><groupId>io.projectreactor</groupId><artifactId>reactor-core</artifactId><version>${reactor.version}</version></dependency>
       <dependency><groupId>org.apache.avro</groupId><artifactId>avro</artifactId><version>${avro.version}</version><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+      <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-sdk-trace</artifactId><version>${opentelemetry.version}</version></dependency>
+      <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-otlp</artifactId><version>${opentelemetry.version}</version><exclusions><exclusion><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-sender-okhttp</artifactId></exclusion></exclusions></dependency>
+      <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-common</artifactId><version>${opentelemetry.version}</version></dependency>
+      <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-otlp-common</artifactId><version>${opentelemetry.version}</version></dependency>
+      <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-sender-jdk</artifactId><version>${opentelemetry.version}</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>com.squareup.wire</groupId><artifactId>wire-schema-jvm</artifactId><version>${wire.version}</version><exclusions><exclusion><groupId>com.google.guava</groupId><artifactId>*</artifactId></exclusion><exclusion><groupId>com.palantir.javapoet</groupId><artifactId>*</artifactId></exclusion><exclusion><groupId>com.squareup</groupId><artifactId>*</artifactId></exclusion><exclusion><groupId>org.jetbrains</groupId><artifactId>annotations</artifactId></exclusion></exclusions></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.version}</version></dependency>

@@ -105,6 +105,7 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.management.rest</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.console</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.gateway.rest</artifactId></dependency>
+    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.tracing</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.metrics</artifactId></dependency>
 
     <!-- system/: used only by "patchbay import" -->

@@ -72,6 +72,8 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.bridge.mqtt</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.bridge.avro</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.bridge.protobuf</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.tracing</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.store.replication</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.launcher</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.cli</artifactId><scope>test</scope></dependency>

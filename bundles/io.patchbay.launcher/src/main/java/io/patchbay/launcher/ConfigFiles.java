@@ -42,7 +42,8 @@ final class ConfigFiles {
                     "net",
                     "relay",
                     "security",
-                    "store");
+                    "store",
+                    "tracing");
 
     /** Components that have either one unnamed file or any number of named files. */
     private static final Set<String> FACTORIES =

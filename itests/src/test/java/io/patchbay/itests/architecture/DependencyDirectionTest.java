@@ -92,6 +92,7 @@ class DependencyDirectionTest {
                     "io.patchbay.console",
                     "io.patchbay.gateway.rest",
                     "io.patchbay.metrics",
+                    "io.patchbay.tracing",
                     "io.patchbay.store",
                     "io.patchbay.cluster",
                     "io.patchbay.bridge",

@@ -36,6 +36,7 @@ class DocumentationTest {
                 "io.patchbay.staticfiles.StaticFilesComponent$Config",
                 "io.patchbay.http.server.HttpListener$Config",
                 "io.patchbay.store.StoreComponent$Config",
+                "io.patchbay.tracing.TracingSettings$Config",
                 "io.patchbay.cluster.ClusterComponent$Config",
                 "io.patchbay.bridge.config.BridgeSettings$Config",
                 "io.patchbay.gateway.rest.GatewayConfiguration$Config"

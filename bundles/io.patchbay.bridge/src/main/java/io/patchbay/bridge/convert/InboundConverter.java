@@ -12,6 +12,7 @@ import io.patchbay.expression.EvaluationException;
 import io.patchbay.expression.ExpressionCompiler;
 import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.expression.Template;
+import io.patchbay.support.trace.TraceHeaders;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -211,6 +212,12 @@ public final class InboundConverter {
             throw new ConversionException("the target URI '" + uri + "' is reserved");
         }
         Map<String, Object> requestOptions = JsonValues.toMap(options.evaluate(scope));
+        if (!requestOptions.containsKey(TraceHeaders.PARENT_OPTION)) {
+            requestOptions.putAll(
+                    TraceHeaders.toOptions(
+                            record.headerText(TraceHeaders.PARENT),
+                            record.headerText(TraceHeaders.STATE)));
+        }
         if (!isCall) {
             String path = context.loopDetector().inboundPath(record);
             requestOptions.put(LoopDetector.DETAIL, path);

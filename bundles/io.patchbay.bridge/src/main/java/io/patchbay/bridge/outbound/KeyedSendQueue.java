@@ -3,6 +3,8 @@ package io.patchbay.bridge.outbound;
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.bridge.queue.Outbox;
 import io.patchbay.bridge.support.MemorySizes;
+import io.patchbay.support.trace.Span;
+import io.patchbay.wamp.Dict;
 
 import org.jspecify.annotations.Nullable;
 
@@ -24,17 +26,35 @@ public final class KeyedSendQueue {
 
     /** A record and its send state. */
     static final class Item {
+        private static final int SPAN_BYTES = 1024;
+
         final Outbox.Entry entry;
         final BridgeRecord record;
         final KeyedSendQueue queue;
         final long memoryBytes;
+        private final @Nullable Span span;
         boolean isDone;
+        boolean isDelivered;
 
         Item(Outbox.Entry entry, BridgeRecord record, KeyedSendQueue queue) {
+            Dict details = entry.event().details();
+            this.span = RecordTracing.start(record, details);
             this.entry = entry;
-            this.record = record;
+            this.record =
+                    RecordTracing.withContext(
+                            record, span == null ? details : span.inject(details));
             this.queue = queue;
-            this.memoryBytes = entry.event().memoryBytes() + MemorySizes.of(record);
+            this.memoryBytes =
+                    entry.event().memoryBytes()
+                            + MemorySizes.of(this.record)
+                            + (span == null ? 0 : SPAN_BYTES);
+        }
+
+        /** Ends the span, which covers all attempts. */
+        void endSpan() {
+            if (span != null) {
+                span.end(isDelivered ? null : "not_delivered");
+            }
         }
     }
 

@@ -282,6 +282,7 @@ final class OutboxDispatcher {
                 item.queue.resetBackoff();
                 long ageMillis = System.currentTimeMillis() - item.entry.event().timestamp();
                 stats.deliveryDurations.record(TimeUnit.MILLISECONDS.toNanos(ageMillis));
+                item.isDelivered = true;
                 acknowledge(item, stats.delivered);
             }
             case SendResult.Rejected rejected -> {
@@ -349,6 +350,7 @@ final class OutboxDispatcher {
     }
 
     private void release(KeyedSendQueue.Item item) {
+        item.endSpan();
         bufferedRecords--;
         memory.add(-item.memoryBytes);
     }

@@ -17,9 +17,11 @@ import io.patchbay.core.runtime.WallClock;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RealmPolicy;
+import io.patchbay.core.session.RequestSpans;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionMemory;
+import io.patchbay.support.trace.Span;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.InvalidOptionException;
@@ -322,6 +324,19 @@ public final class Broker {
             return;
         }
         policy.counters().publications.increment();
+        Span span =
+                RequestSpans.start(
+                        session, Span.Kind.PRODUCER, "publish", message.topic(), options.custom());
+        if (span == null) {
+            dispatch(validator, message, options);
+        } else {
+            dispatch(validator, message, options.withCustom(span.inject(options.custom())));
+            span.end(null);
+        }
+    }
+
+    private void dispatch(RequestValidator validator, Publish message, PublishOptions options) {
+        RouterSession session = validator.session();
         Dict details = details(session, message.topic(), options);
         SubscriberFilter filter =
                 options.excludesMe() ? options.filter().excluding(session.id()) : options.filter();

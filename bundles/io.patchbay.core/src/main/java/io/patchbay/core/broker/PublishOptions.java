@@ -78,6 +78,19 @@ record PublishOptions(
                         options.custom().without(RETAINED_TTL).without(RETAINED_RESTORE));
     }
 
+    /** Returns a copy with the given custom attributes. */
+    PublishOptions withCustom(Dict attributes) {
+        return new PublishOptions(
+                acknowledge,
+                excludesMe,
+                disclosesMe,
+                filter,
+                retain,
+                ttlNanos,
+                resourceKey,
+                attributes);
+    }
+
     /**
      * Builds the options for forwarding the event to another node.
      *

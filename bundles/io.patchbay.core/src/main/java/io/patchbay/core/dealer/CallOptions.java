@@ -78,6 +78,19 @@ record CallOptions(
                 progress, receivesProgress, true, timeout, isPartitioned, key, custom, customBytes);
     }
 
+    /** Returns a copy with the given custom attributes. */
+    CallOptions withCustom(Dict attributes) {
+        return new CallOptions(
+                progress,
+                receivesProgress,
+                disclosesMe,
+                timeout,
+                isPartitioned,
+                key,
+                attributes,
+                (int) SizeEstimator.of(attributes.asMap()));
+    }
+
     /** Returns the name of a required feature that the callee lacks, or {@code null}. */
     @Nullable String unsupportedFeature(RouterSession callee) {
         if (progress && !callee.supports(ClientRole.CALLEE, Feature.PROGRESSIVE_CALL_INVOCATIONS)) {

@@ -267,6 +267,7 @@ final class CallerSide {
     private static void cleanUp(PendingCall call, @Nullable Uri error) {
         RouterSession caller = call.caller;
         call.callerState.calls().cleanUp(call);
+        call.endSpan(error);
         caller.counters().callsClosed.increment();
         if (!caller.isRemote()) {
             List<String> labels = caller.policy().counters().callLabels(error == null);

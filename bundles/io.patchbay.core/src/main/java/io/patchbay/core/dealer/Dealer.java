@@ -12,10 +12,12 @@ import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RealmPolicy;
+import io.patchbay.core.session.RequestSpans;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionMemory;
 import io.patchbay.support.memory.MemoryBudget.Use;
+import io.patchbay.support.trace.Span;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.MatchPolicy;
@@ -137,10 +139,20 @@ public final class Dealer {
                     .reject(WampError.FEATURE_NOT_SUPPORTED, text);
             return;
         }
-        var call = new PendingCall(state, message, options, callee);
-        if (state.session().memory().tryCharge(call.chargedBytes, Use.TRAFFIC)) {
+        RouterSession caller = state.session();
+        Span.Kind kind = caller.isRemote() ? Span.Kind.SERVER : Span.Kind.CLIENT;
+        Span span = RequestSpans.start(caller, kind, "call", message.procedure(), options.custom());
+        var call =
+                new PendingCall(
+                        state,
+                        message,
+                        span == null ? options : options.withCustom(span.inject(options.custom())),
+                        callee,
+                        span);
+        if (caller.memory().tryCharge(call.chargedBytes, Use.TRAFFIC)) {
             CallerSide.start(call, message.payload());
         } else {
+            call.endSpan(WampError.UNAVAILABLE);
             RequestValidator.of(state.session(), message)
                     .reject(WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
         }

@@ -3,6 +3,7 @@ package io.patchbay.core.dealer;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.support.memory.MemoryBudget.Use;
+import io.patchbay.support.trace.Span;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
@@ -22,6 +23,8 @@ import java.util.List;
 public final class PendingCall {
     /** The estimated size of a call with its table slots, timeout and invocation details. */
     private static final int CALL_BYTES = 384;
+
+    private static final int SPAN_BYTES = 1024;
 
     final RouterSession caller;
     final DealerSession callerState;
@@ -72,11 +75,18 @@ public final class PendingCall {
     /** The payload, saved while the callee may still decline the call. */
     @Nullable Payload payload;
 
+    private final @Nullable Span span;
+
     /** The callees that declined the call. */
     private List<Callee> decliners = List.of();
 
     PendingCall(
-            DealerSession callerState, Message.Call message, CallOptions options, Callee callee) {
+            DealerSession callerState,
+            Message.Call message,
+            CallOptions options,
+            Callee callee,
+            @Nullable Span span) {
+        this.span = span;
         this.caller = callerState.session();
         this.callerState = callerState;
         this.procedure = message.procedure();
@@ -87,6 +97,7 @@ public final class PendingCall {
         this.expectsMore = options.progress();
         this.chargedBytes =
                 CALL_BYTES
+                        + (span == null ? 0 : SPAN_BYTES + 2L * procedure.toString().length())
                         + 2L * procedure.toString().length()
                         + (options.key() == null ? 0 : 2L * options.key().length())
                         + (options.customBytes() == 0
@@ -96,6 +107,13 @@ public final class PendingCall {
                 caller.isRemote()
                         ? (int) message.options().integer(CallOptions.TRUST_LEVEL, -1)
                         : caller.trustLevel(procedure, Feature.CALL_TRUSTLEVELS);
+    }
+
+    /** Ends the call's span, if it is traced. The error is {@code null} after a result. */
+    void endSpan(@Nullable Uri error) {
+        if (span != null) {
+            span.end(error == null ? null : error.toString());
+        }
     }
 
     /** Returns the effective timeout, or 0 for none. */

@@ -42,7 +42,7 @@ class CallQueueTest {
 
     private static void call(DealerSession caller, Callee chosen) {
         var message = new Message.Call(1, Dict.EMPTY, PROCEDURE, Payload.EMPTY);
-        var call = new PendingCall(caller, message, CallOptions.NONE, chosen);
+        var call = new PendingCall(caller, message, CallOptions.NONE, chosen, null);
         CallerSide.start(call, message.payload());
     }
 }

@@ -15,6 +15,7 @@ import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.support.retry.Backoff;
 import io.patchbay.support.secret.SecretReferences;
+import io.patchbay.support.trace.TraceHeaders;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -56,6 +57,7 @@ final class HttpServiceInvoker {
     private static final Set<String> IDEMPOTENT_METHODS = Set.of("GET", "HEAD", "PUT", "DELETE");
     private static final Set<Integer> TRANSIENT_STATUSES = Set.of(502, 503, 504);
     private static final String HEADERS = "_headers";
+    private static final Pattern REQUEST_ID = Pattern.compile("[\\x21-\\x7e]{1,128}");
 
     /** Hop-by-hop headers (RFC 9110 section 7.6.1) and headers set by the HTTP client. */
     private static final Pattern RESTRICTED_HEADER =
@@ -265,6 +267,11 @@ final class HttpServiceInvoker {
                             ? uri
                             : withQuery(uri, Map.of(credential.name(), credential.value()));
             HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(target));
+            TraceHeaders.toHeaders(details).forEach(request::setHeader);
+            if (details.get("_request_id") instanceof String id
+                    && REQUEST_ID.matcher(id).matches()) {
+                request.setHeader("x-request-id", id);
+            }
             headers.forEach(request::setHeader);
             if (credential.isHeader()) {
                 request.setHeader(credential.name(), credential.value());

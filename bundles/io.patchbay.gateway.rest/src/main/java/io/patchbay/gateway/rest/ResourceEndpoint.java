@@ -106,7 +106,7 @@ final class ResourceEndpoint implements PathEndpoint {
             Map<String, String> bindings,
             boolean isBodyDeferred) {
         long startNanos = System.nanoTime();
-        var trace = TraceContext.of(request);
+        var trace = TraceContext.start(request, operation);
         TrafficFilter.Next exchange =
                 cached ->
                         new GatewayExchange(
@@ -124,7 +124,7 @@ final class ResourceEndpoint implements PathEndpoint {
                     services.metrics()
                             .recordDuration(
                                     operation, response.status(), System.nanoTime() - startNanos);
-                    return trace.addTo(
+                    return trace.finish(
                             finishResponse(response, operation.requestPolicy(), request));
                 });
     }

@@ -2,42 +2,60 @@ package io.patchbay.gateway.rest;
 
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
+import io.patchbay.gateway.rest.spec.ApiOperation;
+import io.patchbay.support.trace.Span;
+import io.patchbay.support.trace.TraceHeaders;
+import io.patchbay.support.trace.Tracing;
 import io.patchbay.wamp.Dict;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /**
  * The correlation data of a request.
  *
  * @param id the client's {@code x-request-id}, or a random ID
  * @param options the call options that propagate the ID and any W3C Trace Context to the callee
+ * @param span the span of the request, or {@code null} if tracing is not installed
  */
-record TraceContext(String id, Dict options) {
-    private static final Pattern TRACEPARENT =
-            Pattern.compile("[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}.*");
-
-    static TraceContext of(HttpRequest request) {
+record TraceContext(String id, Dict options, @Nullable Span span) {
+    /** Starts tracing a request, which {@link #finish} ends. */
+    static TraceContext start(HttpRequest request, ApiOperation operation) {
         String id = request.exchange().requestId();
-        Dict options = Dict.of("_request_id", id);
-        String parent = singleValue(request.header("traceparent"));
-        if (TRACEPARENT.matcher(parent).matches()) {
-            options = options.with("_traceparent", parent);
-            String state = String.join(",", request.header("tracestate"));
-            options = state.isEmpty() ? options : options.with("_tracestate", state);
+        List<String> parents = request.header(TraceHeaders.PARENT);
+        Dict options =
+                Dict.of(
+                                TraceHeaders.toOptions(
+                                        parents.size() == 1 ? parents.getFirst() : null,
+                                        String.join(",", request.header(TraceHeaders.STATE))))
+                        .with("_request_id", id);
+        String route = operation.resource().path();
+        Span span =
+                Tracing.isEnabled()
+                        ? Tracing.start(Span.Kind.SERVER, operation.method() + " " + route, options)
+                        : null;
+        if (span == null) {
+            return new TraceContext(id, options, null);
         }
-        return new TraceContext(id, options);
+        span.setAttribute("http.request.method", operation.method());
+        span.setAttribute("http.route", route);
+        span.setAttribute("url.scheme", request.target().scheme());
+        span.setAttribute("url.path", request.path());
+        span.setAttribute("patchbay.api", operation.resource().version().api());
+        span.setAttribute("patchbay.request_id", id);
+        return new TraceContext(id, span.inject(options), span);
     }
 
-    /** Sets the request ID of a response, replacing one that an upstream server has echoed. */
-    HttpResponse addTo(HttpResponse response) {
+    /** Ends the span and sets the request ID, replacing one that an upstream server has echoed. */
+    HttpResponse finish(HttpResponse response) {
+        if (span != null) {
+            span.setAttribute("http.response.status_code", (long) response.status());
+            span.end(response.status() < 500 ? null : Integer.toString(response.status()));
+        }
         var headers = new LinkedHashMap<>(response.headers());
         headers.put("x-request-id", List.of(id));
         return new HttpResponse(response.status(), headers, response.body(), response.stream());
-    }
-
-    private static String singleValue(List<String> values) {
-        return values.size() == 1 ? values.getFirst() : "";
     }
 }

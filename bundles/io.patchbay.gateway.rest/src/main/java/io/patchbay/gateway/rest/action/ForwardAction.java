@@ -13,6 +13,7 @@ import io.patchbay.http.client.ClientRequest;
 import io.patchbay.http.client.UpgradedConnection;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
+import io.patchbay.support.trace.TraceHeaders;
 
 import org.jspecify.annotations.Nullable;
 
@@ -262,6 +263,8 @@ public final class ForwardAction implements GatewayActionHandler {
             headers.put("x-forwarded-proto", List.of(inbound.target().scheme()));
             headers.put("x-forwarded-host", List.of(inbound.target().host()));
             propagate(headers, "x-request-id", "_request_id");
+            propagate(headers, TraceHeaders.PARENT, TraceHeaders.PARENT_OPTION);
+            propagate(headers, TraceHeaders.STATE, TraceHeaders.STATE_OPTION);
             return headers;
         }
 

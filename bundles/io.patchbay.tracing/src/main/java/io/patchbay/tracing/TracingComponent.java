@@ -1,0 +1,91 @@
+package io.patchbay.tracing;
+
+import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
+import io.patchbay.api.bridge.Sink;
+import io.patchbay.api.cluster.Cluster;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.listener.ListenerRegistration;
+import io.patchbay.api.metrics.MetricSource;
+import io.patchbay.support.trace.Tracing;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+
+/** Installs a tracer that exports spans over OTLP/HTTP. */
+@Component(name = TracingSettings.PID, immediate = true)
+public final class TracingComponent implements MetricSource {
+    private static final Logger LOG = LoggerFactory.getLogger(TracingComponent.class);
+
+    private volatile @Nullable Cluster cluster;
+    private volatile OpenTelemetryTracer tracer;
+    private ListenerRegistration registration;
+
+    /** Starts tracing. Fails if the configuration is invalid. */
+    @Activate
+    public TracingComponent(Map<String, Object> properties) {
+        this.tracer = newTracer(TracingSettings.of(properties));
+        this.registration = Tracing.install(tracer);
+    }
+
+    @Modified
+    void modified(Map<String, Object> properties) {
+        try {
+            OpenTelemetryTracer previous = tracer;
+            tracer = newTracer(TracingSettings.of(properties));
+            registration = Tracing.install(tracer);
+            previous.close();
+        } catch (ConfigException e) {
+            LOG.error("{}; keeping the previous configuration", e.getMessage());
+        }
+    }
+
+    @Deactivate
+    void deactivate() {
+        registration.close();
+        tracer.close();
+    }
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    void setCluster(Cluster current) {
+        cluster = current;
+    }
+
+    void unsetCluster(Cluster removed) {
+        cluster = cluster == removed ? null : cluster;
+    }
+
+    private OpenTelemetryTracer newTracer(TracingSettings settings) {
+        var exporter =
+                OtlpHttpSpanExporter.builder()
+                        .setEndpoint(settings.endpoint().toString())
+                        .setHeaders(settings::headers)
+                        .build();
+        LOG.info("Exporting traces to {}", settings.endpoint().getHost());
+        return new OpenTelemetryTracer(
+                settings,
+                exporter,
+                () -> Optional.ofNullable(cluster).map(known -> known.self().name()));
+    }
+
+    @Override
+    public void collect(Sink sink) {
+        tracer.collect(sink);
+    }
+
+    /** Validates a configuration for {@code patchbay config check}. */
+    static void checkConfiguration(Map<String, Object> properties, Path base) {
+        TracingSettings.of(properties);
+    }
+}
