@@ -6,6 +6,7 @@ import io.patchbay.api.cluster.Cluster;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.metrics.MetricSource;
+import io.patchbay.support.trace.Tracer;
 import io.patchbay.support.trace.Tracing;
 
 import org.jspecify.annotations.Nullable;
@@ -35,16 +36,18 @@ public final class TracingComponent implements MetricSource {
     /** Starts tracing. Fails if the configuration is invalid. */
     @Activate
     public TracingComponent(Map<String, Object> properties) {
-        this.tracer = newTracer(TracingSettings.of(properties));
-        this.registration = Tracing.install(tracer);
+        var settings = TracingSettings.of(properties);
+        this.tracer = newTracer(settings);
+        this.registration = install(tracer, settings);
     }
 
     @Modified
     void modified(Map<String, Object> properties) {
         try {
             OpenTelemetryTracer previous = tracer;
-            tracer = newTracer(TracingSettings.of(properties));
-            registration = Tracing.install(tracer);
+            var settings = TracingSettings.of(properties);
+            tracer = newTracer(settings);
+            registration = install(tracer, settings);
             previous.close();
         } catch (ConfigException e) {
             LOG.error("{}; keeping the previous configuration", e.getMessage());
@@ -66,13 +69,19 @@ public final class TracingComponent implements MetricSource {
         cluster = cluster == removed ? null : cluster;
     }
 
+    private static ListenerRegistration install(Tracer tracer, TracingSettings settings) {
+        ListenerRegistration installed = Tracing.install(tracer);
+        LOG.info("Exporting traces to {}", settings.endpoint().getHost());
+        return installed;
+    }
+
     private OpenTelemetryTracer newTracer(TracingSettings settings) {
         var exporter =
                 OtlpHttpSpanExporter.builder()
                         .setEndpoint(settings.endpoint().toString())
                         .setHeaders(settings::headers)
                         .build();
-        LOG.info("Exporting traces to {}", settings.endpoint().getHost());
+
         return new OpenTelemetryTracer(
                 settings,
                 exporter,

@@ -33,6 +33,8 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -160,8 +162,9 @@ class BrokersIT {
     @Exercises({"PUT /bridges/{mapping}/offsets", "bondy.bridge.offsets.reset"})
     void carriesArbitraryKafkaRecordsAndConsumesThemAgainAfterOffsetReset() throws Exception {
         try (RouterProcess router =
-                RouterProcess.in(folder, "-Xmx256m")
-                        .withEnv("PATCHBAY_ADMIN_PASSWORD", AdminClient.PASSWORD)) {
+                        RouterProcess.in(folder, "-Xmx256m")
+                                .withEnv("PATCHBAY_ADMIN_PASSWORD", AdminClient.PASSWORD);
+                var collector = new OtlpCollector()) {
             router.deploy(KAFKA);
             Files.writeString(
                     router.etc("bridges.json"),
@@ -186,6 +189,40 @@ class BrokersIT {
             admin.sendOk("DELETE", "/bridges/load/paused");
 
             eventually().until(() -> roundTrip.count("load", "delivered") == 2L * count);
+
+            assertTraceReachesKafkaHeader(router, collector);
+        }
+    }
+
+    /** Installs tracing at runtime and publishes an event that the mapping {@code copy} sends. */
+    private static void assertTraceReachesKafkaHeader(RouterProcess router, OtlpCollector collector)
+            throws Exception {
+        collector.attach(router);
+        router.awaitLog("Exporting traces to 127.0.0.1");
+        try (Client client =
+                        Client.overRawSocket(router.port("rawsocket-default"), Format.MSGPACK);
+                var copies = new KafkaTopics(kafka).read("copies")) {
+            client.request(
+                    Wamp.PUBLISH,
+                    Map.of(),
+                    "com.example.any",
+                    List.of("traced"),
+                    Map.of("key", "k", "headers", List.of()));
+
+            String header =
+                    eventually()
+                            .until(
+                                    () ->
+                                            copies.records().stream()
+                                                    .map(record -> record.headerText("traceparent"))
+                                                    .filter(Objects::nonNull)
+                                                    .findFirst(),
+                                    Optional::isPresent)
+                            .orElseThrow();
+            OtlpCollector.ExportedSpan send = collector.awaitSpan(header.split("-")[2]);
+            assertThat(send.name()).isEqualTo("send copies");
+            assertThat(collector.awaitSpan(send.parent()).name())
+                    .isEqualTo("publish com.example.any");
         }
     }
 

@@ -14,6 +14,7 @@ public enum Prerequisite {
             "apt-get install python3-autobahn python3-msgpack python3-cbor2 python3-argon2 python3-passlib"),
     CHROMIUM("Browser tests", "apt-get install chromium"),
     MOSQUITTO("Mosquitto tests", "apt-get install mosquitto mosquitto-clients"),
+    PROMETHEUS("Dashboard and alert rule tests", "apt-get install prometheus"),
     NETWORK_NAMESPACES(
             "Cluster network fault tests",
             "apt-get install iproute2 nftables libfaketime, and run as root on Linux");

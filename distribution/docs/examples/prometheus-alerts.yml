@@ -1,0 +1,139 @@
+# Prometheus alert rules for Patchbay. They expect the job name "patchbay". See docs/observability.md.
+groups:
+  - name: patchbay
+    rules:
+      - alert: PatchbayNodeDown
+        expr: up{job="patchbay"} == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: 'Prometheus cannot scrape {{ $labels.instance }}'
+
+      - alert: PatchbayClusterLinkDown
+        expr: patchbay_cluster_link_up == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} cannot reach node {{ $labels.node }}'
+
+      - alert: PatchbayClusterPartitioned
+        expr: patchbay_cluster_partitioned == 1 or patchbay_cluster_isolated == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.instance }} is cut off from most of the cluster'
+
+      - alert: PatchbayStoreNotWritable
+        expr: patchbay_store_writable == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.instance }} cannot write its store; check the disk'
+
+      - alert: PatchbayMemoryBudgetHigh
+        expr: patchbay_memory_bytes / patchbay_memory_limit_bytes > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its memory budget'
+
+      - alert: PatchbayFileDescriptorsLow
+        expr: process_open_fds{job="patchbay"} / process_max_fds > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors'
+
+      - alert: PatchbayEventLoopBlocked
+        expr: increase(patchbay_event_loop_blocked_total[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: 'An event loop of {{ $labels.instance }} was blocked; the log names the bundle'
+
+      - alert: PatchbayInternalErrors
+        expr: increase(patchbay_internal_errors_total[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} closed sessions after internal errors; see the log'
+
+      - alert: PatchbayCertificateExpiring
+        expr: |
+          patchbay_http_certificate_expiry_seconds - time() < 14 * 86400
+          or patchbay_cluster_certificate_expiry_seconds - time() < 14 * 86400
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: 'A certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}'
+
+      - alert: PatchbayCallErrorsHigh
+        expr: |
+          sum by (realm) (rate(patchbay_call_duration_seconds_count{outcome="error"}[5m]))
+          / sum by (realm) (rate(patchbay_call_duration_seconds_count[5m])) > 0.1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value | humanizePercentage }} of the calls in realm {{ $labels.realm }} fail'
+
+      - alert: PatchbayCallLatencyHigh
+        expr: histogram_quantile(0.99, sum by (realm, le) (rate(patchbay_call_duration_seconds_bucket[5m]))) > 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The p99 call latency in realm {{ $labels.realm }} is {{ $value | humanizeDuration }}'
+
+      - alert: PatchbayEventsDropped
+        expr: rate(patchbay_events_dropped_total[5m]) > 0 or rate(patchbay_cluster_events_dropped_total[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} drops events because subscribers or other nodes are too slow'
+
+      - alert: PatchbayLoginFailuresHigh
+        expr: sum by (realm) (rate(patchbay_login_duration_seconds_count{outcome="failure"}[5m])) > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value | humanize }} logins per second fail in realm {{ $labels.realm }}; search the log for "Login failed"'
+
+      - alert: PatchbayGatewayErrorsHigh
+        expr: |
+          sum by (api) (rate(patchbay_gateway_responses_total{status="5xx"}[5m]))
+          / sum by (api) (rate(patchbay_gateway_responses_total[5m])) > 0.05
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value | humanizePercentage }} of the requests for API {{ $labels.api }} fail; search the log for "Upstream request failed"'
+
+      - alert: PatchbayApiNotDeployed
+        expr: patchbay_gateway_apis_failed > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} cannot serve {{ $value }} stored APIs'
+
+      - alert: PatchbayBridgeLinkDown
+        expr: patchbay_bridge_link_up == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: 'Link {{ $labels.link }} on {{ $labels.instance }} cannot reach its broker'
+
+      - alert: PatchbayBridgeBacklog
+        expr: patchbay_bridge_oldest_event_age_seconds > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The oldest event of mapping {{ $labels.mapping }} on {{ $labels.instance }} has waited {{ $value | humanizeDuration }}'
+
+      - alert: PatchbayBridgeDeadLetters
+        expr: patchbay_bridge_dead_letters > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Mapping {{ $labels.mapping }} on {{ $labels.instance }} has {{ $value }} dead letters'
+
+      - alert: PatchbayBridgeDataLoss
+        expr: sum by (mapping, reason) (increase(patchbay_bridge_dropped_total[10m])) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: 'Mapping {{ $labels.mapping }} dropped events, reason: {{ $labels.reason }}'
