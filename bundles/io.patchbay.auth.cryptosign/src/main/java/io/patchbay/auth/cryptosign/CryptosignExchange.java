@@ -10,9 +10,11 @@ import io.patchbay.support.crypto.Ed25519;
 import io.patchbay.support.crypto.RandomSecrets;
 import io.patchbay.wamp.Dict;
 
+import org.jspecify.annotations.Nullable;
+
 import java.security.MessageDigest;
-import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -47,12 +49,11 @@ final class CryptosignExchange implements AuthExchange {
 
     @Override
     public CompletionStage<AuthOutcome> start() {
-        var extra = new HashMap<String, Object>();
+        var extra = new LinkedHashMap<String, @Nullable Object>();
         extra.put("challenge", HEX.formatHex(challenge));
-        if (!binding.isNone()) {
-            extra.put("channel_binding", binding.kind());
-        }
-        return CompletableFuture.completedStage(new AuthOutcome.Challenge(Dict.of(extra)));
+        // Clients written for Crossbar expect the key even without a binding.
+        extra.put("channel_binding", binding.isNone() ? null : binding.kind());
+        return CompletableFuture.completedStage(new AuthOutcome.Challenge(Dict.copyOf(extra)));
     }
 
     @Override

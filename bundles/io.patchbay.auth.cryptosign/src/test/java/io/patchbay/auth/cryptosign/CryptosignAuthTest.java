@@ -191,7 +191,9 @@ class CryptosignAuthTest extends AuthMethodContract {
         extra.put("pubkey", HEX.formatHex(PUBLIC_KEY));
         extra.put("channel_binding", null);
 
-        assertThat(challenge(begin(user(), hello(extra))).asMap()).containsOnlyKeys("challenge");
+        assertThat(challenge(begin(user(), hello(extra))).asMap())
+                .containsOnlyKeys("challenge", "channel_binding")
+                .containsEntry("channel_binding", null);
     }
 
     @Test
