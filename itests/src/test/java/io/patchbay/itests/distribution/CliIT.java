@@ -72,7 +72,7 @@ class CliIT {
     }
 
     @Test
-    void demoServesProceduresRestApiAndDeadLetters() throws Exception {
+    void demoServesProceduresRestApiConsoleAndDeadLetters() throws Exception {
         assertThat(cli.run("call com.example.add 2 -5")).isEqualTo("-3\n");
         assertThat(cli.expect(1, "call com.example.order soup --json").out())
                 .contains("\"error\":\"com.example.error.unknown_item\"");
@@ -80,6 +80,9 @@ class CliIT {
         try (var http = HttpClient.newHttpClient()) {
             var request = HttpRequest.newBuilder(URI.create(printed("curl (\\S+)"))).build();
             assertThat(http.send(request, BodyHandlers.ofString()).body()).contains("coffee");
+            var console =
+                    HttpRequest.newBuilder(URI.create(printed("console +(http\\S+)"))).build();
+            assertThat(http.send(console, BodyHandlers.discarding()).statusCode()).isEqualTo(200);
         }
         eventually().until(() -> cli.run("bridge dead-letter list orders").contains("422"));
     }
@@ -250,6 +253,15 @@ class CliIT {
 
         assertThat(cli.run("api get clock")).contains("first");
         assertThat(cli.run("api history clock").lines()).hasSize(3);
+    }
+
+    @Test
+    void changesLogLevel() {
+        cli.run("log set com.example DEBUG");
+        assertThat(cli.run("log list")).contains("com.example\tDEBUG");
+
+        cli.run("log reset com.example");
+        assertThat(cli.run("log list")).doesNotContain("com.example");
     }
 
     @Test

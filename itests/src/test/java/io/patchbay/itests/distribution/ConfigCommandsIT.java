@@ -84,6 +84,7 @@ class ConfigCommandsIT {
     void showsSourceOfEachValueAndRedactsSecrets() throws Exception {
         Files.writeString(
                 instance.etc("io.patchbay.bridge.cfg"), "broker_bridge.mqtt.password = hidden");
+        Files.writeString(instance.etc("io.patchbay.http-public.cfg"), "header.server = shop");
 
         assertThat(cli.withEnv("PATCHBAY_ADMIN_PORT", "9000").run("config show").lines())
                 .contains(
@@ -91,6 +92,7 @@ class ConfigCommandsIT {
                         "io.patchbay.http-admin.cfg\tconnections.max\tfile\t1000",
                         "io.patchbay.http-admin.cfg\ttls.protocols\tdefault\tTLSv1.3,TLSv1.2",
                         "io.patchbay.bridge.cfg\tbroker_bridge.mqtt.password\tfile\t***",
+                        "io.patchbay.http-public.cfg\theader.server\tfile\tshop",
                         "features.properties\tmqtt\tdefault\tfalse");
     }
 

@@ -76,6 +76,7 @@ public final class ConfigCommands {
                                                             isDefault
                                                                     ? setting.value()
                                                                     : redact(
+                                                                            component.pid(),
                                                                             key,
                                                                             setting.value()))));
                                 }
@@ -85,18 +86,17 @@ public final class ConfigCommands {
     }
 
     /**
-     * Redacts a value unless its key names a file or a limit, or it is a switch such as {@code
-     * auth-password = true}.
+     * Redacts credentials, keys and request headers, but not file names, limits or switches such as
+     * {@code auth-password = true}.
      */
-    private static String redact(String key, String value) {
-        boolean isHarmless =
-                key.matches(".*\\.(file|max|s|ms|threads)") || value.matches("true|false|");
-        return isHarmless
-                ? value
-                : String.valueOf(
-                        SecretReferences.redact(
-                                        Map.of(key, value),
-                                        name -> name.matches("(?i).*(key|headers?)(\\..*)?"))
-                                .get(key));
+    private static String redact(String pid, String key, String value) {
+        if (key.matches(".*\\.(file|max|s|ms|threads)") || value.matches("true|false|")) {
+            return value;
+        }
+        // The headers of a listener are public response headers.
+        String secretKeys = pid.equals("io.patchbay.http") ? "" : "(?i).*(key|headers?)(\\..*)?";
+        return String.valueOf(
+                SecretReferences.redact(Map.of(key, value), name -> name.matches(secretKeys))
+                        .get(key));
     }
 }
