@@ -36,8 +36,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -123,17 +123,22 @@ class ObservabilityIT {
 
     @Test
     void oneTraceFollowsRequestToCalleeOnAnotherNode() throws Exception {
-        try (Client callee = join(n2);
-                Client observer = join(n1)) {
+        try (Client callee = join(n2)) {
             callee.register("shop.item");
-            eventually().until(() -> isRegistered(observer, "shop.item"));
+            var answered =
+                    new FutureTask<>(
+                            () -> {
+                                List<Object> received = callee.expect(Wamp.INVOCATION);
+                                callee.send(Wamp.YIELD, received.get(1), Map.of());
+                                return received;
+                            });
+            Thread.ofPlatform().daemon().start(answered);
 
-            CompletableFuture<HttpResponse<String>> response =
-                    get("/items/7", "traceparent", "00-" + TRACE + "-" + CLIENT_SPAN + "-01");
-            List<Object> invocation = callee.expect(Wamp.INVOCATION);
-            callee.send(Wamp.YIELD, invocation.get(1), Map.of());
+            // Requests fail until the registration has reached the gateway's node.
+            String parent = "00-" + TRACE + "-" + CLIENT_SPAN + "-01";
+            eventually().until(() -> get("/items/7", "traceparent", parent).statusCode() < 300);
 
-            assertThat(response.get().statusCode()).isBetween(200, 204);
+            List<Object> invocation = answered.get();
             ExportedSpan remote = spanOf(Caller.dict(invocation.get(3)).get("_traceparent"));
             ExportedSpan local = collector.awaitSpan(remote.parent());
             ExportedSpan gateway = collector.awaitSpan(local.parent());
@@ -155,7 +160,7 @@ class ObservabilityIT {
 
     @Test
     void requestIdAndTraceReachUpstreamAndAccessLog() throws Exception {
-        List<String> ids = get("/up").get().headers().allValues("x-request-id");
+        List<String> ids = get("/up").headers().allValues("x-request-id");
 
         Headers headers = upstreamHeaders.get("/up");
         assertThat(ids).hasSize(1).isEqualTo(headers.get("x-request-id"));
@@ -173,7 +178,7 @@ class ObservabilityIT {
 
     @Test
     void logsUpstreamFailureWithRequestIdAndCause() throws Exception {
-        HttpResponse<String> response = get("/broken", "x-request-id", "incident-1").get();
+        HttpResponse<String> response = get("/broken", "x-request-id", "incident-1");
 
         assertThat(response.statusCode()).isEqualTo(502);
         assertThat(response.body()).doesNotContain("Exception");
@@ -208,7 +213,7 @@ class ObservabilityIT {
     @Test
     void dashboardAndAlertRulesWorkWithPrometheus() throws Exception {
         assumeTrue(prometheus != null, Prerequisite.PROMETHEUS::reportMissing);
-        get("/broken").get();
+        get("/broken");
         try (Client client = join(n1)) {
             client.request(Wamp.CALL, Map.of(), "wamp.session.kill");
             client.expect(Wamp.ERROR);
@@ -281,12 +286,6 @@ class ObservabilityIT {
         return collector.awaitSpan(traceparent.toString().split("-")[2]);
     }
 
-    private static boolean isRegistered(Client client, String procedure) throws IOException {
-        client.request(Wamp.CALL, Map.of(), "wamp.registration.match", List.of(procedure));
-        List<Object> result = client.expect(Wamp.RESULT);
-        return result.size() > 3 && Caller.list(result.get(3)).getFirst() != null;
-    }
-
     private static Client join(RouterProcess router) throws IOException {
         return Client.overRawSocket(router.port("rawsocket-default"), Format.JSON);
     }
@@ -295,9 +294,9 @@ class ObservabilityIT {
         return URI.create("http://127.0.0.1:" + n1.port("http-public") + path);
     }
 
-    private static CompletableFuture<HttpResponse<String>> get(String path, String... headers) {
+    private static HttpResponse<String> get(String path, String... headers) throws Exception {
         var request = HttpRequest.newBuilder(publicUri(path));
-        return http.sendAsync(
+        return http.send(
                 (headers.length == 0 ? request : request.headers(headers)).build(),
                 BodyHandlers.ofString());
     }
