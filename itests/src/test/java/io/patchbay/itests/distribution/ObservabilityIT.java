@@ -52,6 +52,8 @@ class ObservabilityIT {
       [{"id": "shop", "realm_uri": "realm1", "versions": {"1": {"base_path": "/", "paths": {
         "/items/:id": {"get": {"action": {"type": "wamp_call", "procedure": "shop.item"}}},
         "/up": {"get": {"action": {"type": "forward", "host": "%1$s", "headers": {}}}},
+        "/private": {"security": {"type": "basic"}, "get": {"action": {"type": "static"},
+          "response": {"on_result": {"body": "secret"}}}},
         "/broken": {"get": {"action": {"type": "forward", "host": "%1$s"}}}}}}}]
       """;
     private static final String BRIDGE =
@@ -185,6 +187,15 @@ class ObservabilityIT {
         assertThat(n1.awaitLog("Upstream request failed", "incident-1"))
                 .contains(
                         "api=\"shop\"", "route=\"/broken\"", "address=\"127.0.0.1\"", "Exception");
+    }
+
+    @Test
+    void logsMalformedCredentialsOfGatewayAndAdminClients() throws Exception {
+        assertThat(get("/private", "authorization", "Basic ???").statusCode()).isEqualTo(401);
+        AdminClient.expect(401, AdminClient.of(n1).send("GET", "/realms", "not-a-ticket", null));
+
+        n1.awaitLog("Login failed", "realm=\"realm1\"", "malformed");
+        n1.awaitLog("Login failed", "listener=\"http-admin\"", "malformed");
     }
 
     @Test

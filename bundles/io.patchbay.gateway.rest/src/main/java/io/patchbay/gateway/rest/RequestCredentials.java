@@ -6,6 +6,7 @@ import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.gateway.rest.spec.SecurityScheme;
 import io.patchbay.http.spi.HttpCredentials;
+import io.patchbay.support.log.SecurityEventLog;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 
@@ -24,6 +25,9 @@ import java.util.Set;
 record RequestCredentials(HttpCredentials credentials, ConnectionInfo connection) {
     static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
 
+    /** Logs the requests that the gateway rejects without asking the realm. */
+    static final SecurityEventLog SECURITY_LOG = new SecurityEventLog();
+
     /**
      * @throws GatewayException if credentials are missing or the CSRF check fails
      */
@@ -38,6 +42,10 @@ record RequestCredentials(HttpCredentials credentials, ConnectionInfo connection
                     case "oidc" -> cookie(realm, request);
                     default -> Optional.of(HttpCredentials.ANONYMOUS);
                 };
+        String header = security.type().equals("api_key") ? security.header() : "authorization";
+        if (credentials.isEmpty() && request.headers().containsKey(header)) {
+            SECURITY_LOG.malformedCredentials(realm, connection);
+        }
         return new RequestCredentials(
                 credentials.orElseThrow(() -> unauthorized(realm, security)),
                 security.type().equals("oidc") ? withCookies(request) : connection);

@@ -55,6 +55,11 @@ public final class SecurityEventLog {
                 reason);
     }
 
+    /** Logs an HTTP request whose credentials cannot be parsed, so that no login takes place. */
+    public void malformedCredentials(Uri realm, ConnectionInfo connection) {
+        loginFailed(realm, null, "unknown", connection, "malformed or unsupported credentials");
+    }
+
     /** Logs that a session was denied a permission, such as {@code wamp.call}, on a URI. */
     public void denied(Session session, String permission, Uri uri, String reason) {
         String address = LogFields.address(session.connection());

@@ -13,6 +13,7 @@ import io.patchbay.http.spi.HttpCredentials;
 import io.patchbay.management.rest.JsonResponse;
 import io.patchbay.support.http.PathTrie.Match;
 import io.patchbay.support.http.PercentEncoding;
+import io.patchbay.support.log.SecurityEventLog;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -55,6 +56,7 @@ public final class AdminApi implements HttpRoute {
                     WampError.CANCELED);
 
     private final LocalSessions sessions;
+    private final SecurityEventLog securityLog = new SecurityEventLog();
 
     @Reference private @Nullable LocalLogin localLogin;
 
@@ -169,7 +171,10 @@ public final class AdminApi implements HttpRoute {
         return session.call(Uri.of(operation.procedure()), DEFAULT_CALL_OPTIONS, arguments);
     }
 
-    private static AdminApiException authenticationRequired() {
+    private AdminApiException authenticationRequired(HttpRequest request) {
+        if (request.headers().containsKey("authorization")) {
+            securityLog.malformedCredentials(MASTER_REALM, request.connection());
+        }
         return new AdminApiException(
                 401,
                 "wamp.error.authentication_failed",
@@ -205,7 +210,7 @@ public final class AdminApi implements HttpRoute {
         HttpCredentials credentials =
                 BrowserLogin.credentials(request)
                         .or(() -> HttpCredentials.of(request))
-                        .orElseThrow(AdminApi::authenticationRequired);
+                        .orElseThrow(() -> authenticationRequired(request));
         return sessions.join(
                 MASTER_REALM,
                 credentials.hello(),
