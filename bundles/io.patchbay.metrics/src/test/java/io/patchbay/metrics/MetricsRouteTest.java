@@ -68,12 +68,12 @@ class MetricsRouteTest {
         assertThat(text(get()))
                 .contains(
                         """
-      # TYPE patchbay_h_seconds histogram
-      patchbay_h_seconds_bucket{le="0.5"} 4
-      patchbay_h_seconds_bucket{le="+Inf"} 6
-      patchbay_h_seconds_count 6
-      patchbay_h_seconds_sum 8.0
-      """);
+                        # TYPE patchbay_h_seconds histogram
+                        patchbay_h_seconds_bucket{le="0.5"} 4
+                        patchbay_h_seconds_bucket{le="+Inf"} 6
+                        patchbay_h_seconds_count 6
+                        patchbay_h_seconds_sum 8.0
+                        """);
     }
 
     @Test

@@ -49,19 +49,19 @@ class ObservabilityIT {
     private static final String CLIENT_SPAN = "b7ad6b7169203331";
     private static final String API =
             """
-      [{"id": "shop", "realm_uri": "realm1", "versions": {"1": {"base_path": "/", "paths": {
-        "/items/:id": {"get": {"action": {"type": "wamp_call", "procedure": "shop.item"}}},
-        "/up": {"get": {"action": {"type": "forward", "host": "%1$s", "headers": {}}}},
-        "/private": {"security": {"type": "basic"}, "get": {"action": {"type": "static"},
-          "response": {"on_result": {"body": "secret"}}}},
-        "/broken": {"get": {"action": {"type": "forward", "host": "%1$s"}}}}}}}]
-      """;
+            [{"id": "shop", "realm_uri": "realm1", "versions": {"1": {"base_path": "/", "paths": {
+              "/items/:id": {"get": {"action": {"type": "wamp_call", "procedure": "shop.item"}}},
+              "/up": {"get": {"action": {"type": "forward", "host": "%1$s", "headers": {}}}},
+              "/private": {"security": {"type": "basic"}, "get": {"action": {"type": "static"},
+                "response": {"on_result": {"body": "secret"}}}},
+              "/broken": {"get": {"action": {"type": "forward", "host": "%1$s"}}}}}}}]
+            """;
     private static final String BRIDGE =
             """
-      {"links": [{"name": "hooks", "connector": "http", "url": "%s"}],
-       "subscriptions": [{"name": "orders", "bridge": "hooks",
-         "match": {"realm": "realm1", "topic": "shop.order"}, "action": {"topic": "orders"}}]}
-      """;
+            {"links": [{"name": "hooks", "connector": "http", "url": "%s"}],
+             "subscriptions": [{"name": "orders", "bridge": "hooks",
+               "match": {"realm": "realm1", "topic": "shop.order"}, "action": {"topic": "orders"}}]}
+            """;
 
     @TempDir private static Path folder;
     private static final HttpClient http = HttpClient.newHttpClient();

@@ -27,15 +27,15 @@ import java.util.Map;
 class SessionObservabilityTest {
     private static final String REALMS =
             """
-      [{"uri": "realm1", "authmethods": ["anonymous", "password"],
-        "users": [{"username": "ann"}, {"username": "off", "enabled": false}, {"username": "far"}],
-        "sources": [
-          {"usernames": "anonymous", "authmethod": "anonymous", "cidr": "0.0.0.0/0"},
-          {"usernames": ["ann", "off"], "authmethod": "password", "cidr": "127.0.0.0/8"},
-          {"usernames": ["far"], "authmethod": "password", "cidr": "192.0.2.0/24"}],
-        "grants": [{"roles": ["anonymous"], "uri": "app.", "match": "prefix",
-                    "permissions": ["wamp.call", "wamp.register"]}]}]
-      """;
+            [{"uri": "realm1", "authmethods": ["anonymous", "password"],
+              "users": [{"username": "ann"}, {"username": "off", "enabled": false}, {"username": "far"}],
+              "sources": [
+                {"usernames": "anonymous", "authmethod": "anonymous", "cidr": "0.0.0.0/0"},
+                {"usernames": ["ann", "off"], "authmethod": "password", "cidr": "127.0.0.0/8"},
+                {"usernames": ["far"], "authmethod": "password", "cidr": "192.0.2.0/24"}],
+              "grants": [{"roles": ["anonymous"], "uri": "app.", "match": "prefix",
+                          "permissions": ["wamp.call", "wamp.register"]}]}]
+            """;
 
     private final RouterKit kit = new RouterKit();
 
