@@ -91,6 +91,7 @@
     <scalecube.version>2.7.10</scalecube.version>
     <slf4j.version>2.0.20</slf4j.version>
     <stringprep.version>2.2</stringprep.version>
+    <swagger-parser.version>2.1.49</swagger-parser.version>
     <wire.version>7.2.2</wire.version>
   </properties>
 
@@ -185,6 +186,7 @@
       <dependency><groupId>org.msgpack</groupId><artifactId>msgpack-core</artifactId><version>${msgpack.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus.version}</version></dependency>
+      <dependency><groupId>io.swagger.parser.v3</groupId><artifactId>swagger-parser-v3</artifactId><version>${swagger-parser.version}</version></dependency>
       <dependency><groupId>dev.harrel</groupId><artifactId>json-schema</artifactId><version>${json-schema.version}</version></dependency>
       <dependency><groupId>com.ongres.stringprep</groupId><artifactId>saslprep</artifactId><version>${stringprep.version}</version></dependency>
       <dependency><groupId>com.ongres.stringprep</groupId><artifactId>stringprep</artifactId><version>${stringprep.version}</version></dependency>

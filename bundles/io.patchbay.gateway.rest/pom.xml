@@ -21,6 +21,9 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.expression</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.http</artifactId></dependency>
     <dependency><groupId>dev.harrel</groupId><artifactId>json-schema</artifactId></dependency>
+    <!-- embedded, with the dependencies that bnd.bnd lists -->
+    <dependency><groupId>io.swagger.parser.v3</groupId><artifactId>swagger-parser-v3</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.testkit</artifactId><scope>test</scope></dependency>

@@ -1062,4 +1062,106 @@ class GatewayIT {
             RouterProcess.eventually().until(() -> handshakeStatus(path, ann).equals("401"));
         }
     }
+
+    @Test
+    void servesImportedOpenApiDocumentInYaml() throws Exception {
+        String yaml =
+                """
+    openapi: 3.0.3
+    info: {title: Shelves, version: '1'}
+    servers: [{url: 'https://example.com/{base}', variables: {base: {default: shelves}}}]
+    x-wamp-api: {id: com.example.shelves, realm_uri: realm1}
+    paths:
+      /hidden: {get: {responses: {200: {description: no}}}}
+      /{id}.json:
+        post:
+          x-wamp-procedure: com.example.tools.add
+          parameters:
+            - {name: id, in: path, required: true, schema: {type: integer}}
+          requestBody:
+            content:
+              application/x-www-form-urlencoded:
+                schema: {properties: {size: {type: integer, minimum: 0, exclusiveMinimum: true}}}
+      /echo/{ids}:
+        post:
+          x-wamp-operation:
+            accepts: [multipart/form-data]
+            request_schema: {properties: {size: {type: integer}}}
+            parameters:
+              - {name: ids, in: path, schema: {type: array, items: {type: integer}}}
+              - {name: tag, in: query, required: true, schema: {type: array}}
+              - {name: by, in: query, style: deepObject, schema: {properties: {x: {type: number}}}}
+              - {name: X-Dry, in: header, schema: {type: boolean}}
+              - {name: theme, in: cookie}
+            action: {type: static}
+            response:
+              on_result:
+                body: ['{{request.bindings.ids}}', '{{request.parameters}}', '{{request.body}}']
+    """
+                        + "# padding beyond the default body limit\n".repeat(30_000);
+        String credentials =
+                Base64.getEncoder().encodeToString(ADMIN.getBytes(StandardCharsets.UTF_8));
+        var loaded =
+                send(
+                        HttpRequest.newBuilder(
+                                        URI.create(
+                                                "http://127.0.0.1:"
+                                                        + router.port("http-admin")
+                                                        + "/api_specs"))
+                                .header("authorization", "Basic " + credentials)
+                                .header("content-type", "application/yaml")
+                                .POST(BodyPublishers.ofString(yaml)));
+        assertThat(loaded.statusCode()).as(loaded.body()).isEqualTo(201);
+        assertThat(loaded.body())
+                .contains("/paths/~1hidden/get: not served", "responses is missing");
+
+        String form = "application/x-www-form-urlencoded";
+        assertThat(post("/shelves/x.json", form, "size=1").body())
+                .contains("path parameter 'id' is invalid");
+        assertThat(post("/shelves/7.json", form, "size=0").body()).contains("/size");
+        String multipart = "multipart/form-data; boundary=b";
+        String parts = "--b\r\nContent-Disposition: form-data; name=\"size\"\r\n\r\n3\r\n--b--\r\n";
+        assertThat(post("/shelves/echo/1", multipart, parts).body())
+                .contains("query parameter 'tag' is missing");
+        var echoed =
+                send(
+                        request("/shelves/echo/1,2?tag=a&by%5Bx%5D=1.5")
+                                .header("content-type", multipart)
+                                .header("x-dry", "true")
+                                .header("cookie", "theme=dark")
+                                .POST(BodyPublishers.ofString(parts)));
+        assertThat(echoed.body())
+                .isEqualTo(
+                        "[[1,2],{\"tag\":[\"a\"],\"by\":{\"x\":1.5},\"X-Dry\":true,\"theme\":\"dark\"},{\"size\":3}]");
+        admin.sendOk("DELETE", "/api_specs/com.example.shelves");
+    }
+
+    @Test
+    void requiresScopes() throws Exception {
+        String realm =
+                """
+    {"uri": "com.scopes", "authmethods": ["password"], "groups": [{"name": "read"}],
+     "users": [{"username": "ann", "password": "long secret", "groups": ["read"]}],
+     "sources": [{"usernames": "all", "authmethod": "password", "cidr": "127.0.0.0/8"}]}
+    """;
+        String spec =
+                """
+    {"id": "scopes", "realm_uri": "com.scopes", "versions": {"1": {"base_path": "/scopes",
+     "paths": {"/a": {
+       "get": {"security": {"type": "basic", "scopes": ["read"]}, "action": {"type": "static"}},
+       "delete": {"security": {"type": "basic", "scopes": ["read", "write"]},
+         "action": {"type": "static"}}}}}}}
+    """;
+        admin.sendOk("POST", "/realms", Json.read(realm.getBytes(StandardCharsets.UTF_8)));
+        admin.sendOk("POST", "/api_specs", Json.read(spec.getBytes(StandardCharsets.UTF_8)));
+        String ann =
+                "Basic "
+                        + Base64.getEncoder()
+                                .encodeToString("ann:long secret".getBytes(StandardCharsets.UTF_8));
+
+        assertThat(send(request("/scopes/a").header("authorization", ann)).statusCode())
+                .isEqualTo(204);
+        assertThat(send(request("/scopes/a").header("authorization", ann).DELETE()).statusCode())
+                .isEqualTo(403);
+    }
 }

@@ -44,6 +44,7 @@ import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -65,6 +66,9 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().daemon().name("gateway").factory());
 
+    private final ExecutorService managementExecutor =
+            Executors.newSingleThreadExecutor(
+                    Thread.ofPlatform().daemon().name("gateway-management").factory());
     private final Providers<Serializer> serializers = new Providers<>(Serializer.class);
     private final Providers<GatewayActionHandler> actionTypes =
             new Providers<>(GatewayActionHandler.class);
@@ -120,7 +124,8 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
                         services,
                         this::nodeCount,
                         this::setRouteEnabled);
-        procedures = new ApiManagementProcedures(registry, repository, realmTracker);
+        procedures =
+                new ApiManagementProcedures(registry, repository, realmTracker, managementExecutor);
         storeListener = store.listen(this::onCommit);
         var loader = new ApiFileLoader(registry, repository, store);
         fileOwnership = loader.ownership();
@@ -263,6 +268,7 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
     void deactivate() {
         storeListener.close();
         worker.shutdownNow();
+        managementExecutor.shutdown();
         synchronized (this) {
             deactivated = true;
         }

@@ -9,6 +9,7 @@ import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.gateway.rest.ApiSpecRepository.SpecRevision;
+import io.patchbay.gateway.rest.openapi.DocumentParser;
 import io.patchbay.gateway.rest.openapi.OpenApiExporter;
 import io.patchbay.gateway.rest.openapi.OpenApiImporter;
 import io.patchbay.gateway.rest.spec.ApiVersion;
@@ -19,6 +20,7 @@ import io.patchbay.wamp.Payload;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 
 /** Implements the {@code bondy.http_gateway.api.*} management procedures. */
 final class ApiManagementProcedures {
@@ -40,9 +43,18 @@ final class ApiManagementProcedures {
     private final ApiRegistry registry;
     private final ApiSpecRepository repository;
     private final RealmTracker realmTracker;
+    private final Executor executor;
 
+    /**
+     * @param executor runs the calls in order. Compiling a large API takes seconds, and must delay
+     *     neither other management procedures nor the store
+     */
     ApiManagementProcedures(
-            ApiRegistry registry, ApiSpecRepository repository, RealmTracker realmTracker) {
+            ApiRegistry registry,
+            ApiSpecRepository repository,
+            RealmTracker realmTracker,
+            Executor executor) {
+        this.executor = executor;
         this.registry = registry;
         this.repository = repository;
         this.realmTracker = realmTracker;
@@ -50,48 +62,71 @@ final class ApiManagementProcedures {
 
     Collection<ManagementProcedure> all() {
         return List.of(
-                onMaster(PREFIX + "load", this::load, SPEC),
-                onMaster(PREFIX + "validate", this::validate, SPEC),
-                onMaster(PREFIX + "get", this::get, ID),
-                onMaster(PREFIX + "info", this::info, ID),
-                onMaster(PREFIX + "openapi", this::exportOpenApi, ID).withOptionalArgs(VERSION),
-                onMaster(PREFIX + "list", this::list),
-                onMaster(PREFIX + "delete", this::delete, ID),
-                onMaster(PREFIX + "history", this::history, ID),
-                onMaster(PREFIX + "rollback", this::rollback, ID, REVISION));
+                procedure("load", this::load, SPEC),
+                procedure("validate", this::validate, SPEC),
+                procedure("get", this::get, ID),
+                procedure("info", this::info, ID),
+                procedure("openapi", this::exportOpenApi, ID).withOptionalArgs(VERSION),
+                procedure("list", this::list),
+                procedure("delete", this::delete, ID),
+                procedure("history", this::history, ID),
+                procedure("rollback", this::rollback, ID, REVISION));
+    }
+
+    private ManagementProcedure procedure(
+            String name, ManagementProcedure.Handler handler, String... required) {
+        return onMaster(
+                PREFIX + name,
+                call -> completedStage(call).thenComposeAsync(handler::handle, executor),
+                required);
     }
 
     private CompletionStage<Payload> load(ManagementCall call) {
-        return load(
-                specification(call), UnknownKeyPolicy.REJECT, call.caller().identity().authid());
+        var warnings = new ArrayList<String>();
+        Map<String, Object> spec = specification(call, warnings);
+        return load(spec, UnknownKeyPolicy.REJECT, call.caller().identity().authid(), warnings);
     }
 
     /**
-     * Returns the specification argument, converting it first if it is an OpenAPI document with
-     * {@code x-wamp-*} extensions.
+     * Returns the specification argument, which may be JSON or YAML text. An OpenAPI document is
+     * converted, and the importer's warnings are added to the list.
      */
-    private static Map<String, Object> specification(ManagementCall call) {
-        Map<String, Object> document = call.dictArg(SPEC);
+    private static Map<String, Object> specification(ManagementCall call, List<String> warnings) {
         try {
-            return document.containsKey("openapi")
-                    ? new OpenApiImporter(document).specification()
-                    : document;
+            Map<String, Object> document =
+                    switch (call.arguments().get(SPEC)) {
+                        case byte[] text -> DocumentParser.parse(text);
+                        case String text when text.contains("\n") || text.startsWith("{") ->
+                                DocumentParser.parse(text.getBytes(StandardCharsets.UTF_8));
+                        case null, default -> call.dictArg(SPEC);
+                    };
+            if (!document.containsKey("openapi") && !document.containsKey("swagger")) {
+                return document;
+            }
+            var importer = new OpenApiImporter(document);
+            Map<String, Object> spec = importer.specification();
+            warnings.addAll(importer.warnings());
+            return spec;
         } catch (ConfigException e) {
             throw invalidSpec(e);
         }
     }
 
     private CompletionStage<Payload> load(
-            Map<String, Object> spec, UnknownKeyPolicy unknownKeys, String author) {
+            Map<String, Object> spec,
+            UnknownKeyPolicy unknownKeys,
+            String author,
+            List<String> warnings) {
         CompiledApi api = compileAndValidate(spec, unknownKeys);
         logWarnings(api);
+        warnings.addAll(warnings(api));
         return thenRefresh(repository.put(api.id(), spec, author))
-                .thenApply(stored -> loadResult(api, stored));
+                .thenApply(stored -> loadResult(stored, warnings));
     }
 
-    private static Payload loadResult(CompiledApi api, SpecRevision stored) {
+    private static Payload loadResult(SpecRevision stored, List<String> warnings) {
         Map<String, Object> summary = stored.summary();
-        summary.put(WARNINGS, warnings(api));
+        summary.put(WARNINGS, warnings);
         return Payload.of(summary);
     }
 
@@ -103,11 +138,12 @@ final class ApiManagementProcedures {
     }
 
     private <T> CompletionStage<T> thenRefresh(CompletionStage<T> commit) {
-        return commit.thenApply(
+        return commit.thenApplyAsync(
                 result -> {
                     registry.refresh(false);
                     return result;
-                });
+                },
+                executor);
     }
 
     private static List<String> warnings(CompiledApi api) {
@@ -133,13 +169,16 @@ final class ApiManagementProcedures {
     }
 
     private CompletionStage<Payload> validate(ManagementCall call) {
-        CompiledApi api = compileAndValidate(specification(call), UnknownKeyPolicy.REJECT);
+        var warnings = new ArrayList<String>();
+        CompiledApi api =
+                compileAndValidate(specification(call, warnings), UnknownKeyPolicy.REJECT);
+        warnings.addAll(warnings(api));
         var paths = new ArrayList<String>();
         for (ApiVersion version : api.versions()) {
             String basePath = version.basePaths().getFirst().toString();
             version.resources().forEach(resource -> paths.add(basePath + resource.path()));
         }
-        var result = Map.of(ID, api.id(), "valid", true, "paths", paths, WARNINGS, warnings(api));
+        var result = Map.of(ID, api.id(), "valid", true, "paths", paths, WARNINGS, warnings);
         return completedStage(Payload.of(result));
     }
 
@@ -198,10 +237,14 @@ final class ApiManagementProcedures {
     }
 
     private CompletionStage<Payload> history(ManagementCall call) {
+        String id = call.stringArg(ID);
         List<Map<String, Object>> entries =
-                repository.history(call.stringArg(ID)).stream().map(SpecRevision::summary).toList();
+                repository.history(id).stream()
+                        .flatMap(revision -> repository.get(id, revision).stream())
+                        .map(SpecRevision::summary)
+                        .toList();
         if (entries.isEmpty()) {
-            throw notFound("no history found for API '" + call.stringArg(ID) + "'");
+            throw notFound("no history found for API '" + id + "'");
         }
         return completedStage(Payload.of((Object) entries));
     }
@@ -210,10 +253,13 @@ final class ApiManagementProcedures {
     private CompletionStage<Payload> rollback(ManagementCall call) {
         long revision = call.idArg(REVISION);
         SpecRevision target =
-                repository.history(call.stringArg(ID)).stream()
-                        .filter(stored -> stored.revision() == revision)
-                        .findFirst()
+                repository
+                        .get(call.stringArg(ID), revision)
                         .orElseThrow(() -> notFound("revision " + revision + " not found"));
-        return load(target.spec(), UnknownKeyPolicy.WARN, call.caller().identity().authid());
+        return load(
+                target.spec(),
+                UnknownKeyPolicy.WARN,
+                call.caller().identity().authid(),
+                new ArrayList<>());
     }
 }

@@ -9,6 +9,10 @@ import io.patchbay.json.Json;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,6 +21,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 
 /**
  * Persists the source of API specifications with their author, load time and revision history.
@@ -26,6 +32,11 @@ final class ApiSpecRepository {
     static final String CURRENT_MAP = "gateway.apis";
     private static final String HISTORY_MAP = "gateway.apis.history";
     private static final int MAX_REVISIONS = 20;
+
+    /** Larger records are compressed with gzip, so that they fit the store's value limit. */
+    private static final int MAX_UNCOMPRESSED_BYTES = 256 * 1024;
+
+    private static final byte GZIP_FIRST_BYTE = 0x1f;
 
     private final Store store;
 
@@ -72,11 +83,33 @@ final class ApiSpecRepository {
             record.put("author", author);
             record.put("loaded", loadedAtMillis);
             record.put("spec", spec);
-            return Json.write(record);
+            byte[] json = Json.write(record);
+            return json.length > MAX_UNCOMPRESSED_BYTES ? compress(json) : json;
+        }
+
+        private static byte[] compress(byte[] json) {
+            var compressed = new ByteArrayOutputStream();
+            try (var out = new GZIPOutputStream(compressed)) {
+                out.write(json);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e); // not expected when writing to memory
+            }
+            return compressed.toByteArray();
+        }
+
+        private static byte[] decompress(byte[] record) {
+            if (record.length == 0 || record[0] != GZIP_FIRST_BYTE) {
+                return record;
+            }
+            try (var in = new GZIPInputStream(new ByteArrayInputStream(record))) {
+                return in.readAllBytes();
+            } catch (IOException e) {
+                throw new UncheckedIOException("stored API record is not valid gzip", e);
+            }
         }
 
         static SpecRevision decode(byte[] bytes) throws InvalidJsonException {
-            var record = (Map<?, ?>) Json.read(bytes);
+            var record = (Map<?, ?>) Json.read(decompress(bytes));
             if (record == null || !(record.get("spec") instanceof Map<?, ?> spec)) {
                 throw new IllegalStateException("stored API record has no 'spec' object");
             }
@@ -114,23 +147,29 @@ final class ApiSpecRepository {
             return bytes.isPresent()
                     ? Optional.of(SpecRevision.decode(bytes.get()))
                     : Optional.empty();
-        } catch (CorruptRecordException | InvalidJsonException e) {
+        } catch (CorruptRecordException | InvalidJsonException | UncheckedIOException e) {
             return Optional.empty();
         }
     }
 
-    /** Returns the revisions of an API, newest first. */
-    List<SpecRevision> history(String id) {
+    /** Returns the revision numbers of an API, newest first. */
+    List<Long> history(String id) {
+        int length = key(id, 0).length();
+        var revisions = new ArrayList<Long>();
+        // Another ID may share the prefix, so only keys of this length belong to the API.
+        store.map(HISTORY_MAP)
+                .forEach(
+                        prefix(id),
+                        (key, bytes) -> {
+                            if (key.length() == length) {
+                                revisions.add(Long.parseLong(key.substring(prefix(id).length())));
+                            }
+                        });
+        return revisions.reversed();
+    }
 
-        int length =
-                key(id, 0).length(); // Another ID may share the prefix, so only keys of this length
-        // belong to the API.
-        var keys = new ArrayList<String>();
-        store.map(HISTORY_MAP).forEach(prefix(id), (key, bytes) -> keys.add(key));
-        return keys.reversed().stream()
-                .filter(key -> key.length() == length)
-                .flatMap(key -> read(HISTORY_MAP, key).stream())
-                .toList();
+    Optional<SpecRevision> get(String id, long revision) {
+        return read(HISTORY_MAP, key(id, revision));
     }
 
     private static String prefix(String id) {
@@ -150,14 +189,15 @@ final class ApiSpecRepository {
     /** Appends the changes that store the next revision, and returns that revision. */
     SpecRevision addRevision(
             String id, Map<String, Object> spec, String author, List<Change> changes) {
-        List<SpecRevision> previous = history(id);
-        long revision = previous.isEmpty() ? 1 : previous.getFirst().revision() + 1;
+        List<Long> previous = history(id);
+        long revision = previous.isEmpty() ? 1 : previous.getFirst() + 1;
         var newRevision = new SpecRevision(spec, revision, author, System.currentTimeMillis());
-        changes.add(Change.put(CURRENT_MAP, id, newRevision.encode()));
-        changes.add(Change.put(HISTORY_MAP, key(id, revision), newRevision.encode()));
+        byte[] record = newRevision.encode();
+        changes.add(Change.put(CURRENT_MAP, id, record));
+        changes.add(Change.put(HISTORY_MAP, key(id, revision), record));
         previous.stream()
                 .skip(MAX_REVISIONS - 1)
-                .forEach(old -> changes.add(Change.remove(HISTORY_MAP, key(id, old.revision()))));
+                .forEach(old -> changes.add(Change.remove(HISTORY_MAP, key(id, old))));
         return newRevision;
     }
 

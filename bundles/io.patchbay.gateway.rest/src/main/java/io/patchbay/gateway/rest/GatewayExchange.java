@@ -171,6 +171,13 @@ final class GatewayExchange {
 
     /** Receives and decodes the body, now that the realm has accepted the client. */
     private CompletionStage<LocalSession> readBody(LocalSession session) {
+        List<String> scopes = policy.security().scopes();
+        if (!scopes.isEmpty() && !session.identity().activeRoles().containsAll(scopes)) {
+            throw new GatewayException(
+                    403,
+                    WampError.NOT_AUTHORIZED.toString(),
+                    "this operation requires the scopes " + scopes);
+        }
         if (policy.security().isRequired()
                 && !session.identity().authmethod().equals("anonymous")) {
             http.exchange().markAuthenticated(version.realm());
@@ -195,9 +202,11 @@ final class GatewayExchange {
         try {
             Object body = decodedBody();
             validateBody(body);
-            context.put(
-                    "request",
-                    RequestVariables.request(http, bindings, body, language, trace.id()));
+            var request = RequestVariables.request(http, bindings, body, language, trace.id());
+            if (operation.isTyped()) {
+                new ParameterDecoder(http, bindings).addTo(request, operation.parameters());
+            }
+            context.put("request", request);
         } catch (DecodeLimitException e) {
             throw invalidData(413, "the decoded request body is too large");
         }
@@ -226,7 +235,15 @@ final class GatewayExchange {
         if (isEncoded && http.body().length > 0 && BodyCodec.requiresDecoding(type)) {
             throw invalidData(415, "this operation does not accept a content-encoding");
         }
-        return services.bodyCodec().decode(contentType, http.body(), newDecodeBudget());
+        boolean isMultipart =
+                operation.isTyped() && type.equals(MultipartForm.TYPE) && http.body().length > 0;
+        Object body =
+                isMultipart
+                        ? MultipartForm.decode(contentType, http.body(), newDecodeBudget())
+                        : services.bodyCodec().decode(contentType, http.body(), newDecodeBudget());
+        return isMultipart || (operation.isTyped() && type.equals(BodyCodec.FORM))
+                ? version.schemas().types(operation.requestSchema()).convert(body)
+                : body;
     }
 
     private DecodeBudget newDecodeBudget() {
@@ -234,7 +251,13 @@ final class GatewayExchange {
     }
 
     private void validateBody(@Nullable Object body) {
-        boolean isBodyOmitted = http.body().length == 0 && !operation.expectsBody();
+        Object isRequired = operation.source().get("body_required");
+        if (Boolean.TRUE.equals(isRequired) && http.body().length == 0 && !operation.isStreamed()) {
+            throw invalidData(400, "the request body is missing");
+        }
+        boolean isBodyOmitted =
+                http.body().length == 0
+                        && (!operation.expectsBody() || Boolean.FALSE.equals(isRequired));
         Optional<BodySchema> schema = operation.trafficPolicy().schema();
         if (schema.isPresent() && !isBodyOmitted) {
             BodySchema.chargeValidation(body, newDecodeBudget());

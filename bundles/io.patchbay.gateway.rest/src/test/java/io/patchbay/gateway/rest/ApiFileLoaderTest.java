@@ -76,4 +76,15 @@ class ApiFileLoaderTest {
 
         assertThat(List.of(name("shop"), name("replaced"))).containsExactly("deleted", "managed");
     }
+
+    @Test
+    void storesLargeApiCompressed() throws Exception {
+        String name = "large ".repeat(100_000);
+
+        start(a, api("shop", name));
+
+        assertThat(name("shop")).isEqualTo(name);
+        assertThat(repository.get("shop", 1)).isPresent();
+        assertThat(repository.all().get("shop")).hasSizeLessThan(10_000);
+    }
 }

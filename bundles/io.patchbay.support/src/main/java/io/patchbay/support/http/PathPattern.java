@@ -2,18 +2,21 @@ package io.patchbay.support.http;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * A URL path pattern, matched by {@link PathTrie}. Immutable.
  *
- * @param segments literals, {@code :name} parameters that match one segment, or a trailing {@link
- *     #CATCH_ALL}
+ * @param segments literals, {@code :name} parameters that match one segment, literals with embedded
+ *     parameters such as <code>{id}.json</code>, or a trailing {@link #CATCH_ALL}
  */
 public record PathPattern(List<String> segments) {
     /** Matches all remaining segments. */
     public static final String CATCH_ALL = "[...]";
+
+    static final Pattern EMBEDDED_PARAMETER = Pattern.compile("\\{(\\w+)}");
 
     /**
      * Parses a pattern and expands its optional parts, which are in brackets, as in {@code
@@ -62,8 +65,14 @@ public record PathPattern(List<String> segments) {
     /** Returns the parameter names in path order. The catch-all is named {@code path}. */
     public List<String> parameterNames() {
         return segments.stream()
-                .filter(PathPattern::isParameter)
-                .map(PathPattern::parameterName)
+                .flatMap(
+                        segment ->
+                                isParameter(segment)
+                                        ? Stream.of(parameterName(segment))
+                                        : EMBEDDED_PARAMETER
+                                                .matcher(segment)
+                                                .results()
+                                                .map(match -> match.group(1)))
                 .toList();
     }
 

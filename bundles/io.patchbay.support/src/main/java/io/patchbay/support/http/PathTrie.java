@@ -3,20 +3,29 @@ package io.patchbay.support.http;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
  * A trie of path segments, so that lookup cost depends on the path length rather than the number of
- * routes. Literals take precedence over parameters, and parameters over the catch-all. Must be
- * fully built before it is read.
+ * routes. Literals take precedence over segments with embedded parameters, those over parameters,
+ * and parameters over the catch-all. Must be fully built before it is read.
  */
 public final class PathTrie<T> {
     private final Map<String, PathTrie<T>> literalChildren = new HashMap<>();
+
+    /** Keyed by the literals around the embedded parameters, with the longest text first. */
+    private final Map<List<String>, PathTrie<T>> templateChildren =
+            new TreeMap<>(
+                    Comparator.<List<String>>comparingInt(parts -> -String.join("", parts).length())
+                            .thenComparing(parts -> String.join("/", parts)));
+
     private @Nullable PathTrie<T> parameterChild;
     private @Nullable Leaf<T> catchAll;
     private @Nullable Leaf<T> leaf;
@@ -53,7 +62,10 @@ public final class PathTrie<T> {
 
     private PathTrie<T> child(String segment) {
         if (!PathPattern.isParameter(segment)) {
-            return literalChildren.computeIfAbsent(segment, key -> new PathTrie<>());
+            List<String> literals = List.of(PathPattern.EMBEDDED_PARAMETER.split(segment, -1));
+            return literals.size() > 1
+                    ? templateChildren.computeIfAbsent(literals, key -> new PathTrie<>())
+                    : literalChildren.computeIfAbsent(segment, key -> new PathTrie<>());
         }
         if (parameterChild == null) {
             parameterChild = new PathTrie<>();
@@ -97,6 +109,15 @@ public final class PathTrie<T> {
         }
         PathTrie<T> exact = literalChildren.get(path[index]);
         Leaf<T> found = exact == null ? null : exact.find(path, rawSegments, index + 1, values);
+        for (var template : templateChildren.entrySet()) {
+            int previousSize = values.size();
+            if (found == null && bind(template.getKey(), path[index], values)) {
+                found = template.getValue().find(path, rawSegments, index + 1, values);
+            }
+            if (found == null) {
+                values.subList(previousSize, values.size()).clear();
+            }
+        }
         if (found == null && parameterChild != null) {
             int previousSize = values.size();
             values.add(rawSegments[index]);
@@ -113,5 +134,26 @@ public final class PathTrie<T> {
     private @Nullable Leaf<T> matchCatchAll(String[] rawSegments, int index, List<String> values) {
         values.add(String.join("/", List.of(rawSegments).subList(index, rawSegments.length)));
         return catchAll;
+    }
+
+    /** Adds the non-empty values between the literals of a decoded segment, if it has them all. */
+    private static boolean bind(List<String> literals, String segment, List<String> values) {
+        if (!segment.startsWith(literals.getFirst()) || !segment.endsWith(literals.getLast())) {
+            return false;
+        }
+        int start = literals.getFirst().length();
+        for (int i = 1; i < literals.size(); i++) {
+            String literal = literals.get(i);
+            int end =
+                    i == literals.size() - 1
+                            ? segment.length() - literal.length()
+                            : segment.indexOf(literal, start + 1);
+            if (end <= start) {
+                return false;
+            }
+            values.add(PercentEncoding.encode(segment.substring(start, end)));
+            start = end + literal.length();
+        }
+        return true;
     }
 }

@@ -16,8 +16,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
@@ -28,6 +30,10 @@ public final class OpenApiExporter {
     private static final Pattern UNSAFE = Pattern.compile("[^A-Za-z0-9]+");
     private static final String REFERENCE = "$ref";
     private static final String COMPONENTS = "#/components/schemas/";
+
+    /** Distinguishes a schema that validates requests from the one that describes responses. */
+    private static final String REQUEST_SUFFIX = ".request";
+
     private static final Map<String, Object> STRING = Map.of("type", "string");
     private static final Map<String, Object> PROBLEM_SCHEMA =
             Map.of("type", "object", "properties", Map.of("code", STRING, "message", STRING));
@@ -58,6 +64,16 @@ public final class OpenApiExporter {
                     "x-wamp-version",
                     without(version.source(), Set.of("paths", "base_path", "info")));
         }
+        OpenApiDocument.object(version.info().get("schemas"))
+                .forEach((name, schema) -> schemas.put(String.valueOf(name), schema));
+        version.schemas()
+                .definitions()
+                .forEach(
+                        (name, schema) ->
+                                schemas.put(
+                                        name + REQUEST_SUFFIX,
+                                        rewriteReferences(
+                                                schema, OpenApiExporter::namedSchemaLocation)));
         var paths = new LinkedHashMap<String, Object>();
         var schemes = new TreeMap<String, Object>();
         for (ApiResource resource : version.resources()) {
@@ -123,28 +139,50 @@ public final class OpenApiExporter {
         var definition = new LinkedHashMap<String, Object>();
         String id =
                 operation.method().toLowerCase(Locale.ROOT) + UNSAFE.matcher(path).replaceAll("_");
-        definition.put("operationId", id);
-        definition.put("summary", text(resource.get("summary"), id));
+        definition.put("operationId", text(operation.info().get("operationId"), id));
+        definition.put(
+                "summary",
+                text(operation.info().get("summary"), text(resource.get("summary"), id)));
+        if (operation.info().get("tags") instanceof List<?> tags) {
+            definition.put("tags", tags);
+        }
         String description =
                 text(operation.info().get("description"), text(resource.get("description"), ""));
         if (!description.isEmpty()) {
             definition.put("description", description);
         }
-        if (version.isDeprecated()) {
+        if (version.isDeprecated() || Boolean.TRUE.equals(operation.info().get("deprecated"))) {
             definition.put("deprecated", true);
         }
         List<Object> parameters = parameters(operation.info().get("parameters"));
+        for (Object declared : OpenApiDocument.list(operation.source().get("parameters"))) {
+            var parameter = new LinkedHashMap<Object, Object>(OpenApiDocument.object(declared));
+            Object schema =
+                    schema(
+                            id + "_" + parameters.size(),
+                            OpenApiDocument.object(parameter.remove("schema")));
+            if (Boolean.TRUE.equals(parameter.remove("json"))) {
+                parameter.putAll(content(List.of("application/json"), schema));
+            } else {
+                parameter.put("schema", schema);
+            }
+            parameters.add(parameter);
+        }
         if (!parameters.isEmpty()) {
             definition.put("parameters", parameters);
         }
         if (operation.expectsBody()) {
             Object schema = schema(id, operation.requestSchema());
-            definition.put("requestBody", content(operation.requestPolicy().accepts(), schema));
+            var body = new LinkedHashMap<>(content(operation.requestPolicy().accepts(), schema));
+            if (Boolean.TRUE.equals(operation.source().get("body_required"))) {
+                body.put("required", true);
+            }
+            definition.put("requestBody", body);
         }
         definition.put("responses", responses(operation));
         SecurityScheme security = operation.requestPolicy().security();
         if (security.isRequired()) {
-            definition.put("security", List.of(Map.of(security.type(), List.of())));
+            definition.put("security", List.of(Map.of(security.type(), security.scopes())));
         }
         if (includeExtensions) {
             definition.put("x-wamp-operation", operation.source());
@@ -157,8 +195,14 @@ public final class OpenApiExporter {
      * returns a reference.
      */
     private Object schema(String id, Object schema) {
+        if (version.schemas().referencedName(schema).isPresent()) {
+            return Objects.requireNonNull(
+                    rewriteReferences(schema, OpenApiExporter::namedSchemaLocation));
+        }
         String location = COMPONENTS + id;
-        Object rebased = rebaseReferences(schema, location);
+        Object rebased =
+                rewriteReferences(
+                        schema, reference -> reference.replaceFirst("^#(?=/|$)", location));
         if (rebased == null || rebased.equals(schema)) {
             return schema;
         }
@@ -166,18 +210,24 @@ public final class OpenApiExporter {
         return Map.of(REFERENCE, location);
     }
 
-    private static @Nullable Object rebaseReferences(@Nullable Object node, String location) {
+    private static String namedSchemaLocation(String reference) {
+        return reference.replaceFirst("^#/\\$defs/([^/]+)", COMPONENTS + "$1" + REQUEST_SUFFIX);
+    }
+
+    private static @Nullable Object rewriteReferences(
+            @Nullable Object node, UnaryOperator<String> rewrite) {
         return switch (node) {
             case Map<?, ?> map when !map.containsKey("$id") -> {
-                var rebased = new LinkedHashMap<Object, Object>();
-                map.forEach((name, value) -> rebased.put(name, rebaseReferences(value, location)));
+                var rewritten = new LinkedHashMap<Object, Object>();
+                map.forEach(
+                        (name, value) -> rewritten.put(name, rewriteReferences(value, rewrite)));
                 if (map.get(REFERENCE) instanceof String reference) {
-                    rebased.put(REFERENCE, reference.replaceFirst("^#(?=/|$)", location));
+                    rewritten.put(REFERENCE, rewrite.apply(reference));
                 }
-                yield rebased;
+                yield rewritten;
             }
             case List<?> list ->
-                    list.stream().map(item -> rebaseReferences(item, location)).toList();
+                    list.stream().map(item -> rewriteReferences(item, rewrite)).toList();
             case null, default -> node;
         };
     }
@@ -228,7 +278,11 @@ public final class OpenApiExporter {
                 "application/problem+json",
                 Map.of("schema", Map.of(REFERENCE, COMPONENTS + "Problem")));
         var responses = new LinkedHashMap<String, Object>();
-        responses.put(status, success);
+        OpenApiDocument.object(operation.info().get("responses"))
+                .forEach((code, response) -> responses.put(String.valueOf(code), response));
+        if (responses.isEmpty()) {
+            responses.put(status, success);
+        }
         responses.put("default", Map.of("description", "Error", "content", errorContent));
         return responses;
     }

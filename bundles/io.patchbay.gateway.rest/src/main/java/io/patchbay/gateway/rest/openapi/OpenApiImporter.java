@@ -1,5 +1,7 @@
 package io.patchbay.gateway.rest.openapi;
 
+import static io.patchbay.gateway.rest.openapi.OpenApiDocument.object;
+
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.gateway.rest.spec.ApiCompiler;
@@ -7,30 +9,32 @@ import io.patchbay.json.JsonPointer;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Converts an OpenAPI document to an API specification.
  *
  * <p>Each operation needs either {@code x-wamp-procedure}, a procedure that receives the path
- * parameters followed by the body, or {@code x-wamp-operation}, a complete operation in
- * specification format. {@code x-wamp-api}, {@code x-wamp-version} and, in a path, {@code
- * x-wamp-path} supply the fields of the corresponding scope. The OpenAPI {@code security}
- * requirements apply unless an extension defines its own.
+ * parameters followed by the body, and the other parameters as keyword arguments, or {@code
+ * x-wamp-operation}, a complete operation in specification format. {@code x-wamp-api}, {@code
+ * x-wamp-version} and, in a path, {@code x-wamp-path} supply the fields of the corresponding scope.
+ * The OpenAPI {@code security} requirements apply unless an extension defines its own.
  */
 public final class OpenApiImporter {
-    private static final Pattern PATH_PARAMETER = Pattern.compile("\\{([^}/]+)}");
+
     private static final String PROCEDURE = "x-wamp-procedure";
     private static final String OPERATION = "x-wamp-operation";
     private static final String SECURITY = "security";
 
     private final Map<?, ?> document;
-    private final Map<?, ?> components;
+    private final OpenApiDocument source;
+    private final SchemaImporter requestSchemas;
+    private final SchemaImporter responseSchemas;
+    private final OperationImporter operations;
     private final SecurityImporter securityImporter;
 
     /**
@@ -38,24 +42,49 @@ public final class OpenApiImporter {
      */
     public OpenApiImporter(Map<?, ?> document) {
         this.document = document;
-        this.components = object(document.get("components"));
-        this.securityImporter = new SecurityImporter(object(components.get("securitySchemes")));
+        this.source = new OpenApiDocument(document);
+        this.responseSchemas = new SchemaImporter(source, false);
+        this.requestSchemas = new SchemaImporter(source, true);
+        this.operations = new OperationImporter(source, requestSchemas, responseSchemas);
+        this.securityImporter =
+                new SecurityImporter(
+                        source, object(object(document.get("components")).get("securitySchemes")));
     }
 
     /**
      * Returns the specification. Missing fields are reported later, when it is compiled.
      *
-     * @throws ConfigException if the document has an unsupported security requirement
+     * @throws ConfigException if the document has an unsupported version, reference or security
+     *     requirement
      */
     public Map<String, Object> specification() {
-        Map<?, ?> info = object(document.get("info"));
+        if (!String.valueOf(document.get("openapi")).matches("3\\.[01](\\..*)?")) {
+            throw ConfigReader.at("", "/openapi", document.get("openapi"))
+                    .invalid("version 3.0 or 3.1; convert Swagger 2.0 documents first");
+        }
+        if (!document.containsKey("x-wamp-api")) {
+            throw ConfigReader.at("", "/x-wamp-api", null)
+                    .invalid("an object with id and realm_uri");
+        }
+        source.checkSize();
+        DocumentParser.findProblems(document)
+                .forEach(problem -> source.warn("invalid OpenAPI", problem));
+        warnIfPresent(document, "", "webhooks", "jsonSchemaDialect");
+        Map<String, Object> info = copy(document.get("info"));
         var specification = copy(document.get("x-wamp-api"));
         specification.putIfAbsent("name", String.valueOf(info.get("title")));
         var version = copy(document.get("x-wamp-version"));
         version.put("base_path", basePath());
         version.put("info", info);
         boolean isSecured = isSecured(specification) || isSecured(version);
+        requestSchemas.addAll(object(version.get("schemas")));
         version.put("paths", paths(isSecured));
+        if (!requestSchemas.definitions().isEmpty()) {
+            version.put("schemas", source.charge(requestSchemas.definitions()));
+        }
+        if (!responseSchemas.definitions().isEmpty()) {
+            info.put("schemas", source.charge(responseSchemas.definitions()));
+        }
         specification.put("versions", Map.of(String.valueOf(info.get("version")), version));
         return specification;
     }
@@ -64,7 +93,17 @@ public final class OpenApiImporter {
     private String basePath() {
         if (document.get("servers") instanceof List<?> servers && !servers.isEmpty()) {
             String url = String.valueOf(object(servers.getFirst()).get("url"));
-            String path = url.replaceFirst("^https?://[^/]*", "");
+            for (Map.Entry<?, ?> variable :
+                    object(object(servers.getFirst()).get("variables")).entrySet()) {
+                url =
+                        url.replace(
+                                "{" + variable.getKey() + "}",
+                                String.valueOf(object(variable.getValue()).get("default")));
+            }
+            String path = url.replaceFirst("^([A-Za-z]+:)?//[^/]*", "");
+            if (servers.size() > 1) {
+                source.warn("/servers", "only the path of the first server is used");
+            }
             return path.startsWith("/") ? path : "/" + path;
         }
         return "/";
@@ -72,11 +111,62 @@ public final class OpenApiImporter {
 
     private Map<String, Object> paths(boolean isSecured) {
         var paths = new LinkedHashMap<String, Object>();
-        for (Map.Entry<?, ?> path : object(document.get("paths")).entrySet()) {
-            String template = String.valueOf(path.getKey());
-            paths.put(pattern(template), path(template, object(path.getValue()), isSecured));
+        var servedTemplates = new HashMap<String, PathTemplate>();
+        for (Map.Entry<?, ?> entry : object(document.get("paths")).entrySet()) {
+            var template = new PathTemplate(String.valueOf(entry.getKey()));
+            if (template.text().startsWith("x-") || !isServable(template)) {
+                continue;
+            }
+            // Real documents spread the methods of one path over templates with different names.
+            PathTemplate served = servedTemplates.getOrDefault(template.key(), template);
+            Map<?, ?> item = source.resolve(entry.getValue());
+            Map<String, Object> path = copy(paths.get(served.pattern()));
+            if (!served.equals(template)
+                    && !(isMergeable(item)
+                            && isMergeable(
+                                    source.resolve(
+                                            object(document.get("paths")).get(served.text()))))) {
+                throw ConfigReader.at("", pointer(template), template.text())
+                        .error("matches the same requests as " + served.text());
+            }
+            path.putAll(copy(item.get("x-wamp-path")));
+            addOperations(path, template, served, item, isSecured);
+            if (ApiCompiler.METHODS.stream().anyMatch(path::containsKey)) {
+                servedTemplates.put(template.key(), served);
+                paths.put(served.pattern(), path);
+            }
+        }
+        if (paths.isEmpty()) {
+            throw ConfigReader.at("", "/paths", document.get("paths"))
+                    .invalid("an operation with " + PROCEDURE + " or " + OPERATION);
         }
         return paths;
+    }
+
+    private static String pointer(PathTemplate template) {
+        return JsonPointer.member("/paths", template.text());
+    }
+
+    private boolean isServable(PathTemplate template) {
+        if (!template.text().startsWith("/") || !template.isSupported()) {
+            source.warn(
+                    pointer(template),
+                    "not served, because a path must start with '/' and cannot contain '?', '#', '%', '[', '/:' or adjacent parameters");
+            return false;
+        }
+        if (template.isReserved() && basePath().equals("/")) {
+            source.warn(
+                    pointer(template),
+                    "not served, because this path is reserved without a base path");
+            return false;
+        }
+        return true;
+    }
+
+    /** Returns whether a path item has no settings or expressions that depend on its template. */
+    private static boolean isMergeable(Map<?, ?> item) {
+        return !item.containsKey("x-wamp-path")
+                && item.values().stream().noneMatch(value -> object(value).containsKey(OPERATION));
     }
 
     /** Returns whether a scope defines {@code security}, directly or in its defaults. */
@@ -84,26 +174,45 @@ public final class OpenApiImporter {
         return scope.containsKey(SECURITY) || object(scope.get("defaults")).containsKey(SECURITY);
     }
 
-    private static String pattern(String template) {
-        return PATH_PARAMETER.matcher(template).replaceAll(":$1");
-    }
-
-    private Map<String, Object> path(String template, Map<?, ?> item, boolean isSecured) {
-        var path = copy(item.get("x-wamp-path"));
-        boolean isPathSecured = isSecured || isSecured(path);
+    private void addOperations(
+            Map<String, Object> path,
+            PathTemplate template,
+            PathTemplate served,
+            Map<?, ?> item,
+            boolean isSecured) {
+        warnIfPresent(item, pointer(template), "trace", "servers");
         for (String method : ApiCompiler.METHODS) {
+            if (!item.containsKey(method)) {
+                continue;
+            }
+            String pointer = pointer(template) + "/" + method;
             Map<?, ?> operation = object(item.get(method));
-            if (operation.containsKey(PROCEDURE) || operation.containsKey(OPERATION)) {
-                Map<String, Object> converted = operation(template, operation);
-                if (!isPathSecured && !isSecured(converted)) {
-                    String pointer = JsonPointer.member("/paths", template) + "/" + method;
+            if (!operation.containsKey(PROCEDURE) && !operation.containsKey(OPERATION)) {
+                source.warn(pointer, "not served, because it has no " + PROCEDURE);
+            } else if (path.containsKey(method) && !served.equals(template)) {
+                source.warn(
+                        pointer,
+                        "not served, because " + served.text() + " matches the same requests");
+            } else {
+                warnIfPresent(operation, pointer, "callbacks", "servers");
+                Map<String, Object> converted =
+                        operation.containsKey(OPERATION)
+                                ? copyOperation(operation)
+                                : operations.convert(template, served, item, operation, pointer);
+                if (!isSecured && !isSecured(path) && !isSecured(converted)) {
                     applySecurity(converted, operation, pointer);
+                } else if (!operation.containsKey(OPERATION)
+                        && (operation.containsKey(SECURITY) || document.containsKey(SECURITY))) {
+                    source.warn(
+                            SECURITY,
+                            "the requirements and their scopes are replaced by those of an x-wamp-* extension");
                 }
-                path.put(method, converted);
-                path.putIfAbsent("summary", String.valueOf(operation.get("summary")));
+                path.put(method, source.charge(converted));
+                if (operation.get("summary") instanceof String summary) {
+                    path.putIfAbsent("summary", summary);
+                }
             }
         }
-        return path;
     }
 
     private void applySecurity(Map<String, Object> converted, Map<?, ?> operation, String pointer) {
@@ -115,46 +224,25 @@ public final class OpenApiImporter {
         }
     }
 
-    private Map<String, Object> operation(String template, Map<?, ?> definition) {
-        if (definition.containsKey(OPERATION)) {
-            return copy(definition.get(OPERATION));
-        }
-        var args = new ArrayList<String>();
-        Matcher parameter = PATH_PARAMETER.matcher(template);
-        while (parameter.find()) {
-            args.add("{{request.bindings." + parameter.group(1) + "}}");
-        }
-        if (definition.containsKey("requestBody")) {
-            args.add("{{request.body}}");
-        }
-        var operation = new LinkedHashMap<String, Object>();
-        String procedure = String.valueOf(definition.get(PROCEDURE));
-        operation.put("action", Map.of("type", "wamp_call", "procedure", procedure, "args", args));
-        operation.put(
-                "response", Map.of("on_result", Map.of("body", "{{action.result.args |> head}}")));
-        Object schema = schema(definition);
-        if (schema != null) {
-            operation.put("request_schema", schema);
+    private Map<String, Object> copyOperation(Map<?, ?> definition) {
+        Map<String, Object> operation = copy(definition.get(OPERATION));
+        if (object(operation.get("info")).containsKey("responses")) {
+            operations.responses(definition); // collects the schemas that they reference
         }
         return operation;
     }
 
-    /** Returns the schema of the JSON request body, or {@code null} if there is none. */
-    private @Nullable Object schema(Map<?, ?> operation) {
-        Map<?, ?> body = object(operation.get("requestBody"));
-        if (body.get("$ref") instanceof String reference) {
-            String name = reference.substring(reference.lastIndexOf('/') + 1);
-            body = object(object(components.get("requestBodies")).get(name));
-        }
-        Object json = object(body.get("content")).get("application/json");
-        Map<?, ?> schema = object(object(json).get("schema"));
-        return schema.isEmpty()
-                ? null
-                : new SchemaImporter(object(components.get("schemas"))).importSchema(schema);
+    private void warnIfPresent(Map<?, ?> node, String pointer, String... unsupported) {
+        Stream.of(unsupported)
+                .filter(node::containsKey)
+                .forEach(name -> source.warn(pointer + "/" + name, "not supported and ignored"));
     }
 
-    private static Map<?, ?> object(@Nullable Object value) {
-        return value instanceof Map<?, ?> map ? map : Map.of();
+    /**
+     * Returns what {@link #specification} ignored or changed, and where the document is invalid.
+     */
+    public List<String> warnings() {
+        return source.warnings();
     }
 
     private static Map<String, Object> copy(@Nullable Object value) {

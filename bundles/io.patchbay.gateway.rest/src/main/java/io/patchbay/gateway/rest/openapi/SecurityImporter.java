@@ -1,10 +1,14 @@
 package io.patchbay.gateway.rest.openapi;
 
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.json.JsonPointer;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -15,41 +19,96 @@ import java.util.Map;
  *
  * @param schemes {@code components.securitySchemes}
  */
-record SecurityImporter(Map<?, ?> schemes) {
+record SecurityImporter(OpenApiDocument document, Map<?, ?> schemes) {
     private static final String EXPECTED =
-            "exactly one scheme without scopes (http basic, http bearer, apiKey in a"
+            "one credential per requirement (http basic, http bearer, oauth2, openIdConnect, apiKey in a"
                     + " header or mutualTLS), or a security object in an x-wamp-* extension";
 
     /**
+     * Converts the first alternative that requires credentials and can be enforced.
+     *
      * @param requirements the {@code security} field of the document or an operation
      * @param pointer the JSON Pointer of that field
      */
     Map<String, Object> convert(@Nullable Object requirements, String pointer) {
-        if (!(requirements instanceof List<?> alternatives) || alternatives.size() > 1) {
-            throw ConfigReader.at("", pointer, requirements).invalid(EXPECTED);
+        ConfigException failure = ConfigReader.at("", pointer, requirements).invalid(EXPECTED);
+        if (!(requirements instanceof List<?> alternatives)) {
+            throw failure;
         }
-        if (alternatives.isEmpty() || Map.of().equals(alternatives.getFirst())) {
+        if (alternatives.stream().allMatch(Map.of()::equals)) {
             return Map.of();
         }
-        if (!(alternatives.getFirst() instanceof Map<?, ?> requirement)
-                || requirement.size() > 1
-                || !requirement.containsValue(List.of())) {
-            throw ConfigReader.at("", pointer, requirements).invalid(EXPECTED);
+        for (Object alternative : alternatives) {
+            Map<?, ?> requirement = OpenApiDocument.object(alternative);
+            Map<String, Object> security = convertRequirement(requirement);
+            if (!security.isEmpty()) {
+                if (alternatives.size() > 1) {
+                    document.warn(
+                            pointer,
+                            "of several alternatives, only "
+                                    + requirement.keySet()
+                                    + " is accepted");
+                }
+                return security;
+            }
+            if (requirement.size() == 1) {
+                Object name = requirement.keySet().iterator().next();
+                failure =
+                        ConfigReader.at("", schemePointer(name), schemes.get(name))
+                                .invalid(EXPECTED);
+            }
         }
-        String name = String.valueOf(requirement.keySet().iterator().next());
-        Object scheme = schemes.get(name);
-        String schemePointer = JsonPointer.member("/components/securitySchemes", name);
-        if (!(scheme instanceof Map<?, ?> fields)) {
-            throw ConfigReader.at("", schemePointer, scheme).invalid(EXPECTED);
+        throw failure;
+    }
+
+    private static String schemePointer(Object name) {
+        return JsonPointer.member("/components/securitySchemes", String.valueOf(name));
+    }
+
+    /**
+     * Returns an empty map unless one credential satisfies all schemes, such as an access token for
+     * two OAuth 2 flows.
+     */
+    private Map<String, Object> convertRequirement(Map<?, ?> requirement) {
+        var credentials = new HashSet<Map<String, Object>>();
+        var scopes = new LinkedHashSet<Object>();
+        for (Map.Entry<?, ?> entry : requirement.entrySet()) {
+            Object name = entry.getKey();
+            Map<String, Object> scheme =
+                    convertScheme(document.resolve(schemes.get(name)), schemePointer(name));
+            if (scheme.isEmpty() || !(entry.getValue() instanceof List<?> required)) {
+                return Map.of();
+            }
+            credentials.add(scheme);
+            scopes.addAll(required);
         }
-        String type = fields.get("type") + " " + fields.get("scheme") + " " + fields.get("in");
-        return switch (type.toLowerCase(Locale.ROOT)) {
-            case "http basic null" -> Map.of("type", "basic");
-            case "http bearer null" -> Map.of("type", "ticket");
-            case "apikey null header" ->
+        if (credentials.size() != 1) {
+            return Map.of();
+        }
+        var security = new LinkedHashMap<>(credentials.iterator().next());
+        if (!scopes.isEmpty()) {
+            security.put("scopes", List.copyOf(scopes));
+        }
+        return security;
+    }
+
+    /** Returns an empty map if the scheme is not supported. */
+    private Map<String, Object> convertScheme(Map<?, ?> fields, String pointer) {
+        String type = String.valueOf(fields.get("type"));
+        if (type.equals("oauth2") || type.equals("openIdConnect")) {
+            document.warn(
+                    pointer,
+                    "its URLs are not used; the realm must issue the tokens or trust their issuer");
+            return Map.of("type", "ticket");
+        }
+        Object variant = fields.get(type.equals("http") ? "scheme" : "in");
+        return switch ((type + " " + variant).toLowerCase(Locale.ROOT)) {
+            case "http basic" -> Map.of("type", "basic");
+            case "http bearer" -> Map.of("type", "ticket");
+            case "apikey header" ->
                     Map.of("type", "api_key", "header_name", String.valueOf(fields.get("name")));
-            case "mutualtls null null" -> Map.of("type", "tls");
-            default -> throw ConfigReader.at("", schemePointer, scheme).invalid(EXPECTED);
+            case "mutualtls null" -> Map.of("type", "tls");
+            default -> Map.of();
         };
     }
 }

@@ -134,6 +134,7 @@ public final class ApiCompiler {
                                 : List.of("en"),
                         VersionWeight.of(node.getSection("traffic")),
                         node.getSection("info").asMap(),
+                        new NamedSchemas(node.getSection("schemas")),
                         node.asMap(),
                         new ArrayList<>());
         ConfigReader paths = node.getSection("paths");
@@ -224,11 +225,14 @@ public final class ApiCompiler {
                 compiledAction.filter(each -> each.type().supportsStreaming()).isPresent();
         GatewayActionHandler type = compiledAction.map(Action::type).orElse(null);
         boolean readsOnlyTemplates = type instanceof WampCallAction || type instanceof StaticAction;
+        NamedSchemas schemas = resource.version().schemas();
+        List<Parameter> parameters = Parameter.listOf(node.get("parameters"), schemas);
+        var readPaths = new HashSet<>(innerScope.referencedPaths());
+        for (Parameter parameter : parameters) {
+            parameter.header().ifPresent(name -> readPaths.add("request.headers." + name));
+        }
         var cacheScope =
-                CacheScope.of(
-                        !policy.security().isRequired(),
-                        innerScope.referencedPaths(),
-                        !readsOnlyTemplates);
+                CacheScope.of(!policy.security().isRequired(), readPaths, !readsOnlyTemplates);
         if (method.equals("get")
                 && scope.has("cache")
                 && type instanceof ForwardAction
@@ -250,9 +254,10 @@ public final class ApiCompiler {
                 scope.getInt("body_max_bytes", 0),
                 Duration.ofMillis(scope.getInt("body_read_seconds", 1)),
                 Duration.ofMillis(scope.getInt("timeout", 1)),
-                TrafficPolicy.of(scope, cacheScope, nodeCount),
+                TrafficPolicy.of(scope, schemas, cacheScope, nodeCount),
                 canStream && !innerScope.readsBody(),
                 scope.findObject("request_schema").map(ConfigReader::asMap).orElse(Map.of()),
+                parameters,
                 node.asMap());
     }
 

@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param onError the template for error responses, or empty for the default problem details
  * @param isStreamed whether the request body can be streamed to the action
  * @param requestSchema the source of the body schema, or an empty map
+ * @param parameters the declared parameters
  * @param source the source definition
  */
 public record ApiOperation(
@@ -36,11 +37,19 @@ public record ApiOperation(
         TrafficPolicy trafficPolicy,
         boolean isStreamed,
         Object requestSchema,
+        List<Parameter> parameters,
         Map<String, Object> source) {
 
     /** Returns whether requests with this method normally have a body (RFC 9110 section 9.3). */
     public boolean expectsBody() {
         return List.of("POST", "PUT", "PATCH").contains(method);
+    }
+
+    /**
+     * Returns whether {@code parameters} is present, which also enables typed and multipart forms.
+     */
+    public boolean isTyped() {
+        return source.containsKey("parameters");
     }
 
     /** Returns whether the default success status is 201 Created. */

@@ -24,5 +24,6 @@ public record ApiVersion(
         List<String> languages,
         VersionWeight weighting,
         Map<String, Object> info,
+        NamedSchemas schemas,
         Map<String, Object> source,
         List<ApiResource> resources) {}

@@ -28,6 +28,7 @@ final class FieldNameValidator {
                     "is_deprecated",
                     "info",
                     "languages",
+                    "schemas",
                     "traffic",
                     "paths");
 
@@ -37,7 +38,7 @@ final class FieldNameValidator {
                     ApiCompiler.METHODS.toArray(String[]::new));
 
     private static final Set<String> METHOD_FIELDS =
-            union(COMMON_FIELDS, "info", "action", "response");
+            union(COMMON_FIELDS, "info", "action", "response", "parameters", "body_required");
     private static final Set<String> RESPONSE_FIELDS = Set.of("on_result", "on_error");
     private static final Set<String> RESPONSE_TEMPLATE_FIELDS =
             Set.of("headers", "body", "status_code", "uri");
@@ -49,6 +50,7 @@ final class FieldNameValidator {
                             Set.of(
                                     "type",
                                     "header_name",
+                                    "scopes",
                                     "flow",
                                     "token_path",
                                     "revoke_token_path",

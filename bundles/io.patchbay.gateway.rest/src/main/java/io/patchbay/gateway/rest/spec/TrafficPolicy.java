@@ -29,7 +29,8 @@ public record TrafficPolicy(
      * @param cacheScope what the responses of the operation depend on
      * @param nodeCount supplies the current number of cluster nodes
      */
-    static TrafficPolicy of(SpecScope scope, CacheScope cacheScope, IntSupplier nodeCount) {
+    static TrafficPolicy of(
+            SpecScope scope, NamedSchemas schemas, CacheScope cacheScope, IntSupplier nodeCount) {
         return new TrafficPolicy(
                 scope.findObject("rate_limit").map(node -> parseRateLimit(node, nodeCount)),
                 scope.has("concurrency")
@@ -39,7 +40,9 @@ public record TrafficPolicy(
                 scope.findObject("cache")
                         .map(node -> SpecScope.maxAge(node, 0))
                         .map(maxAge -> new ResponseCache(maxAge, cacheScope, System::nanoTime)),
-                scope.has("request_schema") ? Optional.of(parseSchema(scope)) : Optional.empty());
+                scope.has("request_schema")
+                        ? Optional.of(parseSchema(scope, schemas))
+                        : Optional.empty());
     }
 
     private static RateLimiter parseRateLimit(ConfigReader node, IntSupplier nodeCount) {
@@ -63,10 +66,10 @@ public record TrafficPolicy(
                 Duration.ofMillis(node.getLong("pause_ms", 10_000, 1, Long.MAX_VALUE)));
     }
 
-    private static BodySchema parseSchema(SpecScope scope) {
+    private static BodySchema parseSchema(SpecScope scope, NamedSchemas schemas) {
         Object document = scope.constantValue("request_schema");
         try {
-            return new BodySchema(document == null ? true : document);
+            return schemas.compile(document == null ? true : document);
         } catch (IllegalArgumentException e) {
             throw scope.invalid("request_schema", document, String.valueOf(e.getMessage()));
         }

@@ -9,6 +9,7 @@ import io.patchbay.gateway.rest.action.WampCallAction;
 import io.patchbay.gateway.rest.spec.ApiCompiler;
 import io.patchbay.gateway.rest.spec.ApiOperation;
 import io.patchbay.gateway.rest.spec.CompiledApi;
+import io.patchbay.gateway.rest.spec.Parameter;
 import io.patchbay.gateway.rest.spec.SecurityScheme;
 import io.patchbay.gateway.rest.traffic.BodySchema;
 import io.patchbay.json.Json;
@@ -19,6 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
@@ -91,6 +94,8 @@ class OpenApiTest {
                 "[{\"users\": []}]|basic|authorization",
                 "[{\"tokens\": []}]|ticket|authorization",
                 "[{\"keys\": []}]|api_key|x-key",
+                "[{\"provider\": [\"admin\"]}]|ticket|authorization",
+                "[{}, {\"cookies\": []}, {\"users\": []}]|basic|authorization",
                 "[]|none|authorization",
                 "[{}]|none|authorization"
             })
@@ -110,17 +115,22 @@ class OpenApiTest {
             delimiter = '|',
             value = {
                 "[{\"cookies\": []}]|/components/securitySchemes/cookies is an object",
-                "[{\"provider\": []}]|/components/securitySchemes/provider is an object",
                 "[{\"missing\": []}]|/components/securitySchemes/missing is missing",
-                "[{\"tokens\": [\"admin\"]}]|/paths/~1{shelf}~1{name}/put/security is an array",
                 "[{\"tokens\": [], \"keys\": []}]|/put/security is an array",
-                "[{\"tokens\": []}, {}]|/put/security is an array",
                 "\"tokens\"|/put/security is \"tokens\""
             })
     void rejectsUnsupportedSecurityRequirements(String requirement, String expectedMessage) {
         assertThatThrownBy(() -> compileWithSecurity(requirement, false))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining(expectedMessage);
+    }
+
+    @Test
+    void requiresTheScopesOfAllSchemesThatShareOneToken() throws Exception {
+        CompiledApi api =
+                compileWithSecurity("[{\"tokens\": [\"read\"], \"provider\": [\"write\"]}]", true);
+
+        assertThat(put(api).requestPolicy().security().scopes()).containsExactly("read", "write");
     }
 
     @Test
@@ -150,7 +160,7 @@ class OpenApiTest {
                 new OpenApiExporter(api, api.versions().getFirst(), false).document();
         assertThat(Json.write(exported))
                 .asString(StandardCharsets.UTF_8)
-                .contains("\"$ref\":\"#/components/schemas/put_shelf_name_/$defs/Size\"")
+                .contains("\"$ref\":\"#/components/schemas/Size.request\"")
                 .doesNotContain("Unused", "\"#/$defs");
     }
 
@@ -189,5 +199,106 @@ class OpenApiTest {
         assertThat(exported)
                 .asString(StandardCharsets.UTF_8)
                 .doesNotContain("com.example", "x-wamp");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "file:///etc/passwd",
+        "https://example.com/tool.json",
+        "tool.yaml#/Tool",
+        "#/missing"
+    })
+    void rejectsReferencesOutsideTheDocument(String reference) {
+        String text =
+                DOCUMENT.replace("{\"type\": \"object\"}", "{\"$ref\": \"" + reference + "\"}");
+
+        assertThatThrownBy(() -> compile(text))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining(reference);
+    }
+
+    @Test
+    void rejectsYamlThatExpandsExcessively() {
+        var yaml = new StringBuilder("a0: &a0 [x, x, x, x]\n");
+        for (int i = 1; i < 30; i++) {
+            yaml.append("a%d: &a%d [*a%d, *a%d]\n".formatted(i, i, i - 1, i - 1));
+        }
+
+        assertThatThrownBy(
+                        () ->
+                                DocumentParser.parse(
+                                        yaml.toString().getBytes(StandardCharsets.UTF_8)))
+                .hasMessageContaining("too large");
+    }
+
+    private static OpenApiImporter importer(String paths) {
+        String yaml =
+                """
+        openapi: 3.0.3
+        info: {title: Tools, version: '1'}
+        servers: [{url: /tools}]
+        x-wamp-api: {id: tools, realm_uri: com.example}
+        paths:
+        """;
+        return new OpenApiImporter(
+                DocumentParser.parse((yaml + paths.indent(2)).getBytes(StandardCharsets.UTF_8)));
+    }
+
+    @Test
+    void mergesEquivalentPathsAndWarnsAboutThoseItCannotServe() {
+        var importer =
+                importer(
+                        """
+        /a/{id}: {get: &call {x-wamp-procedure: com.example.call}}
+        /a/{name}/:
+          parameters: [{name: name, in: path, schema: {type: integer}}]
+          get: *call
+          put: *call
+        /b#create: {post: *call}
+        """);
+
+        CompiledApi api = compiler.compile(importer.specification(), UnknownKeyPolicy.REJECT);
+
+        assertThat(api.versions().getFirst().resources())
+                .singleElement()
+                .satisfies(path -> assertThat(path.operations()).containsOnlyKeys("GET", "PUT"));
+        assertThat(put(api).parameters()).extracting(Parameter::name).containsExactly("id");
+        assertThat(importer.warnings())
+                .anyMatch(warning -> warning.startsWith("/paths/~1a~1{name}~1/get: not served"))
+                .anyMatch(warning -> warning.startsWith("/paths/~1b#create: not served"));
+    }
+
+    @Test
+    void convertsOpenApi30SchemaKeywords() {
+        var importer =
+                importer(
+                        """
+        /a:
+          put:
+            x-wamp-procedure: com.example.call
+            requestBody:
+              content:
+                application/json:
+                  schema:
+                    required: [id, note]
+                    properties:
+                      id: {readOnly: true}
+                      note: {nullable: true, enum: ['{{text}}', no]}
+                      code: {pattern: '{x'}
+        """);
+
+        BodySchema schema =
+                put(compiler.compile(importer.specification(), UnknownKeyPolicy.REJECT))
+                        .trafficPolicy()
+                        .schema()
+                        .orElseThrow();
+
+        for (String note : Arrays.asList(null, "{{text}}", "no")) {
+            assertThat(schema.validate(Collections.singletonMap("note", note))).isEmpty();
+        }
+        assertThat(schema.validate(Map.of("note", "other"))).isNotEmpty();
+        assertThat(schema.validate(Map.of())).isNotEmpty();
+        assertThat(importer.warnings())
+                .anyMatch(warning -> warning.startsWith("pattern '{x': not checked"));
     }
 }

@@ -74,6 +74,9 @@ public final class AdminApi implements HttpRoute {
     @Override
     public RequestHandling handling(HttpRequest head) {
         Match<AdminOperation> match = AdminOperations.find(pathOf(head)).get(head.method());
+        if (match != null && match.endpoint().takesDocument()) {
+            return RequestHandling.streamed(this).withBodyLimit(AdminOperation.DOCUMENT_MAX_BYTES);
+        }
         return match != null && match.endpoint().takesJar()
                 ? RequestHandling.streamed(this).withBodyLimit(ArgumentSource.Jar.MAX_BYTES)
                 : RequestHandling.aggregated(this);
@@ -161,7 +164,7 @@ public final class AdminApi implements HttpRoute {
 
     private static CompletionStage<HttpRequest> readBody(
             AdminOperation operation, HttpRequest request) {
-        return operation.takesJar()
+        return operation.takesJar() || (operation.takesDocument() && request.body().length == 0)
                 ? request.exchange().readBody().thenApply(request::withBody)
                 : CompletableFuture.completedStage(request);
     }

@@ -35,6 +35,8 @@ record AdminOperation(
         @Nullable String schema,
         int status) {
 
+    static final int DOCUMENT_MAX_BYTES = 16 << 20;
+
     /** Creates an operation whose leading arguments are its path parameters. */
     static AdminOperation of(String method, String path, String procedure, String summary) {
         PathPattern pattern = PathPattern.parse(path).getFirst();
@@ -56,6 +58,14 @@ record AdminOperation(
     /** Returns a copy that passes a binary body as the next argument. */
     AdminOperation jar() {
         return with(new ArgumentSource.Jar());
+    }
+
+    /**
+     * Returns whether the body is an API document, which may be YAML and as large as {@link
+     * #DOCUMENT_MAX_BYTES}.
+     */
+    boolean takesDocument() {
+        return "ApiSpec".equals(schema);
     }
 
     boolean takesJar() {

@@ -34,9 +34,19 @@ final class ArgumentBinder {
         } else if (operation.schema() == null && request.body().length > 0) {
             throw AdminApiException.invalid("this operation does not accept a request body");
         }
-        this.body = operation.schema() == null ? Map.of() : parseBody(request);
+        this.body =
+                operation.schema() == null || isParsedByProcedure() ? Map.of() : parseBody(request);
         checkBodyKeys();
         checkQuery();
+    }
+
+    /** Returns whether the body is YAML, or JSON that is too large to parse on the event loop. */
+    private boolean isParsedByProcedure() {
+        String type = String.join(",", request.header("content-type")).split(";", -1)[0].strip();
+        return operation.takesDocument()
+                && (type.matches("(?i)(application|text)/(x-|openapi\\+)?yaml")
+                        || (type.equalsIgnoreCase("application/json")
+                                && request.body().length > 1 << 20));
     }
 
     /** Requiring a type that forms cannot send forces a preflight for cross-origin requests. */
@@ -113,7 +123,7 @@ final class ArgumentBinder {
             case ArgumentSource.QueryParam query -> requiredParameter(query.name());
             case ArgumentSource.QueryObject query -> queryObject(query.name());
             case ArgumentSource.Jar jar -> request.body();
-            case ArgumentSource.Body entireBody -> body;
+            case ArgumentSource.Body entireBody -> isParsedByProcedure() ? request.body() : body;
             case ArgumentSource.BodyWithKeys checkedBody -> body;
             case ArgumentSource.BodyField field -> bodyField(field);
         };

@@ -1,0 +1,68 @@
+package io.patchbay.gateway.rest.spec;
+
+import io.patchbay.api.config.ConfigReader;
+import io.patchbay.gateway.rest.traffic.BodySchema;
+
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The {@code schemas} of an API version, which are compiled once for all its operations. They refer
+ * to each other as {@code #/$defs/NAME}. A body or parameter uses one through a schema that
+ * consists only of such a reference. Immutable.
+ */
+public final class NamedSchemas {
+    /** The start of a reference to a named schema. */
+    public static final String PREFIX = "#/$defs/";
+
+    private final Map<String, Object> definitions;
+    private final BodySchema compiled;
+
+    NamedSchemas(ConfigReader node) {
+        definitions = node.asMap();
+        for (String name : definitions.keySet()) {
+            if (!name.matches("[A-Za-z0-9._-]+")) {
+                throw node.invalid(name, "a name of letters, digits, '.', '_' and '-'");
+            }
+        }
+        try {
+            compiled = BodySchema.of(Map.of("$defs", definitions));
+        } catch (IllegalArgumentException e) {
+            throw node.invalid("each to be " + e.getMessage());
+        }
+    }
+
+    public Map<String, Object> definitions() {
+        return definitions;
+    }
+
+    /** Returns the name that a schema refers to, if it consists only of that reference. */
+    public Optional<String> referencedName(Object schema) {
+        return schema instanceof Map<?, ?> fields
+                        && fields.size() == 1
+                        && fields.get("$ref") instanceof String reference
+                        && reference.startsWith(PREFIX)
+                ? Optional.of(reference.substring(PREFIX.length())).filter(definitions::containsKey)
+                : Optional.empty();
+    }
+
+    /**
+     * Compiles the schema of a body or parameter.
+     *
+     * @throws IllegalArgumentException if it is invalid
+     */
+    BodySchema compile(Object schema) {
+        return referencedName(schema)
+                .map(compiled::definition)
+                .orElseGet(() -> BodySchema.of(schema));
+    }
+
+    /** Returns the type conversions for the schema of a form or parameter. */
+    public SchemaTypes types(Object schema) {
+        return SchemaTypes.of(
+                schema,
+                schema instanceof Map<?, ?> root && root.get("$defs") instanceof Map<?, ?> own
+                        ? own
+                        : definitions);
+    }
+}
