@@ -16,6 +16,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** An HTTP client for a router's admin API. */
 final class AdminClient {
@@ -26,10 +27,16 @@ final class AdminClient {
 
     private final HttpClient http;
     private final String baseUrl;
+    private volatile Consumer<HttpResponse<String>> observer = response -> {};
 
     AdminClient(HttpClient http, String baseUrl) {
         this.http = http;
         this.baseUrl = baseUrl;
+    }
+
+    /** Passes every later response to an observer. */
+    void observe(Consumer<HttpResponse<String>> newObserver) {
+        observer = newObserver;
     }
 
     static AdminClient of(RouterProcess router) {
@@ -67,6 +74,7 @@ final class AdminClient {
             request.method(method, BodyPublishers.ofByteArray(Json.write(body)));
         }
         HttpResponse<String> response = http.send(request.build(), BodyHandlers.ofString());
+        observer.accept(response);
         if (response.statusCode() < 300) {
             OperationCoverage.markCovered(method + " " + path.replaceFirst("\\?.*", ""));
         }

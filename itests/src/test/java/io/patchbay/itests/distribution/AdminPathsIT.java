@@ -13,6 +13,7 @@ import io.patchbay.itests.client.OperationCoverage;
 import io.patchbay.itests.client.PluginJar;
 
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ class AdminPathsIT {
 
     private static RouterProcess router;
     private static AdminClient admin;
+    private static AdminResponseCheck responses;
 
     @BeforeAll
     static void start() throws Exception {
@@ -43,6 +45,8 @@ class AdminPathsIT {
         Files.writeString(router.etc("io.patchbay.deployer.cfg"), "api.enabled = true");
         router.start();
         admin = AdminClient.of(router);
+        responses = new AdminResponseCheck(admin.send("GET", "/openapi.json").body());
+        admin.observe(responses);
         expect(201, admin.send("POST", "/realms", ADMIN, realm("com.paths")));
     }
 
@@ -54,6 +58,15 @@ class AdminPathsIT {
                 List.of("trust"),
                 "sources",
                 List.of(Map.of("usernames", "all", "authmethod", "trust", "cidr", "127.0.0.0/8")));
+    }
+
+    @AfterEach
+    void responsesMatchOpenApiDocument() {
+        List<String> violations = List.copyOf(responses.violations);
+        responses.violations.clear();
+        assertThat(violations)
+                .as("responses that contradict results.json or schemas.json")
+                .isEmpty();
     }
 
     @AfterAll

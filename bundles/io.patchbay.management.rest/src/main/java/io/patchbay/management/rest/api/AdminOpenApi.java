@@ -3,6 +3,8 @@ package io.patchbay.management.rest.api;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -33,13 +35,15 @@ final class AdminOpenApi {
         Object components =
                 object(
                         "securitySchemes", securitySchemes(),
-                        "schemas", schemas(),
+                        "schemas", resource("schemas.json"),
                         "responses", object("Problem", problem));
         return object(
                 "openapi",
                 "3.1.0",
                 "info",
                 info,
+                "servers",
+                List.of(object("url", "/")),
                 "security",
                 List.of(object("basic", List.of()), object("bearer", List.of())),
                 "paths",
@@ -55,10 +59,26 @@ final class AdminOpenApi {
                 "certificate", object("type", "mutualTLS"));
     }
 
-    private static Object schemas() {
-        try (InputStream file = AdminOpenApi.class.getResourceAsStream("schemas.json")) {
-            Object schemas = Json.read(Objects.requireNonNull(file).readAllBytes());
-            return Objects.requireNonNull(schemas);
+    /**
+     * Returns the result type of each procedure: the name of a schema in {@code schemas.json}, that
+     * name followed by {@code []} for a list, a JSON Schema, or null if there is no result.
+     */
+    static Map<?, ?> results() {
+        return resource("results.json");
+    }
+
+    private static @Nullable Object resultSchema(@Nullable Object type) {
+        if (!(type instanceof String name)) {
+            return type;
+        }
+        Object schema = reference("schemas", name.replace("[]", ""));
+        return name.endsWith("[]") ? object("type", "array", "items", schema) : schema;
+    }
+
+    private static Map<?, ?> resource(String name) {
+        try (InputStream file = AdminOpenApi.class.getResourceAsStream(name)) {
+            Object content = Json.read(Objects.requireNonNull(file).readAllBytes());
+            return (Map<?, ?>) Objects.requireNonNull(content);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InvalidJsonException e) {
@@ -74,9 +94,12 @@ final class AdminOpenApi {
         paths.put(PATH, object("get", publicOperation("Get this OpenAPI document")));
         paths.put(GenericCallRequest.PATH, object("post", genericCall()));
         paths.put(BrowserLogin.PATH, browserLogin());
+        Map<?, ?> results = results();
         for (AdminOperation operation : AdminOperations.ALL) {
             paths.computeIfAbsent(operation.path().toOpenApiPath(), path -> object())
-                    .put(operation.method().toLowerCase(Locale.ROOT), describe(operation));
+                    .put(
+                            operation.method().toLowerCase(Locale.ROOT),
+                            describe(operation, resultSchema(results.get(operation.procedure()))));
         }
         return paths;
     }
@@ -118,22 +141,36 @@ final class AdminOpenApi {
                 "responses", operationResponses("200", reference("schemas", "Result")));
     }
 
-    private static Map<String, Object> describe(AdminOperation operation) {
+    /**
+     * @param result the schema of the procedure's result, or null if it returns nothing
+     */
+    private static Map<String, Object> describe(AdminOperation operation, @Nullable Object result) {
         var definition =
                 object("summary", operation.summary(), "operationId", operationId(operation));
         List<Object> parameters = parameters(operation);
         if (!parameters.isEmpty()) {
             definition.put("parameters", parameters);
         }
-        if (operation.schema() != null) {
+        if (operation.takesDocument()) {
+            List<Object> kinds =
+                    List.of(
+                            reference("schemas", "ApiSpec"),
+                            reference("schemas", "OpenApiDocument"));
+            Object content =
+                    object(
+                            "application/json",
+                            object("schema", object("anyOf", kinds)),
+                            "application/yaml",
+                            object("schema", object("type", "string")));
+            definition.put("requestBody", object("required", true, "content", content));
+        } else if (operation.schema() != null) {
             definition.put("requestBody", body(operation.schema()));
         } else if (operation.takesJar()) {
             Object content = object(ArgumentSource.Jar.MEDIA_TYPE, object());
             definition.put("requestBody", object("required", true, "content", content));
         }
         definition.put("x-wamp-procedure", operation.procedure());
-        definition.put(
-                "responses", operationResponses(String.valueOf(operation.status()), object()));
+        definition.put("responses", operationResponses(String.valueOf(operation.status()), result));
         return definition;
     }
 
@@ -169,9 +206,11 @@ final class AdminOpenApi {
         return object("required", true, "content", jsonContent(reference("schemas", schema)));
     }
 
-    private static Object operationResponses(String status, Object schema) {
-        Map<String, Object> responses = object(status, json("Success", schema));
-        responses.put("204", object("description", "Success with no content"));
+    private static Object operationResponses(String status, @Nullable Object schema) {
+        Map<String, Object> responses =
+                schema == null
+                        ? object("204", object("description", "Success with no content"))
+                        : object(status, json("Success", schema));
         responses.put("default", reference("responses", "Problem"));
         return responses;
     }

@@ -8,7 +8,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The table of all admin API operations. */
+/**
+ * The table of all admin API operations. Each procedure also needs an entry in {@code
+ * results.json}; see {@link AdminOpenApi#results}.
+ */
 final class AdminOperations {
     private static final String REALM = "/realms/:realm";
     private static final String USER = REALM + "/users/:user";

@@ -37,4 +37,15 @@ class AdminOperationsTest {
     void doesNotMatchEmptyOrUnknownSegments(String path) {
         assertThat(AdminOperations.find(path)).isEmpty();
     }
+
+    @Test
+    void everyProcedureHasResultType() {
+        Map<?, ?> results = AdminOpenApi.results();
+
+        assertThat(AdminOperations.ALL)
+                .extracting(AdminOperation::procedure)
+                .filteredOn(procedure -> !results.containsKey(procedure))
+                .as("procedures missing from results.json; see AdminOpenApi.results()")
+                .isEmpty();
+    }
 }
