@@ -136,10 +136,11 @@ function addSource(realm) {
 /** Merges the sources of one user and network, because the API deletes them together. */
 function mergeSources(sources) {
   const merged = new Map();
-  for (const { usernames, cidr, authmethod } of sources) {
+  for (const { usernames, cidr, authmethod, listener, role } of sources) {
     const user = [usernames].flat()[0];
     const key = `${user} from ${cidr}`;
-    merged.set(key, { key, user, cidr, methods: [...merged.get(key)?.methods ?? [], authmethod] });
+    const method = [authmethod, listener && `on ${listener}`, role && `as ${role}`].filter(Boolean).join(' ');
+    merged.set(key, { key, user, cidr, methods: [...merged.get(key)?.methods ?? [], method] });
   }
   return [...merged.values()];
 }

@@ -15,8 +15,8 @@ const MATCHING_GRANTS = {
 };
 
 function verdict(realm, { request, allowed, reason, message, roles, grants }) {
-  const { authid, permission, uri, match } = request;
-  const role = authid === 'anonymous' ? authid : `user/${authid}`;
+  const { authid, authrole, permission, uri, match } = request;
+  const role = authid === 'anonymous' ? authrole ?? authid : `user/${authid}`;
   const allow = () => addGrant(realm, { roles: [role], uri, match, permissions: [permission] });
   return html`
     <div class="card-body flex-grow-0">
@@ -38,8 +38,8 @@ export const permissionsPage = {
   icon: 'shield-check',
   description: 'Find out which rule allows or denies an action.',
   isPerRealm: true,
-  open({ realm, authid, permission = 'wamp.call', uri, match = 'exact' }) {
-    let request = authid && uri ? { authid, permission, uri, match } : null;
+  open({ realm, authid, authrole, permission = 'wamp.call', uri, match = 'exact' }) {
+    let request = authid && uri ? { authid, authrole, permission, uri, match } : null;
     const result = new Resource(async () =>
       request && { request, ...await api.get(`${realmPath(realm)}/permission_check`, request) });
     const form = new Form([
@@ -48,7 +48,7 @@ export const permissionsPage = {
         help: 'For example wamp.call, wamp.register, wamp.publish or wamp.subscribe.' },
       { name: 'uri', label: 'Procedure or topic', value: uri, placeholder: 'com.example.add', isRequired: true },
       { name: 'match', label: 'Match', type: 'select', options: MATCH_POLICIES, value: match, isHalfWidth: true },
-      { name: 'authrole', label: 'Role', placeholder: 'All roles', isHalfWidth: true },
+      { name: 'authrole', label: 'Role', value: authrole, placeholder: 'All roles', isHalfWidth: true },
     ], (values) => {
       request = { ...values, authrole: values.authrole || null };
       result.data = undefined;

@@ -85,9 +85,9 @@ const ACTIONS = {
 
 /** Returns the location of the permission check for a denied request. */
 function explanation({ session, realm }, action, { uri, match = 'exact' }) {
-  const { authid, authmethod } = session.details;
-  const user = authmethod === 'anonymous' ? 'anonymous' : authid;
-  return link('permissions', { realm, authid: user, permission: `wamp.${action}`, uri, match });
+  const { authid, authmethod, authrole } = session.details;
+  const principal = authmethod === 'anonymous' ? { authid: 'anonymous', authrole } : { authid };
+  return link('permissions', { realm, ...principal, permission: `wamp.${action}`, uri, match });
 }
 
 async function run(action, request) {

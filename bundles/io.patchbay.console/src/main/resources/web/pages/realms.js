@@ -49,7 +49,7 @@ function edit(realm) {
     ...settingFields(realm),
     { name: 'allow_connections', label: 'Allow connections', type: 'switch', value: realm.allow_connections ?? true },
     { name: 'security_enabled', label: 'Enforce security', type: 'switch', value: realm.security_status === 'enabled',
-      help: 'Without security, grants are ignored and clients may do anything.' },
+      help: 'Without security, clients may do anything. If the realm has no sources, it opens to every address.' },
   ];
   // Unchanged settings are not sent, so that they remain inherited from the prototype.
   formDialog({ title: `Edit ${realm.uri}`, fields, action: (values) => save(realm.uri, changedValues(fields, values)) });

@@ -405,6 +405,18 @@ class RealmManagementIT {
             assertThat(explain(operator, "guest", "bondy.ping"))
                     .containsEntry("reason", "implicit_grant");
 
+            List<String> request = List.of("anonymous", "wamp.register", "com.explained");
+            assertThat(
+                            operator.call(
+                                            "bondy.rbac.explain",
+                                            request,
+                                            Map.of("authrole", "operators"))
+                                    .args())
+                    .singleElement()
+                    .satisfies(
+                            result ->
+                                    assertThat(Caller.dict(result)).containsEntry("allowed", true));
+
             operator.result("bondy.user.add", Map.of("username", "dormant", "enabled", false));
             assertThat(explain(operator, "dormant", "bondy.ping"))
                     .containsEntry("reason", "user_disabled");

@@ -44,7 +44,7 @@ record AuthorizeProcedure(StoredRealmSecurity security, ManagementCall call) {
         Uri resource = Uri.of(call.stringArg("resource"));
         Dict context = context(call.has(CONTEXT) ? call.dictArg(CONTEXT) : Map.of());
         MatchPolicy match = match(context);
-        Optional<Identity> identity = identity(context);
+        Optional<Identity> identity = identity(context, PrincipalNames.ANONYMOUS);
         return identity.map(found -> authorize(found, permission, resource, match))
                 .orElseGet(() -> CompletableFuture.completedStage(false))
                 .thenApply(isGranted -> toResult(isGranted, permission, resource));
@@ -59,7 +59,10 @@ record AuthorizeProcedure(StoredRealmSecurity security, ManagementCall call) {
         var report =
                 new PermissionReport(
                         security.policy(), call.stringArg("authid"), permission, resource);
-        Identity identity = identity(context).orElse(null);
+        // A source can assign a role to anonymous clients.
+        String anonymousRole =
+                context.get("authrole") instanceof String role ? role : PrincipalNames.ANONYMOUS;
+        Identity identity = identity(context, anonymousRole).orElse(null);
         if (identity == null) {
             return CompletableFuture.completedStage(Payload.of(report.userDisabled()));
         }
@@ -122,10 +125,10 @@ record AuthorizeProcedure(StoredRealmSecurity security, ManagementCall call) {
     }
 
     /** Returns the identity that a session would have, or empty if the user could not join. */
-    private Optional<Identity> identity(Dict context) {
+    private Optional<Identity> identity(Dict context, String anonymousRole) {
         String authid = call.stringArg("authid");
         if (PrincipalNames.normalize(authid).equals(PrincipalNames.ANONYMOUS)) {
-            return Optional.of(new Identity(authid, PrincipalNames.ANONYMOUS, "", "", Dict.EMPTY));
+            return Optional.of(new Identity(authid, anonymousRole, "", "", Dict.EMPTY));
         }
         Account account = security.account(authid).orElseThrow(() -> notFound("user", authid));
         return switch (authorizeJoin(account, context)) {
