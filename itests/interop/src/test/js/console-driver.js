@@ -64,6 +64,10 @@ globalThis.driver = {
   },
 };
 
+// The tests wait for many polls, so the console polls five times as often.
+const setRealInterval = setInterval;
+globalThis.setInterval = (task, delayMs) => setRealInterval(task, delayMs / 5);
+
 addEventListener('error', (event) => driver.problems.push(event.message));
 addEventListener('unhandledrejection', (event) => driver.problems.push(String(event.reason)));
 addEventListener('securitypolicyviolation', (event) =>

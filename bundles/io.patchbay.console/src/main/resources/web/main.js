@@ -15,6 +15,7 @@ import { bundlesPage, featuresPage } from './pages/bundles.js';
 import { clusterPage } from './pages/cluster.js';
 import { grantsPage, sourcesPage } from './pages/grants.js';
 import { loginView } from './pages/login.js';
+import { logLevelsPage } from './pages/log-levels.js';
 import { mappingPage } from './pages/mapping.js';
 import { overviewPage } from './pages/overview.js';
 import { permissionsPage } from './pages/permissions.js';
@@ -33,7 +34,7 @@ const SECTIONS = {
   Routing: [sessionsPage, registrationsPage, subscriptionsPage, playgroundPage],
   'Access control': [realmsPage, usersPage, groupsPage, grantsPage, sourcesPage, permissionsPage],
   Integration: [apisPage, bridgesPage],
-  System: [bundlesPage, featuresPage],
+  System: [bundlesPage, featuresPage, logLevelsPage],
 };
 const PAGES = [...Object.values(SECTIONS).flat(), mappingPage];
 const NOT_FOUND = {
@@ -68,13 +69,14 @@ async function openPage() {
   update();
 }
 
-/** Polls live resources, and others only until they load. */
+/** Polls live resources, and others only until they load. A denial is final, since it is logged. */
 function poll() {
   if (current) {
     monitor.poll();
   }
   if (!document.hidden) {
     resources()
+      .filter((resource) => resource.error?.status !== 403)
       .filter((resource) => current.instance.isLive || resource.error?.status === 0)
       .forEach((resource) => resource.poll());
   }

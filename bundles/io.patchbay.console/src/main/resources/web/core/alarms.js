@@ -9,7 +9,7 @@ const CERTIFICATE_WARNING_S = 14 * 86_400;
 const isZero = (value) => value === 0;
 const isPositive = (value) => value > 0;
 const expiresSoon = (value, scrape) => value > 0 && value - scrape.time < CERTIFICATE_WARNING_S;
-const nearLimit = (metric) => (value, scrape) => value > 0.9 * scrape.value(metric);
+const nearLimit = (metric) => (value, scrape) => value > 0.8 * scrape.value(metric);
 
 /** Each sample that passes the test raises one alarm. */
 const GAUGE_RULES = [
@@ -24,9 +24,9 @@ const GAUGE_RULES = [
   { metric: 'patchbay_cluster_clock_skew_seconds', test: (value) => Math.abs(value) > 5, page: 'cluster',
     text: ({ node }, value) => `The clock of node ${node} differs by ${duration(Math.abs(value))}.` },
   { metric: 'patchbay_memory_bytes', test: nearLimit('patchbay_memory_limit_bytes'), level: 'danger',
-    text: () => 'More than 90% of the memory budget is in use.' },
+    text: () => 'More than 80% of the memory budget is in use.' },
   { metric: 'process_open_fds', test: nearLimit('process_max_fds'), level: 'danger',
-    text: () => 'More than 90% of the file descriptors are in use.' },
+    text: () => 'More than 80% of the file descriptors are in use.' },
   { metric: 'patchbay_bridge_link_up', test: isZero, level: 'danger', page: 'bridges',
     text: ({ link }) => `Bridge link ${link} is down.` },
   { metric: 'patchbay_bridge_oldest_event_age_seconds', test: (value) => value > 60, page: 'bridges',

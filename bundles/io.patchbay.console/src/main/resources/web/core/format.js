@@ -44,7 +44,7 @@ export function plural(count, noun) {
   return `${integer(count)} ${noun}${count === 1 ? '' : 's'}`;
 }
 
-/** Capitalizes a message of the router. */
+/** Capitalizes a message of the router, unless it starts with a URI. */
 export function sentence(text) {
-  return text.charAt(0).toUpperCase() + text.slice(1);
+  return /^\w+\.\w/.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
 }

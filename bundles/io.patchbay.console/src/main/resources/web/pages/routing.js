@@ -6,7 +6,9 @@ import { realmPath } from '../core/realms.js';
 import { PagedList, Resource } from '../core/resource.js';
 import { link } from '../core/router.js';
 import { html } from '../core/view.js';
-import { badge, badges, card, emptyState, iconButton, iconLink, jsonBlock, loaded, mono, withNote } from '../ui/elements.js';
+import {
+  badge, badges, card, emptyState, iconButton, iconLink, jsonBlock, loaded, mono, truncated, withNote,
+} from '../ui/elements.js';
 import { confirmDialog, showDialog } from '../ui/overlays.js';
 import { pagedTable, searchBox } from '../ui/table.js';
 
@@ -65,12 +67,12 @@ export const sessionsPage = {
     searchLabel: 'Search by user, role or address',
     columns: [
       { title: 'Session', cell: (row) => mono(row.session) },
-      { title: 'User', cell: (row) => withNote(row.authid, row.agent) },
+      { title: 'User', cell: (row) => withNote(truncated(row.authid), row.agent && truncated(row.agent)) },
       { title: 'Role', cell: (row) => badge(row.authrole) },
       { title: 'Method', cell: (row) => row.authmethod },
       { title: 'Transport', cell: ({ transport }) => transport.type + (transport.secure ? ' (TLS)' : '') },
       { title: 'Address', cell: (row) => mono(row.transport.peername) },
-      { title: 'Node', cell: (row) => row.node || '–' },
+      { title: 'Node', cell: (row) => truncated(row.node || '–') },
     ],
     actions: (row) => html`
       ${iconButton(`Show session ${row.session}`, 'info-circle', () => showResource(

@@ -30,6 +30,11 @@ export function mono(text) {
   return html`<span class="mono">${text}</span>`;
 }
 
+/** One line of limited width, whose tooltip has the whole text. */
+export function truncated(text) {
+  return html`<div class="truncated text-truncate" title=${text}>${text}</div>`;
+}
+
 /** A value with a smaller second line. */
 export function withNote(value, note, level = 'body-secondary') {
   return html`${value}${note ? html`<div class="note text-${level}">${note}</div>` : nothing}`;

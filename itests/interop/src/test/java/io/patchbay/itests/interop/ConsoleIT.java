@@ -65,15 +65,16 @@ class ConsoleIT {
         }
     }
 
+    /** Reloads the page to discard its state, and logs in if necessary. */
     @BeforeEach
-    void logIn() throws IOException {
-        browser.evaluate("localStorage.clear(); globalThis.isStale = true; location.reload()");
-        String password = Files.readString(folder.resolve("first/data/admin-password")).strip();
-        user.await("!globalThis.isStale");
-        user.fill("Username", "admin")
-                .fill("Password", password)
-                .click("Log in")
-                .await("document.querySelector('nav')");
+    void openConsole() throws IOException {
+        browser.evaluate("globalThis.isStale = true; location.reload()");
+        user.await("!globalThis.isStale && document.querySelector('main')");
+        if (browser.evaluate("document.querySelector('nav') === null").asBoolean()) {
+            String password = Files.readString(folder.resolve("first/data/admin-password")).strip();
+            user.fill("Username", "admin").fill("Password", password).click("Log in");
+            user.await("document.querySelector('nav')");
+        }
     }
 
     @AfterEach
@@ -223,6 +224,12 @@ class ConsoleIT {
                         """);
 
         assertThat(quantiles).hasToString("[1,6,10,null]");
+    }
+
+    @Test
+    void changesLogLevel() {
+        user.visit("Log levels").click("Set level").fill("Logger", "com.example");
+        user.submit("Save").sees("com.example DEBUG");
     }
 
     @Test
