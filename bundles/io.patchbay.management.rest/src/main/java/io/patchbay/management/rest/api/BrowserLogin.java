@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -86,7 +87,13 @@ final class BrowserLogin {
         HttpResponse loggedOut =
                 HttpResponse.of(204).withHeader("set-cookie", cookie(request, "", Duration.ZERO));
         return call(session, "bondy.ticket.revoke", Payload.of(ticket))
-                .thenApply(result -> loggedOut);
+                .thenApply(result -> loggedOut)
+                // The revocation kills this session, possibly before the result arrives.
+                .exceptionallyCompose(
+                        failure ->
+                                session.isOpen()
+                                        ? CompletableFuture.failedStage(failure)
+                                        : CompletableFuture.completedStage(loggedOut));
     }
 
     private static CompletionStage<Payload> call(
