@@ -41,7 +41,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     public ExecutionStatus configure(LoggerContext logging) {
         if (System.getProperty("logback.configurationFile") != null) {
             setDefaultLevels(logging);
-            logging.addListener(new DefaultLevelRestorer());
+            logging.addListener(new LevelRestorer());
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;
         }
         configure(logging, Path.of(System.getProperty("patchbay.base", ".")));
@@ -81,7 +81,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     }
 
     /** Applies the default levels again when Logback reloads {@code logback.xml}. */
-    private static final class DefaultLevelRestorer implements LoggerContextListener {
+    private static final class LevelRestorer implements LoggerContextListener {
         @Override
         public boolean isResetResistant() {
             return true;
