@@ -113,7 +113,7 @@ final class AdminBootstrap {
                 configured.isPresent()
                         ? new RealmPasswordHasher(hashExecutor).hash(password, master.realm())
                         : hashExecutor
-                                .hash(password, GENERATED_PASSWORD_OPTIONS)
+                                .hash(master.realm().uri(), password, GENERATED_PASSWORD_OPTIONS)
                                 .thenApply(PasswordRecord::toMap);
         boolean isNew;
         try {

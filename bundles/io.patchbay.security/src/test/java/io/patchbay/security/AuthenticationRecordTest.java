@@ -344,7 +344,7 @@ class AuthenticationRecordTest {
 
                     @Override
                     public CompletionStage<Boolean> verify(
-                            Map<String, Object> kept, String password) {
+                            Uri realm, Map<String, Object> kept, String password) {
                         return verification;
                     }
                 };

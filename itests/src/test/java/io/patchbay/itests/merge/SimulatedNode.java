@@ -28,6 +28,7 @@ import io.patchbay.store.replication.replica.ReplicaCounters;
 import io.patchbay.store.replication.replica.ReplicaEffects;
 import io.patchbay.store.replication.replica.ReplicaStorage;
 import io.patchbay.testkit.MemoryStore;
+import io.patchbay.wamp.Uri;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -61,7 +62,8 @@ final class SimulatedNode implements AutoCloseable {
                 }
 
                 @Override
-                public CompletionStage<Boolean> verify(Map<String, Object> hash, String password) {
+                public CompletionStage<Boolean> verify(
+                        Uri realm, Map<String, Object> hash, String password) {
                     return CompletableFuture.completedStage(password.equals(hash.get("clear")));
                 }
             };

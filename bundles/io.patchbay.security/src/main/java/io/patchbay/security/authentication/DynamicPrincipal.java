@@ -40,7 +40,7 @@ record DynamicPrincipal(
             return CompletableFuture.completedStage(this);
         }
         return dummy.hashExecutor()
-                .deriveCraSecret(key)
+                .deriveCraSecret(dummy.realm(), key)
                 .thenApply(secret -> new DynamicPrincipal(login, dummy, List.of(secret)));
     }
 

@@ -96,7 +96,8 @@ final class RealmLoginAttempt implements LoginAttempt {
         PasswordRecord dummy =
                 service.dummyRecords.record(
                         security.uri().toString(), name, policy.passwordOptions());
-        return new UnknownUserPrincipal(service.hashExecutor(), name, dummy, tokenAuthenticator);
+        return new UnknownUserPrincipal(
+                service.hashExecutor(), security.uri(), name, dummy, tokenAuthenticator);
     }
 
     /** Applies login throttling. Only failures from the client's own origin can delay it. */

@@ -7,6 +7,7 @@ import io.patchbay.security.password.PasswordRecord;
 import io.patchbay.security.record.BlockingPasswordHasher;
 import io.patchbay.security.record.InheritableSettings;
 import io.patchbay.security.record.RealmRecord;
+import io.patchbay.wamp.Uri;
 
 import java.util.Map;
 import java.util.Objects;
@@ -29,14 +30,17 @@ public record RealmPasswordHasher(Supplier<PasswordHashExecutor> executor)
 
     @Override
     public CompletionStage<Map<String, Object>> hash(String password, RealmRecord realm) {
-        return executor.get().hash(password, options(realm)).thenApply(PasswordRecord::toMap);
+        return executor.get()
+                .hash(realm.uri(), password, options(realm))
+                .thenApply(PasswordRecord::toMap);
     }
 
     @Override
-    public CompletionStage<Boolean> verify(Map<String, Object> passwordHash, String password) {
+    public CompletionStage<Boolean> verify(
+            Uri realm, Map<String, Object> passwordHash, String password) {
         return passwordHash.isEmpty()
                 ? CompletableFuture.completedStage(false)
-                : executor.get().verify(PasswordRecord.of(passwordHash), password);
+                : executor.get().verify(realm, PasswordRecord.of(passwordHash), password);
     }
 
     @Override

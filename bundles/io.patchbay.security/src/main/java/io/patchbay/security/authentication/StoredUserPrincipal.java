@@ -64,7 +64,7 @@ final class StoredUserPrincipal implements Principal {
 
     private CompletionStage<Boolean> verify(PasswordRecord stored, String candidate) {
         return dummy.hashExecutor()
-                .verify(stored, candidate)
+                .verify(dummy.realm(), stored, candidate)
                 .thenApply(
                         valid -> {
                             if (valid) {

@@ -8,6 +8,7 @@ import io.patchbay.api.auth.TokenKind;
 import io.patchbay.api.session.Identity;
 import io.patchbay.security.password.PasswordHashExecutor;
 import io.patchbay.security.password.PasswordRecord;
+import io.patchbay.wamp.Uri;
 
 import java.util.List;
 import java.util.Objects;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletionStage;
  */
 record UnknownUserPrincipal(
         PasswordHashExecutor hashExecutor,
+        Uri realm,
         String username,
         PasswordRecord password,
         TokenAuthenticator tokenAuthenticator)
@@ -34,7 +36,7 @@ record UnknownUserPrincipal(
     /** Hashes the password as for a real user, so that timing reveals nothing. */
     @Override
     public CompletionStage<Boolean> verifyPassword(String candidate) {
-        return hashExecutor.verify(password, candidate).thenApply(valid -> false);
+        return hashExecutor.verify(realm, password, candidate).thenApply(valid -> false);
     }
 
     @Override

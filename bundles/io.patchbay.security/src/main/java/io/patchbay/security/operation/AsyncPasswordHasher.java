@@ -1,6 +1,7 @@
 package io.patchbay.security.operation;
 
 import io.patchbay.security.record.RealmRecord;
+import io.patchbay.wamp.Uri;
 
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -10,6 +11,6 @@ public interface AsyncPasswordHasher {
     /** Hashes a password with the realm's options and returns its stored form. */
     CompletionStage<Map<String, Object>> hash(String password, RealmRecord realm);
 
-    /** Checks a password against a stored hash. */
-    CompletionStage<Boolean> verify(Map<String, Object> passwordHash, String password);
+    /** Checks a password against a stored hash, for a request to the given realm. */
+    CompletionStage<Boolean> verify(Uri realm, Map<String, Object> passwordHash, String password);
 }

@@ -241,7 +241,7 @@ public record UserOperations(
                             transaction.markSelfService();
                             updateOperation(realm, username, data, hash).run(transaction, events);
                         };
-        return hasher.verify(verified.passwordHash(), oldPassword)
+        return hasher.verify(realm, verified.passwordHash(), oldPassword)
                 .thenAccept(UserOperations::requireOldPassword)
                 .thenCompose(valid -> hashPassword(realm, data))
                 .thenApply(update)

@@ -5,14 +5,16 @@ import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.session.WampException;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+
+import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -20,7 +22,8 @@ import java.util.function.Supplier;
 
 /**
  * A bounded thread pool that hashes and verifies passwords. Idle threads terminate, and tasks are
- * rejected when the queue is full. Thread-safe.
+ * rejected when the queue is full. Realms share the threads and the queue fairly, so that logins to
+ * one realm cannot lock out another. Thread-safe.
  */
 public final class PasswordHashExecutor implements AutoCloseable {
     /** The minimum password length, in characters. */
@@ -38,7 +41,17 @@ public final class PasswordHashExecutor implements AutoCloseable {
     private final LongAdder overloaded = new LongAdder();
     private final LongAdder cacheHits = new LongAdder();
     private final VerifiedPasswordCache cache;
+    private final FairQueue<Uri, Task<?>> queue;
+
+    /** Has one call of {@link #runNext} for each queued task. */
     private final ThreadPoolExecutor workers;
+
+    private record Task<T>(Supplier<T> work, CompletableFuture<T> result) {
+        @SuppressWarnings("FutureReturnValueIgnored") // the submitter has the result
+        void run() {
+            result.completeAsync(work, Runnable::run);
+        }
+    }
 
     /**
      * The limits of the thread pool.
@@ -57,13 +70,14 @@ public final class PasswordHashExecutor implements AutoCloseable {
 
     public PasswordHashExecutor(Limits limits, VerifiedPasswordCache cache) {
         this.cache = cache;
+        queue = new FairQueue<>(limits.queueCapacity());
         workers =
                 new ThreadPoolExecutor(
                         limits.threads(),
                         limits.threads(),
                         KEEP_ALIVE_S,
                         TimeUnit.SECONDS,
-                        new ArrayBlockingQueue<>(limits.queueCapacity()),
+                        new LinkedBlockingQueue<>(),
                         DedicatedEventLoop.daemonThreads("patchbay-passwords"));
         workers.allowCoreThreadTimeOut(true);
     }
@@ -71,8 +85,9 @@ public final class PasswordHashExecutor implements AutoCloseable {
     /**
      * Hashes a password with random salts. Fails with {@link WampException} if the queue is full.
      */
-    public CompletionStage<PasswordRecord> hash(String password, PasswordOptions options) {
-        return submit(() -> PasswordRecord.of(password, options, randomSalts));
+    public CompletionStage<PasswordRecord> hash(
+            Uri realm, String password, PasswordOptions options) {
+        return submit(realm, () -> PasswordRecord.of(password, options, randomSalts));
     }
 
     /**
@@ -95,15 +110,15 @@ public final class PasswordHashExecutor implements AutoCloseable {
     /**
      * Verifies a password asynchronously. Fails with {@link WampException} if the queue is full.
      */
-    public CompletionStage<Boolean> verify(PasswordRecord password, String candidate) {
+    public CompletionStage<Boolean> verify(Uri realm, PasswordRecord password, String candidate) {
         if (candidate.length() > MAX_PASSWORD_LENGTH) { // the length is client-controlled
-            return submit(() -> password.matches("") && false);
+            return submit(realm, () -> password.matches("") && false);
         }
         if (cache.contains(password, candidate)) {
             cacheHits.increment();
             return CompletableFuture.completedStage(true);
         }
-        return submit(() -> verifyAndCache(password, candidate));
+        return submit(realm, () -> verifyAndCache(password, candidate));
     }
 
     private boolean verifyAndCache(PasswordRecord password, String candidate) {
@@ -114,20 +129,30 @@ public final class PasswordHashExecutor implements AutoCloseable {
         return valid;
     }
 
-    /** Runs a task on the pool, or fails if the queue is full. */
-    <T> CompletionStage<T> submit(Supplier<T> task) {
-        try {
-            return CompletableFuture.supplyAsync(
-                    () -> {
-                        hashCount.increment();
-                        return task.get();
-                    },
-                    workers);
-        } catch (RejectedExecutionException e) {
+    /** Runs a task on the pool, or fails if the realm's share of the queue is full. */
+    <T> CompletionStage<T> submit(Uri realm, Supplier<T> work) {
+        var task = new Task<>(work, new CompletableFuture<T>());
+        Task<?> rejected = enqueue(realm, task);
+        if (rejected != null) {
             overloaded.increment();
-            return CompletableFuture.failedStage(
+            rejected.result.completeExceptionally(
                     new WampException(WampError.UNAVAILABLE, Payload.EMPTY));
         }
+        return task.result;
+    }
+
+    /** Returns the task that has lost its place in the queue, if any. */
+    private synchronized @Nullable Task<?> enqueue(Uri realm, Task<?> task) {
+        Task<?> rejected = workers.isShutdown() ? task : queue.add(realm, task);
+        if (rejected == null) {
+            workers.execute(this::runNext);
+        }
+        return rejected;
+    }
+
+    private void runNext() {
+        hashCount.increment();
+        queue.remove().run();
     }
 
     /** Returns the number of passwords hashed or verified. */
@@ -147,22 +172,21 @@ public final class PasswordHashExecutor implements AutoCloseable {
                 "Password hashing tasks rejected because the queue was full",
                 overloaded.sum());
         sink.gauge(
-                "patchbay_password_hash_queue_size",
-                "Queued password hashing tasks",
-                workers.getQueue().size());
+                "patchbay_password_hash_queue_size", "Queued password hashing tasks", queue.size());
     }
 
     /** Rejects new tasks. Running and queued tasks still complete. */
     @Override
-    public void close() {
+    public synchronized void close() {
         workers.shutdown();
     }
 
     /** Derives the WAMP-CRA HMAC key, treating the secret of a salted key as the password. */
-    public CompletionStage<byte[]> deriveCraSecret(CraKey key) {
+    public CompletionStage<byte[]> deriveCraSecret(Uri realm, CraKey key) {
         String password = new String(key.secret(), StandardCharsets.UTF_8);
         byte[] salt = key.salt().getBytes(StandardCharsets.UTF_8);
         return submit(
+                realm,
                 () ->
                         Base64.getEncoder()
                                 .encode(

@@ -109,7 +109,10 @@ class PasswordRehasherTest {
         setIterations(3);
         assertThat(verify("incorrect")).isFalse();
         hashExecutor
-                .hash("something", fixture.security("com.realm").policy().passwordOptions())
+                .hash(
+                        Uri.of("com.realm"),
+                        "something",
+                        fixture.security("com.realm").policy().passwordOptions())
                 .toCompletableFuture()
                 .join(); // waits for earlier hashing tasks
         setIterations(1);

@@ -51,7 +51,7 @@ class OperationExecutorTest {
 
                 @Override
                 public CompletionStage<Boolean> verify(
-                        Map<String, Object> passwordHash, String password) {
+                        Uri realm, Map<String, Object> passwordHash, String password) {
                     return CompletableFuture.completedStage(
                             password.equals(passwordHash.get("kept")));
                 }

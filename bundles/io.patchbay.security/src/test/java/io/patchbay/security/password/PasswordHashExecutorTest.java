@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.api.session.WampException;
+import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
 import org.junit.jupiter.api.AfterEach;
@@ -11,14 +12,17 @@ import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 class PasswordHashExecutorTest {
+    private static final Uri REALM = Uri.of("realm1");
     private static final PasswordOptions FAST_OPTIONS =
             new PasswordOptions(Kdf.ARGON2ID, 1, 8, 4096);
 
@@ -91,7 +95,7 @@ class PasswordHashExecutorTest {
 
     private static boolean verify(
             PasswordHashExecutor executor, PasswordRecord password, String candidate) {
-        return executor.verify(password, candidate).toCompletableFuture().join();
+        return executor.verify(REALM, password, candidate).toCompletableFuture().join();
     }
 
     @Test
@@ -100,6 +104,7 @@ class PasswordHashExecutorTest {
         var release = new CountDownLatch(1);
         var queued = new ArrayList<CompletableFuture<?>>();
         executor.submit(
+                REALM,
                 () -> {
                     started.countDown();
                     await(release);
@@ -107,10 +112,10 @@ class PasswordHashExecutorTest {
                 });
         started.await();
         PasswordRecord password = PasswordRecord.of("secret", FAST_OPTIONS, SaltGenerator.random());
-        queued.add(executor.verify(password, "secret").toCompletableFuture());
-        queued.add(executor.verify(password, "secret").toCompletableFuture());
+        queued.add(executor.verify(REALM, password, "secret").toCompletableFuture());
+        queued.add(executor.verify(REALM, password, "secret").toCompletableFuture());
 
-        var rejected = executor.verify(password, "secret").toCompletableFuture();
+        var rejected = executor.verify(REALM, password, "secret").toCompletableFuture();
 
         assertThatThrownBy(rejected::join)
                 .isInstanceOf(CompletionException.class)
@@ -120,6 +125,34 @@ class PasswordHashExecutorTest {
                         failure -> assertThat(failure.error()).isEqualTo(WampError.UNAVAILABLE));
         release.countDown();
         assertThat(queued).allSatisfy(future -> assertThat(future.join()).isEqualTo(true));
+    }
+
+    @Test
+    void floodedRealmDoesNotLockOutAnother() throws Exception {
+        try (var shared = new PasswordHashExecutor(new PasswordHashExecutor.Limits(1, 4))) {
+            var started = new CountDownLatch(1);
+            var release = new CountDownLatch(1);
+            var order = new CopyOnWriteArrayList<String>();
+            shared.submit(
+                    REALM,
+                    () -> {
+                        started.countDown();
+                        await(release);
+                        return true;
+                    });
+            started.await();
+            var flood = new ArrayList<CompletableFuture<?>>();
+            for (String name : List.of("a", "b", "c", "d")) {
+                flood.add(shared.submit(REALM, () -> order.add(name)).toCompletableFuture());
+            }
+
+            shared.submit(Uri.of("other"), () -> order.add("other"));
+            release.countDown();
+
+            assertThat(flood.get(3)).isCompletedExceptionally();
+            flood.get(2).join();
+            assertThat(order).containsExactly("a", "other", "b", "c");
+        }
     }
 
     private static void await(CountDownLatch latch) {
@@ -179,10 +212,10 @@ class PasswordHashExecutorTest {
     }
 
     private PasswordRecord hash(String password) {
-        return executor.hash(password, FAST_OPTIONS).toCompletableFuture().join();
+        return executor.hash(REALM, password, FAST_OPTIONS).toCompletableFuture().join();
     }
 
     private boolean verify(PasswordRecord password, String candidate) {
-        return executor.verify(password, candidate).toCompletableFuture().join();
+        return executor.verify(REALM, password, candidate).toCompletableFuture().join();
     }
 }
