@@ -111,9 +111,12 @@ public final class ConnectionSupervisor implements AutoCloseable {
         int attempts = 0;
         while (!isClosed) {
             try {
+                int attempted = version;
                 attempts = runConnection() ? 0 : attempts + 1;
                 if (attempts > 0) {
-                    awaitSignal(Backoff.RECONNECT.jitteredDelayNanos(attempts));
+                    backOff(
+                            Backoff.RECONNECT.jitteredDelayNanos(attempts),
+                            () -> isClosed || version != attempted);
                 }
             } catch (InterruptedException e) {
                 LOG.debug("Link {}: supervisor interrupted", name, e);
@@ -289,6 +292,20 @@ public final class ConnectionSupervisor implements AutoCloseable {
     @SuppressWarnings("WaitNotInLoop") // callers recheck their condition
     public synchronized void awaitSignal(long nanos) throws InterruptedException {
         wait(TimeUnit.NANOSECONDS.toMillis(nanos) + 1);
+    }
+
+    /**
+     * Waits until the delay has elapsed, the link changes or the condition is true after a {@link
+     * #signal}. Unlike {@link #awaitSignal}, it ignores the signals for other threads.
+     */
+    synchronized void backOff(long nanos, BooleanSupplier isCancelled) throws InterruptedException {
+        long deadline = System.nanoTime() + nanos;
+        int initialVersion = version;
+        long remaining = nanos;
+        while (remaining > 0 && version == initialVersion && !isCancelled.getAsBoolean()) {
+            TimeUnit.NANOSECONDS.timedWait(this, remaining);
+            remaining = deadline - System.nanoTime();
+        }
     }
 
     /** Wakes all threads that wait on this supervisor. */

@@ -47,6 +47,10 @@ public abstract class RunningMapping implements AutoCloseable {
     private final ConverterRegistry.Scope converters;
     private volatile MappingSpec spec;
     private volatile boolean isClosed;
+
+    /** Whether the state has changed since the current attempt began, which ends its backoff. */
+    private volatile boolean isWoken;
+
     private volatile @Nullable DeadLetterForwarder activeForwarder;
     private volatile String currentError = "";
 
@@ -97,6 +101,7 @@ public abstract class RunningMapping implements AutoCloseable {
         int attempts = 0;
         while (!isClosed) {
             try {
+                isWoken = false;
                 process();
                 attempts = 0;
             } catch (InterruptedException e) {
@@ -122,6 +127,7 @@ public abstract class RunningMapping implements AutoCloseable {
     protected final void runConnectionLoop() throws InterruptedException {
         int attempts = 0;
         while (!shouldStop()) {
+            isWoken = false;
             if (spec.isPaused()) {
                 link.awaitSignal(1_000_000_000);
                 continue;
@@ -192,7 +198,7 @@ public abstract class RunningMapping implements AutoCloseable {
 
     private void backOff(long nanos) {
         try {
-            link.awaitSignal(nanos);
+            link.backOff(nanos, () -> isWoken || isClosed);
         } catch (InterruptedException e) {
             LOG.debug("Mapping {}: thread interrupted", spec.name(), e);
         }
@@ -227,6 +233,7 @@ public abstract class RunningMapping implements AutoCloseable {
 
     /** Wakes the mapping thread after a state change. */
     protected void wake() {
+        isWoken = true;
         link.signal();
     }
 
