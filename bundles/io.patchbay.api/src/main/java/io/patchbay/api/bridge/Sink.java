@@ -2,6 +2,7 @@ package io.patchbay.api.bridge;
 
 import org.osgi.annotation.versioning.ConsumerType;
 
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -47,6 +48,16 @@ public interface Sink extends AutoCloseable {
      * rejecting them. Called at most once, before the first record; must not block.
      */
     default void useFixedTopic() {}
+
+    /**
+     * Checks an idle sink, and returns why it could not send a record now, or empty if it could.
+     * The mapping is reported as failing until a later check or send succeeds. Called about every
+     * five seconds while no result is outstanding; may block, for example to reconnect. A sink
+     * needs this only if {@link BrokerConnection#currentError} does not cover it.
+     */
+    default Optional<String> checkHealth() {
+        return Optional.empty();
+    }
 
     /**
      * Releases all resources. The bridge first waits a few seconds for outstanding results, and

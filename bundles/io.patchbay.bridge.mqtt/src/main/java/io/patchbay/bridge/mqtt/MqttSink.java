@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -184,6 +185,24 @@ final class MqttSink implements Sink {
             failureCounts.remove(record.id());
         }
         return result;
+    }
+
+    /** Without a monitor connection, only the sink can tell that the broker is unavailable. */
+    @Override
+    public Optional<String> checkHealth() {
+        boolean wasLostWhileIdle =
+                failureCounts.isEmpty()
+                        && session.connection().closed().toCompletableFuture().isDone();
+        if (wasLostWhileIdle && !opener.broker().hasMonitor()) {
+            try {
+                session = connect();
+            } catch (IOException e) {
+                return Optional.of(String.valueOf(e.getMessage()));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+        return Optional.empty();
     }
 
     @Override

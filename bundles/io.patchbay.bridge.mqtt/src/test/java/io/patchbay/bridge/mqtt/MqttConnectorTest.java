@@ -180,6 +180,31 @@ class MqttConnectorTest {
 
     @ParameterizedTest
     @MethodSource("brokersAndVersions")
+    void idleSinkWithoutMonitorReportsOutageAndReconnects(Kind kind, String version)
+            throws Exception {
+        try (var proxy = new TcpProxy(BROKERS.get(kind).port());
+                BrokerConnection connection =
+                        connect(
+                                kind,
+                                "endpoint",
+                                "127.0.0.1:" + proxy.port(),
+                                "version",
+                                version,
+                                "monitor",
+                                false);
+                Sink sink = connection.sink("out-" + uniqueTopic(), options())) {
+            assertThat(sink.checkHealth()).isEmpty();
+            proxy.block();
+            await().atMost(Duration.ofMinutes(1)).until(() -> sink.checkHealth().isPresent());
+            proxy.unblock();
+
+            await().atMost(Duration.ofMinutes(1)).until(() -> sink.checkHealth().isEmpty());
+            assertThat(sendAll(sink, List.of(record(uniqueTopic(), "first")))).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("brokersAndVersions")
     void preservesOrderOfRetriesAfterReconnect(Kind kind, String version) throws Exception {
         List<BridgeRecord> pending = List.of(record("a", "1"), record("a", "2"), record("a", "3"));
         try (var proxy = new TcpProxy(BROKERS.get(kind).port());

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -26,6 +27,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class SupervisedSink implements Sink {
     private static final int MAX_BATCH_SIZE = 512;
+    private static final long HEALTH_INTERVAL_NANOS = 5_000_000_000L;
     private static final long SLOW_BATCH_NANOS = 20_000_000;
 
     private final Sink sink;
@@ -36,6 +38,8 @@ public final class SupervisedSink implements Sink {
     private final Queue<CompletableFuture<SendResult>> outstanding = new ArrayDeque<>();
 
     private long oldestSinceNanos;
+    private long lastActivityNanos = System.nanoTime();
+    private String healthError = "";
     private List<Send> batch = new ArrayList<>();
     private int batchSize = 1;
     private @Nullable ConnectorException failure;
@@ -126,9 +130,10 @@ public final class SupervisedSink implements Sink {
 
     /**
      * Checks for a result that is overdue. Its time starts when all earlier results have arrived,
-     * so that a backlog in the connector does not count. Must be called periodically.
+     * so that a backlog in the connector does not count. Checks the health of an idle sink instead.
+     * Must be called periodically.
      *
-     * @return a description of the delay, or an empty string if there is none
+     * @return a description of the delay or the health problem, or an empty string if there is none
      * @throws ConnectorException after the timeout; the sink must then be replaced
      */
     public String checkResults() {
@@ -136,8 +141,17 @@ public final class SupervisedSink implements Sink {
         while (!outstanding.isEmpty() && outstanding.element().isDone()) {
             outstanding.remove();
             oldestSinceNanos = now;
+            lastActivityNanos = now;
+            healthError = "";
         }
-        long waited = outstanding.isEmpty() ? 0 : now - oldestSinceNanos;
+        if (outstanding.isEmpty()) {
+            if (now - lastActivityNanos > HEALTH_INTERVAL_NANOS) {
+                healthError = checkHealth().orElse("");
+                lastActivityNanos = System.nanoTime();
+            }
+            return healthError;
+        }
+        long waited = now - oldestSinceNanos;
         if (waited <= Math.min(executor.timeout.toNanos(), 2 * executor.grace.toNanos())) {
             return "";
         }
@@ -147,6 +161,16 @@ public final class SupervisedSink implements Sink {
         }
         throwIfFailed();
         return error;
+    }
+
+    @Override
+    public Optional<String> checkHealth() {
+        try {
+            return executor.call("checkHealth", isStopping, sink::checkHealth)
+                    .map(executor.secrets()::apply);
+        } catch (Exception e) {
+            throw new ConnectorException(ErrorMessages.describe(e), e);
+        }
     }
 
     private void throwIfFailed() {
