@@ -18,11 +18,14 @@ import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.ErrorMessages;
+import io.patchbay.bridge.support.ReplayRejectedException;
 import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.support.secret.SecretReferences;
 import io.patchbay.support.spec.SpecRepository;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.WampError;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.Collection;
@@ -30,6 +33,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -129,8 +133,34 @@ final class BridgeProcedures {
         var json = SecretReferences.restoreRedacted(call.dictArg(LINK), previous.toJson());
         json.put(NAME, previous.name());
         LinkSpec spec = readLink(json);
+        requireSupportForMappings(spec);
         var stored = links.put(control.store(), spec.name(), spec.toJson());
         return apply(stored, Payload.of(describeLink(spec)));
+    }
+
+    /** Rejects a change that would break a mapping, such as another connector or version. */
+    private void requireSupportForMappings(LinkSpec link) {
+        for (MappingSpec mapping : control.specs().mappings()) {
+            if (mapping.link().equals(link.name())
+                    && findError(mapping, links.all().get(link.name())).isEmpty()) {
+                Optional<String> error = findError(mapping, link);
+                if (error.isPresent()) {
+                    throw ManagementError.exception(
+                            ManagementError.INVALID_VALUE,
+                            "the changed link does not support " + error.get(),
+                            LINK);
+                }
+            }
+        }
+    }
+
+    private Optional<String> findError(MappingSpec mapping, @Nullable LinkSpec link) {
+        try {
+            control.validator().validateOptions(mapping, link);
+            return Optional.empty();
+        } catch (ConfigException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
     }
 
     private LinkSpec readLink(Map<String, Object> json) {
@@ -319,9 +349,14 @@ final class BridgeProcedures {
                 () -> {
                     try {
                         return Payload.of(task.run());
+                    } catch (ReplayRejectedException e) {
+                        throw ManagementError.exception(
+                                ManagementError.INVALID_VALUE,
+                                String.valueOf(e.getMessage()),
+                                "ids");
                     } catch (IOException e) {
                         throw ManagementError.exception(
-                                ManagementError.INTERNAL_ERROR, String.valueOf(e.getMessage()));
+                                WampError.UNAVAILABLE, String.valueOf(e.getMessage()));
                     }
                 },
                 worker);

@@ -232,6 +232,30 @@ class BridgeManagementIT {
     }
 
     @Test
+    void rejectsLinkUpdateThatWouldBreakAMapping() throws Exception {
+        Map<String, Object> link =
+                Map.of("name", "broker", "connector", "mqtt", "endpoint", "127.0.0.1:1");
+        var action = Map.of("options", Map.of("message_expiry", "60s"));
+        router.process().deploy("io.patchbay.bridge.mqtt");
+        try (Caller admin = router.admin()) {
+            admin.result("bondy.bridge.link.add", link);
+            router.process().awaitLog("Link broker is open");
+            admin.result(
+                    "bondy.bridge.add", with(mapping("expiring", "broker", ""), "action", action));
+
+            String update = "bondy.bridge.link.update";
+            String invalid = "bondy.error.invalid_value";
+            assertRejected(
+                    admin, invalid, "link", update, "broker", with(link, "version", "3.1.1"));
+            assertRejected(admin, invalid, "link", update, "broker", link("broker"));
+            admin.result(update, "broker", with(link, "keep_alive", "10s"));
+
+            admin.result("bondy.bridge.remove", "expiring");
+            admin.result("bondy.bridge.link.remove", "broker");
+        }
+    }
+
+    @Test
     void isNotReadyWhileRequiredMappingIsDown() throws Exception {
         try (Caller admin = router.admin()) {
             var required = with(mapping("needed", "nowhere", "x"), "ready", true);

@@ -6,11 +6,14 @@ import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
+import org.apache.kafka.common.config.types.Password;
+import org.apache.kafka.common.security.JaasContext;
 import org.apache.kafka.common.security.oauthbearer.ClientJwtValidator;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
@@ -92,6 +95,19 @@ final class KafkaClientSettings {
                         key ->
                                 validateProperty(
                                         key, properties.get(key.name), section.get(key.name)));
+        if (properties.get(SaslConfigs.SASL_JAAS_CONFIG) instanceof String jaas) {
+            validateJaas(jaas, section.get(SaslConfigs.SASL_JAAS_CONFIG));
+        }
+    }
+
+    private static void validateJaas(String jaas, ConfigReader property) {
+        try {
+            JaasContext.loadClientContext(Map.of(SaslConfigs.SASL_JAAS_CONFIG, new Password(jaas)));
+        } catch (IllegalArgumentException | KafkaException e) {
+            // The message of the exception may quote a part of the password.
+            throw property.invalidSecret(
+                    "one permitted login module in the form: Module required option=\"value\";");
+        }
     }
 
     private static void validateProperty(

@@ -69,6 +69,14 @@ public final class KafkaConnector implements BridgeConnector {
     }
 
     @Override
+    public void validateSource(
+            ConfigReader settings, ConfigReader options, int shards, boolean answersRequests) {
+        if (answersRequests) {
+            throw options.error("cannot receive requests: Kafka does not support replies");
+        }
+    }
+
+    @Override
     public void validateTopic(ConfigReader topic) {
         if (!Topic.isValid(topic.asString())) {
             throw topic.invalid(TOPIC_NAME);

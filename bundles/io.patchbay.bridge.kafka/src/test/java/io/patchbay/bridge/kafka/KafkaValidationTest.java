@@ -26,6 +26,8 @@ class KafkaValidationTest {
         "property, max.poll.records, 0",
         "property, request.timeout.ms, soon",
         "property, security.protocol, x",
+        "property, sasl.jaas.config, PlainLoginModule hunter2",
+        "property, sasl.jaas.config, PlainLoginModule required password=hunter2",
         "from, topics, a b",
         "from, group, ''",
         "action, topic, a/b"
@@ -50,6 +52,15 @@ class KafkaValidationTest {
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("/" + key)
                 .hasMessageNotContaining("hunter2");
+    }
+
+    @Test
+    void rejectsReplies() {
+        ConfigReader options = ConfigReader.of(Map.of("topics", "a"));
+
+        assertThatThrownBy(() -> connector.validateSource(link(Map.of()), options, 1, true))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("does not support replies");
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.bridge.support.ReplayRejectedException;
 import io.patchbay.wamp.Dict;
 
 import org.slf4j.Logger;
@@ -266,9 +267,10 @@ public final class InboundMapping extends RunningMapping {
             page = deadLetters.list(page.getLast().id(), REPLAY_PAGE_SIZE);
         }
         if (replayed == 0 && failure != null) {
-            throw new IOException(
-                    "failed to replay any dead letter: " + ErrorMessages.describe(failure),
-                    failure);
+            String message = "failed to replay any dead letter: " + ErrorMessages.describe(failure);
+            throw failure instanceof ReplayRejectedException
+                    ? new ReplayRejectedException(message)
+                    : new IOException(message, failure);
         }
         return replayed;
     }
@@ -285,7 +287,7 @@ public final class InboundMapping extends RunningMapping {
     private static void replay(DeadLetter deadLetter, InboundPublisher publisher)
             throws IOException {
         if (!BridgeRecordCodec.hasContent(deadLetter.content())) {
-            throw new IOException("the dead letter has no content");
+            throw new ReplayRejectedException("the dead letter has no content");
         }
         publisher.replay(BridgeRecordCodec.read(deadLetter.content())).toCompletableFuture().join();
     }

@@ -14,6 +14,7 @@ import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.bridge.support.MemorySizes;
+import io.patchbay.bridge.support.ReplayRejectedException;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.format.ValueReader;
 
@@ -459,8 +460,10 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         pending.applicationFailures += kind == FailureKind.APPLICATION ? 1 : 0;
         if (kind == FailureKind.SKIPPED) {
             queue.waiting.add(pending);
-        } else if (kind == FailureKind.PERMANENT || pending.isReplay) {
+        } else if (kind == FailureKind.PERMANENT) {
             deadLetter(pending, cause);
+        } else if (pending.isReplay) {
+            giveBack(pending, new IOException(cause));
         } else if (!policy.isAtLeastOnce()) {
             stats.recordError(cause);
             stats.droppedAtMostOnce.increment();
@@ -530,7 +533,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
 
     private void deadLetter(PendingRecord pending, String cause) {
         if (pending.isReplay) {
-            giveBack(pending, new IOException(cause));
+            giveBack(pending, new ReplayRejectedException(cause));
         } else {
             pending.deadLetterCause = cause;
             stats.recordError(cause);
