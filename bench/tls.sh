@@ -48,7 +48,7 @@ listener() {
 
 # Arguments: case name, workload, options.
 load() {
-    taskset -c 1 "${JAVA_HOME:+$JAVA_HOME/bin/}java" -jar "$jar" load "${@:2}" --serializer msgpack --pid "$router" \
+    ${prefix:-} taskset -c 1 "${JAVA_HOME:+$JAVA_HOME/bin/}java" -jar "$jar" load "${@:2}" --serializer msgpack --pid "$router" \
         --tag "case=$1" --tag "load_average=$(cut -d' ' -f1 /proc/loadavg)"
 }
 
@@ -60,7 +60,8 @@ handshakes() {
 latency() {
     local calls=(rpc --url "$rss" --callers 1 --callees 1 --rate 1000 --seconds "$seconds")
     load quiet "${calls[@]}" --warmup "$warmup"
-    load reconnects logins --url "$rss" --at-once 100 --warmup 0 --seconds $((warmup + seconds + 4)) &
+    # Both generators share a core. Without priority, the result is the delay of the measuring one.
+    prefix='chrt --idle 0' load reconnects logins --url "$rss" --at-once 100 --warmup 0 --seconds $((warmup + seconds + 4)) &
     local reconnects=$!
     load beside-reconnects "${calls[@]}" --warmup "$warmup"
     wait "$reconnects"
