@@ -11,6 +11,7 @@ import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SecurityRepository;
+import io.patchbay.support.log.RateLimitedLog;
 import io.patchbay.wamp.Uri;
 
 import org.slf4j.Logger;
@@ -36,6 +37,7 @@ public final class OperationExecutor implements AutoCloseable {
     private static final int QUEUE_CAPACITY = 10_000;
     private static final int MAX_BATCH_SIZE = 256;
 
+    private final RateLimitedLog failureLog = new RateLimitedLog(LOG);
     private final SecurityRepository records;
     private final byte[] instanceId =
             UUID.randomUUID().toString().getBytes(StandardCharsets.US_ASCII);
@@ -194,9 +196,9 @@ public final class OperationExecutor implements AutoCloseable {
             }
         } catch (RuntimeException e) {
             if (e.getCause() instanceof StoreException failure) {
-                LOG.warn(
-                        "Failed to commit security changes: {}; failing the batch",
-                        failure.getMessage());
+                String cause = String.valueOf(failure.getMessage());
+                failureLog.warn(
+                        "store", cause, "Failed to commit security changes", "cause", cause);
             } else {
                 LOG.error("Failed to commit security changes; failing the batch", e);
             }
