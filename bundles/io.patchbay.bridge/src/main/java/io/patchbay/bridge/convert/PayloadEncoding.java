@@ -75,7 +75,9 @@ public interface PayloadEncoding {
         public byte[] write(String topic, @Nullable Object value) {
             writer.reset();
             writer.write(value);
-            return Arrays.copyOf(writer.buffer(), writer.length());
+            byte[] bytes = Arrays.copyOf(writer.buffer(), writer.length());
+            writer.reset(); // releases a large buffer
+            return bytes;
         }
 
         @Override
@@ -86,6 +88,7 @@ public interface PayloadEncoding {
             reader.reset(bytes, 0, bytes.length);
             Object value = reader.read();
             reader.end();
+            reader.reset(new byte[0], 0, 0); // releases the record
             return value;
         }
     }

@@ -4,6 +4,7 @@ import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.RecordHandler;
 import io.patchbay.api.bridge.Source;
 import io.patchbay.api.session.LocalSession;
+import io.patchbay.api.session.WampException;
 import io.patchbay.bridge.convert.ConversionException;
 import io.patchbay.bridge.convert.InboundConverter;
 import io.patchbay.bridge.mapping.RealmSessionTracker;
@@ -42,6 +43,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * Publishes the records of a source to a realm in order per topic and key, and retries them
@@ -53,6 +55,9 @@ import java.util.function.BooleanSupplier;
  */
 final class InboundPublisher implements RecordHandler, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(InboundPublisher.class);
+
+    /** The arguments of a larger error are discarded, because queued results are not charged. */
+    private static final int MAX_ERROR_PAYLOAD_BYTES = 4096;
 
     /** Timeout for replaying one dead letter. */
     private static final int REPLAY_TIMEOUT_S = 10;
@@ -414,6 +419,10 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     /** Hands a result to the thread. Runs before the session routes the next publication. */
     private void onResult(KeyedQueue queue, PendingRecord pending, @Nullable Throwable failure) {
         Throwable cause = failure == null ? null : ErrorMessages.unwrap(failure);
+        if (cause instanceof WampException error
+                && MemorySizes.of(error.payload()) > MAX_ERROR_PAYLOAD_BYTES) {
+            cause = new WampException(error.error(), Payload.EMPTY);
+        }
         if (cause != null && FailureKind.of(cause) != FailureKind.PERMANENT) {
             queue.isBlocked = true;
         }
@@ -575,6 +584,9 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         remaining.addAll(unstoredDeadLetters);
         queues.values().forEach(queue -> remaining.addAll(queue.waiting));
         remaining.addAll(arrivals);
+        // A connector may keep this handler after the charges have been released.
+        queues.values().forEach(queue -> queue.waiting.clear());
+        Stream.of(inFlight, unstoredDeadLetters, arrivals, completions).forEach(Collection::clear);
         requestMemory.add(-requestMemory.bytes());
         stats.clearOngoingError();
         IOException cause = stopped();

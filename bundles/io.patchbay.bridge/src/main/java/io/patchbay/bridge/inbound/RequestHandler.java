@@ -19,6 +19,8 @@ import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -48,6 +50,7 @@ final class RequestHandler implements RecordHandler, AutoCloseable {
     /** How long calls may still complete after {@link #close}. */
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
+    private static final long MAX_RESPONSE_BYTES = BufferAccount.share(8, 32L << 20);
     private static final long READY_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final Uri RUNTIME_ERROR = Uri.of("wamp.error.runtime_error");
 
@@ -60,6 +63,7 @@ final class RequestHandler implements RecordHandler, AutoCloseable {
     private final InFlightCounter unanswered = new InFlightCounter();
     private final Set<Exchange> pending = new HashSet<>();
     private final BufferAccount memory = new BufferAccount("the pending requests of a mapping");
+    private final BufferAccount responses = new BufferAccount("the pending replies of a mapping");
 
     /** Runs conversions, which may block. Its thread ends when it is idle. */
     private final Executor executor =
@@ -143,7 +147,17 @@ final class RequestHandler implements RecordHandler, AutoCloseable {
         memory.add(bytes);
     }
 
+    private synchronized boolean admitResponse(Exchange exchange, long bytes) {
+        if (exchange.outcome.isDone() || responses.isFull(MAX_RESPONSE_BYTES)) {
+            return false;
+        }
+        exchange.responseBytes = bytes;
+        responses.add(bytes);
+        return true;
+    }
+
     private synchronized void release(Exchange exchange) {
+        responses.add(-exchange.responseBytes);
         pending.remove(exchange);
         charge(exchange, -exchange.chargedBytes);
     }
@@ -159,6 +173,10 @@ final class RequestHandler implements RecordHandler, AutoCloseable {
         private final long deadlineNanos = System.nanoTime() + replies.timeout().toNanos();
         private final CompletableFuture<Payload> outcome = new CompletableFuture<>();
         private long chargedBytes;
+        private long responseBytes;
+
+        /** Cleared on the response, because the call would keep a discarded result alive. */
+        private volatile LocalSession.@Nullable Call activeCall;
 
         Exchange(BridgeRecord record, Responder responder) {
             this.record = record;
@@ -223,31 +241,48 @@ final class RequestHandler implements RecordHandler, AutoCloseable {
                             request.options(),
                             request.payload(),
                             (details, part) -> {});
+            activeCall = call;
             call.result()
                     .whenComplete(
-                            (result, failure) -> {
-                                if (failure == null) {
-                                    outcome.complete(result.payload());
-                                } else {
-                                    outcome.completeExceptionally(failure);
-                                }
-                            });
+                            (result, failure) ->
+                                    onResponse(failure == null ? result.payload() : null, failure));
             return outcome.orTimeout(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
                     .handleAsync(
                             (result, failure) ->
-                                    failure == null
-                                            ? sendResult(result)
-                                            : sendFailure(call, failure),
+                                    failure == null ? sendResult(result) : sendFailure(failure),
                             executor)
                     .thenCompose(sent -> sent);
         }
 
-        private CompletionStage<Void> sendFailure(LocalSession.Call call, Throwable failure) {
+        /** Keeps the callee's response until it is sent, unless too many are waiting. */
+        private void onResponse(@Nullable Payload result, @Nullable Throwable failure) {
+            activeCall = null;
+            Payload payload =
+                    failure != null && ErrorMessages.unwrap(failure) instanceof WampException error
+                            ? error.payload()
+                            : Objects.requireNonNullElse(result, Payload.EMPTY);
+            if (!admitResponse(this, MemorySizes.of(payload))) {
+                outcome.completeExceptionally(
+                        new WampException(
+                                WampError.UNAVAILABLE,
+                                Payload.of(
+                                        "the result was discarded: too many replies are pending")));
+            } else if (failure == null) {
+                outcome.complete(payload);
+            } else {
+                outcome.completeExceptionally(failure);
+            }
+        }
+
+        private CompletionStage<Void> sendFailure(Throwable failure) {
             Throwable cause = ErrorMessages.unwrap(failure);
             if (cause instanceof WampException error) {
                 return sendError(error.error(), error.payload());
             }
-            call.cancel();
+            LocalSession.Call call = activeCall;
+            if (call != null) {
+                call.cancel();
+            }
             return cause instanceof TimeoutException
                     ? sendError(WampError.TIMEOUT, Payload.of("the call timed out"))
                     : sendError(WampError.CANCELED, Payload.of("the call was interrupted"));

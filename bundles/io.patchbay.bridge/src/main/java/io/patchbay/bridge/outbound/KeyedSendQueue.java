@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 
 /**
  * The records of one topic and key, which must be sent in order. Confined to the dispatcher thread.
@@ -33,7 +35,6 @@ public final class KeyedSendQueue {
         final KeyedSendQueue queue;
         final long memoryBytes;
         private final @Nullable Span span;
-        boolean isDone;
         boolean isDelivered;
 
         Item(Outbox.Entry entry, BridgeRecord record, KeyedSendQueue queue) {
@@ -60,7 +61,10 @@ public final class KeyedSendQueue {
 
     final Key key;
     final Deque<Item> pending = new ArrayDeque<>(2);
-    private final Deque<Item> sent = new ArrayDeque<>(2);
+
+    /** The records that are in flight or have failed, in send order. */
+    private final SequencedSet<Item> sent = new LinkedHashSet<>(2);
+
     private int inFlight;
     private boolean isFailing;
 
@@ -92,18 +96,15 @@ public final class KeyedSendQueue {
             return null;
         }
         Item item = pending.removeFirst();
-        sent.addLast(item);
+        sent.add(item);
         inFlight++;
         return item;
     }
 
     /** Marks an in-flight record as finished. */
     void complete(Item item) {
-        item.isDone = true;
         inFlight--;
-        while (!sent.isEmpty() && sent.getFirst().isDone) {
-            sent.removeFirst();
-        }
+        sent.remove(item);
     }
 
     /** Resets the attempt count after a successful send, unless a retry is pending. */
@@ -133,10 +134,7 @@ public final class KeyedSendQueue {
         }
         isFailing = false;
         while (!sent.isEmpty()) {
-            Item item = sent.removeLast();
-            if (!item.isDone) {
-                pending.addFirst(item);
-            }
+            pending.addFirst(sent.removeLast());
         }
         return true;
     }
