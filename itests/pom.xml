@@ -149,7 +149,7 @@
 
   <profiles>
     <profile>
-      <!-- Adds a ten-minute mix of all scenarios to OverloadIT. -->
+      <!-- Adds the scenarios for fixed limits and bridges, and a ten-minute mix, to OverloadIT. -->
       <id>overload</id>
       <properties>
         <overload.mix.seconds>600</overload.mix.seconds>

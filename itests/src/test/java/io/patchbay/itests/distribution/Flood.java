@@ -3,15 +3,18 @@ package io.patchbay.itests.distribution;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.BufferedInputStream;
+import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
@@ -28,9 +31,11 @@ final class Flood implements AutoCloseable {
     private final List<Integer> rawSocketPorts;
     private final List<Integer> httpPorts;
     private final AtomicInteger connections = new AtomicInteger();
-    private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
+    private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private final AtomicLong sentBytes = new AtomicLong();
     private final AtomicLong ids = new AtomicLong();
+    private final AtomicLong rounds = new AtomicLong();
+    private final List<AutoCloseable> resources = new ArrayList<>();
     private volatile boolean closed;
 
     /** The connections alternate between the routers. */
@@ -45,6 +50,20 @@ final class Flood implements AutoCloseable {
         return sentBytes.get();
     }
 
+    /** Returns how often the clients have completed the step that their scenario counts. */
+    long rounds() {
+        return rounds.get();
+    }
+
+    void countRound() {
+        rounds.incrementAndGet();
+    }
+
+    /** Closes the resource after the connections. */
+    void onClose(AutoCloseable resource) {
+        resources.add(resource);
+    }
+
     /** Runs the task again and again on a new thread, until the flood is closed. */
     void repeat(Task task) {
         Thread.startVirtualThread(
@@ -53,6 +72,13 @@ final class Flood implements AutoCloseable {
                         runUntilDisconnected(task);
                     }
                 });
+    }
+
+    /** Like {@link #repeat(Task)}, on several threads. */
+    void repeat(int threads, Task task) {
+        for (int i = 0; i < threads; i++) {
+            repeat(task);
+        }
     }
 
     private static void runUntilDisconnected(Task task) {
@@ -64,23 +90,72 @@ final class Flood implements AutoCloseable {
     }
 
     Peer http() throws IOException {
-        return new Peer(httpPorts);
+        return httpFrom(0);
+    }
+
+    /** Connects from the loopback address with the given number. */
+    Peer httpFrom(long address) throws IOException {
+        return new Peer(httpPorts, address);
     }
 
     /** Opens a RawSocket connection with the JSON serializer. */
     Peer rawSocket() throws IOException {
-        var peer = new Peer(rawSocketPorts);
-        peer.write("\177\361\0\0");
+        return rawSocketFrom(0);
+    }
+
+    /** Opens a RawSocket connection with the given serializer code. */
+    Peer rawSocket(int serializer) throws IOException {
+        return handshake(new Peer(rawSocketPorts, 0), serializer);
+    }
+
+    /** Like {@link #rawSocket()}, from the loopback address with the given number. */
+    Peer rawSocketFrom(long address) throws IOException {
+        return handshake(new Peer(rawSocketPorts, address), 1);
+    }
+
+    private static Peer handshake(Peer peer, int serializer) throws IOException {
+        peer.write("\177" + (char) (0xf0 | serializer) + "\0\0");
         peer.in.readInt();
         return peer;
+    }
+
+    /** Opens a WebSocket session. Each of the additional headers ends with a line break. */
+    Peer joinOverWebSocket(String headers) throws IOException {
+        Peer peer = http();
+        peer.write(
+                """
+                GET /ws HTTP/1.1\r
+                host: h\r
+                upgrade: websocket\r
+                connection: upgrade\r
+                sec-websocket-version: 13\r
+                sec-websocket-protocol: wamp.2.json\r
+                sec-websocket-key: AAAAAAAAAAAAAAAAAAAAAA==\r
+                %s\r
+                """
+                        .formatted(headers));
+        peer.readUntil("\r\n\r\n");
+        peer.write(webSocketFrame(0x81, hello()));
+        // The WELCOME may be compressed. It is longer than 125 bytes either way.
+        peer.in.readShort();
+        peer.skip(peer.in.readUnsignedShort());
+        return peer;
+    }
+
+    /** Returns a frame with a mask of zeros, for a payload of 126 to 65,535 bytes. */
+    static String webSocketFrame(int firstByte, String payload) {
+        return (char) firstByte
+                + "\376"
+                + header(payload.length()).substring(2)
+                + "\0\0\0\0"
+                + payload;
     }
 
     /** Opens a session that reads only what it is told to. */
     Peer join() throws IOException {
         Peer peer = rawSocket();
         if (!peer.ask(hello()).startsWith("[2,")) {
-            peer.socket.close();
-            sockets.remove(peer.socket);
+            peer.close();
             throw new IOException("the session was refused");
         }
         return peer;
@@ -108,25 +183,36 @@ final class Flood implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
+    public void close() throws Exception {
         closed = true;
         for (Socket socket : sockets) {
             socket.close();
         }
+        for (AutoCloseable resource : resources) {
+            resource.close();
+        }
     }
 
     /** A connection with a small receive buffer, so that unread data stays in the router. */
-    final class Peer {
+    final class Peer implements Closeable {
         private final Socket socket = new Socket();
         private final DataInputStream in;
 
-        private Peer(List<Integer> ports) throws IOException {
+        private Peer(List<Integer> ports, long address) throws IOException {
             int port = ports.get(connections.getAndIncrement() % ports.size());
             sockets.add(socket);
             if (closed) {
                 socket.close();
             }
+            socket.setTcpNoDelay(true);
             socket.setReceiveBufferSize(4096);
+            if (address != 0) {
+                byte[] local =
+                        ByteBuffer.allocate(4)
+                                .putInt(0x7f010000 + (int) (address & 0x7fffff))
+                                .array();
+                socket.bind(new InetSocketAddress(InetAddress.getByAddress(local), 0));
+            }
             socket.connect(new InetSocketAddress("127.0.0.1", port));
             in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), 1024));
         }
@@ -139,7 +225,22 @@ final class Flood implements AutoCloseable {
         /** Sends a WAMP message and returns the next one. */
         String ask(String message) throws IOException {
             write(frame(message));
+            return read();
+        }
+
+        /** Returns the next WAMP message. */
+        String read() throws IOException {
             return new String(in.readNBytes(in.readInt()), ISO_8859_1);
+        }
+
+        void skip(long bytes) throws IOException {
+            in.skipNBytes(bytes);
+        }
+
+        @Override
+        public void close() throws IOException {
+            socket.close();
+            sockets.remove(socket);
         }
 
         /** Reads up to and including the given text. */

@@ -35,12 +35,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 
 /**
  * Overloads other realms of a router with a 256 MiB heap and default settings, while the clients of
  * {@code realm1}, the health check and the admin API must be served. The profile {@code overload}
- * adds a ten-minute mix of all scenarios.
+ * adds the {@link FixedLimitScenario}s and a ten-minute mix of all scenarios.
  *
  * <p>{@code -Doverload.peer=cluster} or {@code relay} adds a second router and spreads the load
  * over both, so that it crosses the link. The traffic of {@code realm1} crosses a cluster link too.
@@ -63,7 +64,7 @@ class OverloadIT {
              "users": [{"username": "%s", "password": "%s"}],
              "sources": [{"usernames": ["anonymous"], "authmethod": "anonymous", "cidr": "127.0.0.0/8"},
                          {"usernames": "all", "authmethod": "password", "cidr": "127.0.0.0/8"}],
-             "grants": [{"roles": ["anonymous"], "uri": "", "match": "prefix", "permissions":
+             "grants": [{"roles": ["anonymous", "all"], "uri": "", "match": "prefix", "permissions":
                          ["wamp.register", "wamp.call", "wamp.subscribe", "wamp.publish"]}]}
             """;
     private static final String HISTORY =
@@ -101,6 +102,7 @@ class OverloadIT {
     private static RouterProcess router;
     private static HttpServer upstream;
     private static AdminClient admin;
+    private static FixedLimitFixture fixture;
     private static Client sender;
     private static Client receiver;
     private static double baseline;
@@ -119,6 +121,9 @@ class OverloadIT {
             case "cluster" -> startRouter("n2", "127.0.0.1:" + router.port("cluster"));
             case "relay" -> startRelay();
             default -> assertThat(PEER).isEmpty();
+        }
+        if (Long.getLong(MIX_SECONDS) != null) {
+            fixture = new FixedLimitFixture(folder.resolve("brokers"), ROUTERS, admin);
         }
         RouterProcess origin = PEER.equals("cluster") ? ROUTERS.getLast() : router;
         sender = Client.overWebSocket(origin.port("http-public"), Format.JSON);
@@ -180,17 +185,18 @@ class OverloadIT {
         admin.sendOk("POST", "/services/load_api_spec", Json.read(ECHO_API.getBytes(UTF_8)));
     }
 
-    private static void createRealm(AdminClient admin, String uri, String settings)
-            throws Exception {
+    static void createRealm(AdminClient admin, String uri, String settings) throws Exception {
         String realm =
                 REALM.formatted(uri, settings, OverloadScenario.USER, OverloadScenario.PASSWORD);
         admin.sendOk("POST", "/realms", Json.read(realm.getBytes(UTF_8)));
     }
 
     @AfterAll
-    static void stop() {
-        ROUTERS.forEach(RouterProcess::close);
-        upstream.stop(0);
+    static void stop() throws IOException {
+        try (FixedLimitFixture brokers = fixture) {
+            ROUTERS.forEach(RouterProcess::close);
+            upstream.stop(0);
+        }
     }
 
     @Order(1)
@@ -214,16 +220,44 @@ class OverloadIT {
     }
 
     @Order(2)
+    @ParameterizedTest
+    @EnumSource
+    @EnabledIfSystemProperty(named = MIX_SECONDS, matches = "\\d+")
+    void servesOtherRealmsBeyondAFixedLimit(FixedLimitScenario scenario) throws Exception {
+        try (Flood flood = scenario.start(fixture)) {
+            RouterProcess.eventually()
+                    .atMost(Duration.ofMinutes(5))
+                    .until(
+                            () -> {
+                                assertOthersAreServed(1000);
+                                return flood.rounds();
+                            },
+                            rounds -> rounds >= scenario.rounds);
+            assertOthersAreServed(100_000);
+            assertOthersAreServed(2_000_000);
+        }
+        awaitBaseline();
+    }
+
+    @Order(3)
     @Test
     @EnabledIfSystemProperty(named = MIX_SECONDS, matches = "\\d+")
     void servesOtherRealmsDuringAMixOfAllScenarios() throws Exception {
         long end = System.nanoTime() + Duration.ofSeconds(Long.getLong(MIX_SECONDS)).toNanos();
         var random = new Random(1);
         var floods = new ArrayDeque<Flood>();
-        OverloadScenario[] scenarios = OverloadScenario.values();
+        var idle = new ArrayList<Callable<Flood>>();
+        for (OverloadScenario scenario : OverloadScenario.values()) {
+            idle.add(() -> scenario.start(ROUTERS));
+        }
+        for (FixedLimitScenario scenario : FixedLimitScenario.values()) {
+            idle.add(() -> scenario.start(fixture));
+        }
         try {
             while (System.nanoTime() - end < 0) {
-                floods.add(scenarios[random.nextInt(scenarios.length)].start(ROUTERS));
+                Callable<Flood> scenario = idle.remove(random.nextInt(idle.size()));
+                floods.add(scenario.call());
+                floods.getLast().onClose(() -> idle.add(scenario));
                 if (floods.size() > CONCURRENT_FLOODS) {
                     floods.remove().close();
                 }
@@ -239,7 +273,7 @@ class OverloadIT {
         awaitBaseline();
     }
 
-    @Order(3)
+    @Order(4)
     @Test
     void logsTheActionsAndReturnsToTheHeapBaseline() throws Exception {
         assertThat(router.log()).containsPattern("Memory budget of realm noisy .* of session \\d+");
@@ -254,7 +288,7 @@ class OverloadIT {
                 .until(() -> liveHeapBytes() < heapBaseline + stored + HEAP_SLACK_BYTES);
     }
 
-    @Order(4)
+    @Order(5)
     @Test
     void replacingTheCoreReleasesItsCharges() throws Exception {
         try (var flood = new Flood(List.of(router), "stored")) {
@@ -304,7 +338,7 @@ class OverloadIT {
     }
 
     private static double storedBytes() throws Exception {
-        return router.metric("patchbay_realm_memory_bytes\\{realm=\"stored\"}");
+        return router.metric("patchbay_realm_memory_bytes\\{realm=\"(stored|durable)\"}");
     }
 
     private static double refusalsAndDisconnects() throws Exception {

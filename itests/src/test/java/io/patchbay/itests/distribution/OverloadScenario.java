@@ -151,7 +151,7 @@ enum OverloadScenario {
     }
 
     /** Returns a JSON list that is about 30 times as large once it is decoded. */
-    private static String manyMaps(int count) {
+    static String manyMaps(int count) {
         return "[" + "{\"\":0},".repeat(count) + "0]";
     }
 
@@ -226,23 +226,8 @@ enum OverloadScenario {
     }
 
     private static void sendPartialWebSocketMessage(Flood flood) throws IOException {
-        Peer peer = flood.http();
-        peer.write(
-                """
-                GET /ws HTTP/1.1\r
-                host: h\r
-                upgrade: websocket\r
-                connection: upgrade\r
-                sec-websocket-version: 13\r
-                sec-websocket-protocol: wamp.2.json\r
-                sec-websocket-key: AAAAAAAAAAAAAAAAAAAAAA==\r
-                \r
-                """);
-        peer.readUntil("\r\n\r\n");
-        String hello = flood.hello();
+        Peer peer = flood.joinOverWebSocket("");
         String mask = "\0\0\0\0";
-        peer.write("\201\376" + Flood.header(hello.length()).substring(2) + mask + hello);
-        peer.readUntil("[2,");
         peer.write("\1\377\0\0\0\0" + Flood.header(8_000_000) + mask + " ".repeat(8_000_000));
     }
 
