@@ -1140,14 +1140,23 @@ class GatewayIT {
     void requiresScopes() throws Exception {
         String realm =
                 """
-    {"uri": "com.scopes", "authmethods": ["password"], "groups": [{"name": "read"}],
+    {"uri": "com.scopes", "authmethods": ["password"],
+     "groups": [{"name": "read", "groups": ["browse"]}, {"name": "browse"},
+       {"name": "write", "groups": ["read"]}],
      "users": [{"username": "ann", "password": "long secret", "groups": ["read"]}],
      "sources": [{"usernames": "all", "authmethod": "password", "cidr": "127.0.0.0/8"}]}
     """;
         String spec =
                 """
     {"id": "scopes", "realm_uri": "com.scopes", "versions": {"1": {"base_path": "/scopes",
-     "paths": {"/a": {
+     "paths": {
+      "/inherited": {"security": {"type": "basic", "scopes": ["browse"]},
+       "get": {"action": {"type": "static"}}},
+      "/case": {"security": {"type": "basic", "scopes": ["Read"]},
+       "get": {"action": {"type": "static"}}},
+      "/alternatives": {"security": {"type": "basic", "scopes": [["write"], ["read"]]},
+       "get": {"action": {"type": "static"}}},
+      "/a": {
        "get": {"security": {"type": "basic", "scopes": ["read"]}, "action": {"type": "static"}},
        "delete": {"security": {"type": "basic", "scopes": ["read", "write"]},
          "action": {"type": "static"}}}}}}}
@@ -1159,8 +1168,11 @@ class GatewayIT {
                         + Base64.getEncoder()
                                 .encodeToString("ann:long secret".getBytes(StandardCharsets.UTF_8));
 
-        assertThat(send(request("/scopes/a").header("authorization", ann)).statusCode())
-                .isEqualTo(204);
+        for (String path : List.of("a", "inherited", "case", "alternatives")) {
+            assertThat(send(request("/scopes/" + path).header("authorization", ann)).statusCode())
+                    .as(path)
+                    .isEqualTo(204);
+        }
         assertThat(send(request("/scopes/a").header("authorization", ann).DELETE()).statusCode())
                 .isEqualTo(403);
     }

@@ -6,6 +6,8 @@ import io.patchbay.wamp.Uri;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -36,6 +38,14 @@ public interface SessionPermissions {
      */
     default int trustLevel(Uri uri) {
         return NO_TRUST_LEVEL;
+    }
+
+    /**
+     * Returns the groups that the given roles name, ignoring case, and all groups that those belong
+     * to. The names are in lower case. Roles that are not groups of the realm are omitted.
+     */
+    default Set<String> groupsOf(List<String> roles) {
+        return Set.of();
     }
 
     /**

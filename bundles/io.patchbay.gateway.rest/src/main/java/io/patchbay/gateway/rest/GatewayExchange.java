@@ -171,12 +171,11 @@ final class GatewayExchange {
 
     /** Receives and decodes the body, now that the realm has accepted the client. */
     private CompletionStage<LocalSession> readBody(LocalSession session) {
-        List<String> scopes = policy.security().scopes();
-        if (!scopes.isEmpty() && !session.identity().activeRoles().containsAll(scopes)) {
+        if (!policy.security().hasRequiredScopes(session)) {
             throw new GatewayException(
                     403,
                     WampError.NOT_AUTHORIZED.toString(),
-                    "this operation requires the scopes " + scopes);
+                    "this operation requires the scopes " + policy.security().describeScopes());
         }
         if (policy.security().isRequired()
                 && !session.identity().authmethod().equals("anonymous")) {

@@ -13,6 +13,7 @@ import io.patchbay.wamp.Uri;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -34,6 +35,11 @@ record DynamicPermissions(
     @Override
     public boolean isAllowed(Action action, Uri uri, MatchPolicy match) {
         return isGranted(action, uri, match) && procedures(action, uri, match).isEmpty();
+    }
+
+    @Override
+    public Set<String> groupsOf(List<String> roles) {
+        return granted.groupsOf(roles);
     }
 
     @Override

@@ -430,6 +430,11 @@ public final class StoredRealmSecurity implements RealmSecurity {
             EffectiveRealmPolicy policy, CompiledPermissions trustSource)
             implements SessionPermissions {
         @Override
+        public Set<String> groupsOf(List<String> roles) {
+            return policy.expandGroups(PrincipalNames.normalize(roles));
+        }
+
+        @Override
         public boolean isAllowed(Action action, Uri uri, MatchPolicy match) {
             return true;
         }
@@ -459,6 +464,11 @@ public final class StoredRealmSecurity implements RealmSecurity {
             int epoch,
             boolean isAccountReplaced)
             implements SessionPermissions {
+        @Override
+        public Set<String> groupsOf(List<String> roles) {
+            return policy.expandGroups(PrincipalNames.normalize(roles));
+        }
+
         @Override
         public boolean isAllowed(Action action, Uri uri, MatchPolicy match) {
             return permissions.isAllowed(action, uri, match);

@@ -182,7 +182,11 @@ public final class OpenApiExporter {
         definition.put("responses", responses(operation));
         SecurityScheme security = operation.requestPolicy().security();
         if (security.isRequired()) {
-            definition.put("security", List.of(Map.of(security.type(), security.scopes())));
+            definition.put(
+                    "security",
+                    security.scopeSets().stream()
+                            .map(set -> Map.of(security.type(), set))
+                            .toList());
         }
         if (includeExtensions) {
             definition.put("x-wamp-operation", operation.source());

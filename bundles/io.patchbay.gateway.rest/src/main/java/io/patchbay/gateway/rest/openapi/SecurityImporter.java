@@ -25,7 +25,8 @@ record SecurityImporter(OpenApiDocument document, Map<?, ?> schemes) {
                     + " header or mutualTLS), or a security object in an x-wamp-* extension";
 
     /**
-     * Converts the first alternative that requires credentials and can be enforced.
+     * Converts the first alternative that requires credentials and can be enforced, together with
+     * the alternatives that differ from it only in their scopes.
      *
      * @param requirements the {@code security} field of the document or an operation
      * @param pointer the JSON Pointer of that field
@@ -42,14 +43,7 @@ record SecurityImporter(OpenApiDocument document, Map<?, ?> schemes) {
             Map<?, ?> requirement = OpenApiDocument.object(alternative);
             Map<String, Object> security = convertRequirement(requirement);
             if (!security.isEmpty()) {
-                if (alternatives.size() > 1) {
-                    document.warn(
-                            pointer,
-                            "of several alternatives, only "
-                                    + requirement.keySet()
-                                    + " is accepted");
-                }
-                return security;
+                return withAlternativeScopes(security, alternatives, pointer);
             }
             if (requirement.size() == 1) {
                 Object name = requirement.keySet().iterator().next();
@@ -59,6 +53,35 @@ record SecurityImporter(OpenApiDocument document, Map<?, ?> schemes) {
             }
         }
         throw failure;
+    }
+
+    /** Adds the scopes of the alternatives with the same credential, and reports the others. */
+    private Map<String, Object> withAlternativeScopes(
+            Map<String, Object> first, List<?> alternatives, String pointer) {
+        var security = new LinkedHashMap<>(first);
+        security.remove("scopes");
+        var scopeSets = new LinkedHashSet<Object>();
+        var accepted = new LinkedHashSet<Object>();
+        boolean isAnyOmitted = false;
+        for (Object alternative : alternatives) {
+            Map<?, ?> requirement = OpenApiDocument.object(alternative);
+            var credential = new LinkedHashMap<>(convertRequirement(requirement));
+            Object scopes = credential.remove("scopes");
+            if (credential.equals(security)) {
+                scopeSets.add(scopes == null ? List.of() : scopes);
+                accepted.addAll(requirement.keySet());
+            } else {
+                isAnyOmitted = true;
+            }
+        }
+        if (isAnyOmitted) {
+            document.warn(pointer, "of several alternatives, only " + accepted + " is accepted");
+        }
+        if (scopeSets.size() == 1) {
+            return first;
+        }
+        security.put("scopes", List.copyOf(scopeSets));
+        return security;
     }
 
     private static String schemePointer(Object name) {

@@ -130,7 +130,27 @@ class OpenApiTest {
         CompiledApi api =
                 compileWithSecurity("[{\"tokens\": [\"read\"], \"provider\": [\"write\"]}]", true);
 
-        assertThat(put(api).requestPolicy().security().scopes()).containsExactly("read", "write");
+        assertThat(put(api).requestPolicy().security().scopeSets())
+                .containsExactly(List.of("read", "write"));
+    }
+
+    @Test
+    void acceptsTheScopesOfEveryAlternativeWithTheSameCredential() throws Exception {
+        CompiledApi api =
+                compileWithSecurity(
+                        """
+                        [{}, {"provider": ["admin"]}, {"users": []}, {"tokens": ["read", "write"]}]
+                        """,
+                        true);
+
+        assertThat(put(api).requestPolicy().security().scopeSets())
+                .containsExactly(List.of("admin"), List.of("read", "write"));
+        assertThat(
+                        Json.write(
+                                new OpenApiExporter(api, api.versions().getFirst(), false)
+                                        .document()))
+                .asString(StandardCharsets.UTF_8)
+                .contains("[{\"ticket\":[\"admin\"]},{\"ticket\":[\"read\",\"write\"]}]");
     }
 
     @Test
