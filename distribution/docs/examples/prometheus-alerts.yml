@@ -1,4 +1,4 @@
-# Prometheus alert rules for Patchbay. They expect the job name "patchbay". See docs/observability.md.
+# Prometheus alert rules for Patchbay. They expect the job name "patchbay". See docs/guides/observability.md.
 groups:
   - name: patchbay
     rules:

@@ -77,7 +77,7 @@ public final class Main {
     static Command commands() {
         return Command.group(
                         "patchbay",
-                        "Runs, manages and uses a Patchbay router. See docs/cli.md.",
+                        "Runs, manages and uses a Patchbay router. See docs/reference/cli.md.",
                         Demo.command(),
                         LifecycleCommands.start(),
                         LifecycleCommands.run(),

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 class MainTest {
-    private static final Path PAGE = Path.of("../../distribution/docs/cli.md");
+    private static final Path PAGE = Path.of("../../distribution/docs/reference/cli.md");
     private static final Pattern ARGUMENT = Pattern.compile("'[^']*'|\"[^\"]*\"|\\S+");
 
     @TempDir private Path base;

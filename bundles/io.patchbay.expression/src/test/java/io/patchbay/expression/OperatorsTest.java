@@ -21,7 +21,8 @@ import java.util.regex.Pattern;
 
 /** Tests the text, conditional, arithmetic and timestamp operators. {@code ~} is the pipe. */
 class OperatorsTest {
-    private static final Path REFERENCE = Path.of("../../distribution/docs/expressions.md");
+    private static final Path REFERENCE =
+            Path.of("../../distribution/docs/reference/expressions.md");
     private static final String CONTEXT =
             """
             {"r": {"topic": "site//pump/7", "none": null, "blank": "", "n": 7, "x": 0.1, "zero": 0,

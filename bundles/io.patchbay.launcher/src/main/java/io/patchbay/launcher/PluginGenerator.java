@@ -27,7 +27,7 @@ public final class PluginGenerator {
 
             Generates a Maven project for a plug-in in the new directory ./NAME. NAME is also the
             name that configurations and clients use: lower-case letters, digits and hyphens,
-            such as my-broker. See docs/writing-a-plugin.md.
+            such as my-broker. See docs/guides/writing-a-plugin.md.
             """;
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9]*(-[a-z0-9]+)*");
     private static final int MAX_NAME_LENGTH = 40;

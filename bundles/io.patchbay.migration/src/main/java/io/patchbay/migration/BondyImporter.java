@@ -25,10 +25,10 @@ final class BondyImporter {
             List.of(
                     Map.entry(
                             "cluster\\..*|nodename|distributed_cookie",
-                            "The cluster is not translated, and Bondy nodes cannot join it. Set node.name, seeds and certificates as in docs/clustering.md."),
+                            "The cluster is not translated, and Bondy nodes cannot join it. Set node.name, seeds and certificates as in docs/guides/clustering.md."),
                     Map.entry(
                             "(erlang|vm|aae|store|startup|load_regulation|registry|job_manager|session_manager)\\..*",
-                            "These settings tune Erlang or Bondy's internals and need no replacement. For sizing, see docs/memory.md."),
+                            "These settings tune Erlang or Bondy's internals and need no replacement. For sizing, see docs/concepts/memory.md."),
                     Map.entry(
                             "platform_.*",
                             "Data and logs are in the instance directory. Bondy's database is not read: export and recreate records that no file declares."),
@@ -44,25 +44,25 @@ final class BondyImporter {
                             "The CA file is used only with verify = verify_peer. Append intermediate certificates to tls.certificate.file."),
                     Map.entry(
                             "security\\.password\\..*",
-                            "Set password_opts per realm; see docs/authentication.md. Passwords always have 6 to 254 characters."),
+                            "Set password_opts per realm; see docs/guides/authentication.md. Passwords always have 6 to 254 characters."),
                     Map.entry(
                             "wamp\\.message_retention\\..*",
-                            "Set retention per realm; see docs/realms.md."),
+                            "Set retention per realm; see docs/guides/realms.md."),
                     Map.entry(
                             "wamp\\.(broker|dealer)\\..*",
-                            "All WAMP features are on. List unwanted ones in the realm's disabled_features; see docs/realms.md."),
+                            "All WAMP features are on. List unwanted ones in the realm's disabled_features; see docs/guides/realms.md."),
                     Map.entry(
                             "security\\.oidc\\..*",
-                            "Configure OpenID Connect per realm; see docs/gateway-security.md."),
+                            "Configure OpenID Connect per realm; see docs/guides/gateway-security.md."),
                     Map.entry(
                             "broker_bridge\\..*",
-                            "Only the Kafka bridge is translated. Use a webhook for other services; see docs/bridges.md."),
+                            "Only the Kafka bridge is translated. Use a webhook for other services; see docs/guides/bridges.md."),
                     Map.entry(
                             "bridge\\.listener\\..*|edge\\..*",
-                            "Relays connect to an ordinary RawSocket listener; see docs/relay.md."),
+                            "Relays connect to an ordinary RawSocket listener; see docs/guides/relay.md."),
                     Map.entry(
                             ".*",
-                            "This setting was not translated. Look for an equivalent in docs/configuration.md if you rely on it."));
+                            "This setting was not translated. Look for an equivalent in docs/reference/configuration.md if you rely on it."));
 
     private final BondyConf conf;
     private final ImportResult result;
@@ -135,7 +135,7 @@ final class BondyImporter {
                             if (!TICKET_METHODS.containsAll(listed)) {
                                 result.report(
                                         "security.ticket.authmethods",
-                                        "Some methods were omitted. See ticket.authmethods in docs/configuration.md.");
+                                        "Some methods were omitted. See ticket.authmethods in docs/reference/configuration.md.");
                             }
                         });
     }
@@ -164,7 +164,7 @@ final class BondyImporter {
         if (conf.isOn("security.automatically_create_realms", false)) {
             result.report(
                     "security.automatically_create_realms",
-                    "Automatic realms are off because they need a prototype. Set realms.auto.create and realms.auto.prototype; see docs/realms.md.");
+                    "Automatic realms are off because they need a prototype. Set realms.auto.create and realms.auto.prototype; see docs/guides/realms.md.");
         }
         boolean allowsAnonymous = conf.isOn("security.allow_anonymous_user", true);
         if (!allowsAnonymous) {
@@ -208,7 +208,7 @@ final class BondyImporter {
                 fields.remove(key);
                 result.report(
                         "security.config_file: " + object.get(key).path(),
-                        "This field is not supported and was omitted. See docs/realms.md.");
+                        "This field is not supported and was omitted. See docs/guides/realms.md.");
             }
         }
         return fields;

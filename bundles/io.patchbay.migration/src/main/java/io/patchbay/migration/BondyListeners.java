@@ -67,7 +67,7 @@ final class BondyListeners {
         http(prefix, "admin", "127.0.0.1", isTls(prefix) ? 18084 : 18081);
         result.report(
                 prefix + "*",
-                "The admin API requires a login, which is allowed only from loopback addresses by default, and the listener serves no WAMP. Unless ip is set, it binds to 127.0.0.1. See \"The master realm\" in docs/realms.md.");
+                "The admin API requires a login, which is allowed only from loopback addresses by default, and the listener serves no WAMP. Unless ip is set, it binds to 127.0.0.1. See \"The master realm\" in docs/guides/realms.md.");
     }
 
     private void http(String prefix, String name, String defaultHost, int defaultPort) {
@@ -163,7 +163,7 @@ final class BondyListeners {
         }
         result.report(
                 prefix + "cors.*",
-                "The explicitly listed origins now also restrict WebSocket. Add the router's own origin to origins in the transport settings. Gateway APIs set CORS in their specification; see docs/gateway.md.");
+                "The explicitly listed origins now also restrict WebSocket. Add the router's own origin to origins in the transport settings. Gateway APIs set CORS in their specification; see docs/guides/gateway.md.");
         return Arrays.stream(allowed.split(","))
                 .map(String::strip)
                 .filter(origin -> hasCors && origin.contains("://"))

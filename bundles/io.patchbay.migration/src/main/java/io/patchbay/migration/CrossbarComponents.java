@@ -51,7 +51,7 @@ final class CrossbarComponents {
                                                             .orElseThrow())));
             result.report(
                     component,
-                    "Patchbay does not host components. Run %s as a client on this machine with the credentials in etc/%s.env; see docs/migrating-from-crossbar.md."
+                    "Patchbay does not host components. Run %s as a client on this machine with the credentials in etc/%s.env; see docs/guides/migrating-from-crossbar.md."
                             .formatted(component.getString("classname", "this one"), authid));
         }
     }

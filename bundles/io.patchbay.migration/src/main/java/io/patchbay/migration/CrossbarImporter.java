@@ -15,9 +15,9 @@ final class CrossbarImporter {
     private static final Map<String, String> ADVICE_BY_KEY =
             Map.of(
                     "rlinks",
-                            "Router links are not translated. Use a cluster (docs/clustering.md) or relays (docs/relay.md).",
+                            "Router links are not translated. Use a cluster (docs/guides/clustering.md) or relays (docs/guides/relay.md).",
                     "cookie",
-                            "Crossbar's tracking cookie is not supported. Let clients log in again with a ticket; see docs/authentication.md.",
+                            "Crossbar's tracking cookie is not supported. Let clients log in again with a ticket; see docs/guides/authentication.md.",
                     "chain_certificates", "Append the chain certificates to tls.certificate.file.",
                     "call-queue",
                             "Calls are not queued for busy callees. Register more callees, or retry in the caller.",
@@ -59,14 +59,14 @@ final class CrossbarImporter {
                 && !controller.isEmpty()) {
             result.report(
                     root.get("controller"),
-                    "There is no node controller. See docs/management.md for the management API.");
+                    "There is no node controller. See docs/reference/management.md for the management API.");
         }
         for (String path : root.unusedKeys()) {
             result.report(
                     path,
                     ADVICE_BY_KEY.getOrDefault(
                             path.substring(path.lastIndexOf('/') + 1),
-                            "This setting was not translated. Look for an equivalent in docs/configuration.md if you rely on it."));
+                            "This setting was not translated. Look for an equivalent in docs/reference/configuration.md if you rely on it."));
         }
         return result;
     }

@@ -64,7 +64,7 @@ final class CrossbarLogins {
         } else if (method.equals("scram") || method.equals("tls")) {
             result.report(
                     config,
-                    "SCRAM keys and certificate fingerprints cannot be stored for users. Create the users with passwords or certificate names, or check them in a dynamic authenticator; see docs/authentication.md.");
+                    "SCRAM keys and certificate fingerprints cannot be stored for users. Create the users with passwords or certificate names, or check them in a dynamic authenticator; see docs/guides/authentication.md.");
         } else {
             readPrincipals(method, config, listener);
         }

@@ -271,7 +271,7 @@ final class CrossbarRealm {
         if (!store.getString("type", "memory").equals("memory")) {
             result.report(
                     store.get("type"),
-                    "Event history is now kept in memory. Set \"is_durable\" to store it; see docs/event-history.md.");
+                    "Event history is now kept in memory. Set \"is_durable\" to store it; see docs/reference/event-history.md.");
         }
         int limit = store.getInt("limit", 1000, 1, Integer.MAX_VALUE);
         return Documents.items(store, "event-history").stream()

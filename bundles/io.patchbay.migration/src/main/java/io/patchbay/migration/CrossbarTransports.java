@@ -50,7 +50,7 @@ final class CrossbarTransports {
             result.report(
                     transport,
                     type.equals("mqtt")
-                            ? "Patchbay is not an MQTT broker. Run a broker and bridge to it; see docs/mqtt.md."
+                            ? "Patchbay is not an MQTT broker. Run a broker and bridge to it; see docs/guides/mqtt.md."
                             : "This transport type is not supported. Use WebSocket, RawSocket or long-poll.");
             return;
         }
@@ -214,15 +214,15 @@ final class CrossbarTransports {
                                 case "caller", "publisher", "webhook" ->
                                         result.report(
                                                 service,
-                                                "The HTTP bridge is not translated. Declare an API with wamp_call or wamp_publish actions in etc/apis.json; see docs/gateway.md.");
+                                                "The HTTP bridge is not translated. Declare an API with wamp_call or wamp_publish actions in etc/apis.json; see docs/guides/gateway.md.");
                                 case "json", "redirect", "reverseproxy" ->
                                         result.report(
                                                 service,
-                                                "Declare this path as an API with a static or forward action in etc/apis.json; see docs/gateway.md.");
+                                                "Declare this path as an API with a static or forward action in etc/apis.json; see docs/guides/gateway.md.");
                                 case "archive" ->
                                         result.report(
                                                 service,
-                                                "Archives are not served. Unpack this one and serve the directory; see docs/http.md.");
+                                                "Archives are not served. Unpack this one and serve the directory; see docs/guides/http.md.");
                                 case "nodeinfo" ->
                                         result.report(
                                                 service,
@@ -230,7 +230,7 @@ final class CrossbarTransports {
                                 default ->
                                         result.report(
                                                 service,
-                                                "This web service is not supported. Run it in a separate web server, and forward to it with the gateway if it needs the same port; see docs/gateway.md.");
+                                                "This web service is not supported. Run it in a separate web server, and forward to it with the gateway if it needs the same port; see docs/guides/gateway.md.");
                             }
                         });
     }
@@ -266,7 +266,7 @@ final class CrossbarTransports {
         if (!service.has("directory")) {
             result.report(
                     service,
-                    "Files in Python packages are not served. Copy them to a directory and serve that; see docs/http.md.");
+                    "Files in Python packages are not served. Copy them to a directory and serve that; see docs/guides/http.md.");
             return;
         }
         ConfigReader options = service.getSection("options");

@@ -56,7 +56,7 @@ public final class ImportTool {
         result.write(directory, Path.of(System.getProperty("patchbay.home", ".")));
         System.out.print(result.report());
         System.out.printf(
-                "%nWrote %s. Review the report in %s and docs/migrating-from-%s.md, then run:%n  PATCHBAY_BASE=%s patchbay run%n",
+                "%nWrote %s. Review the report in %s and docs/guides/migrating-from-%s.md, then run:%n  PATCHBAY_BASE=%s patchbay run%n",
                 directory, ImportResult.REPORT_FILE, product, directory);
     }
 }

@@ -32,9 +32,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Checks the tenant isolation rules of docs/security.md. Two tenants share an SSO realm and a
- * prototype. Each has every permission in its realm and knows only its own password. Initially,
- * tenant A owns the SSO user ann, and tenant B owns bob and links to the deleted SSO user gone.
+ * Checks the tenant isolation rules of docs/concepts/security.md. Two tenants share an SSO realm
+ * and a prototype. Each has every permission in its realm and knows only its own password.
+ * Initially, tenant A owns the SSO user ann, and tenant B owns bob and links to the deleted SSO
+ * user gone.
  */
 class TenantIsolationTest {
     private static final Uri SSO = Uri.of("sso");

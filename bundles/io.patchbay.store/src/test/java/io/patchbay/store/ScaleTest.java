@@ -18,8 +18,8 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Measures heap use and write amplification. See {@code distribution/docs/store.md} for larger
- * runs.
+ * Measures heap use and write amplification. See {@code distribution/docs/guides/store.md} for
+ * larger runs.
  */
 class ScaleTest {
     private static final Logger LOG = LoggerFactory.getLogger(ScaleTest.class);

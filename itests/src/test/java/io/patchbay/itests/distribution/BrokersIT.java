@@ -132,7 +132,8 @@ class BrokersIT {
     }
 
     private static String tour(MqttBroker mqtt) throws IOException {
-        Matcher page = TOUR.matcher(Files.readString(Path.of("../distribution/docs/bridges.md")));
+        Matcher page =
+                TOUR.matcher(Files.readString(Path.of("../distribution/docs/guides/bridges.md")));
         assertThat(page.find()).isTrue();
         return page.group(1)
                 .replace("localhost:9092", kafka.plainEndpoint())

@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-/** Runs the commands in {@code docs/clustering.md}. */
+/** Runs the commands in {@code docs/guides/clustering.md}. */
 class ClusteringPageIT {
-    private static final Path PAGE = Path.of("../distribution/docs/clustering.md");
+    private static final Path PAGE = Path.of("../distribution/docs/guides/clustering.md");
 
     @TempDir private Path folder;
 

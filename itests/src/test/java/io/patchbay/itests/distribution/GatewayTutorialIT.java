@@ -14,10 +14,10 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Runs the commands of the tutorial in {@code docs/gateway.md}. */
+/** Runs the commands of the tutorial in {@code docs/guides/gateway.md}. */
 class GatewayTutorialIT {
     private static final Path PAGE =
-            Path.of(System.getProperty("patchbay.distribution")).resolve("docs/gateway.md");
+            Path.of(System.getProperty("patchbay.distribution")).resolve("docs/guides/gateway.md");
 
     private static final Pattern BLOCK = Pattern.compile("```(sh|text)\n(.*?)```", Pattern.DOTALL);
 

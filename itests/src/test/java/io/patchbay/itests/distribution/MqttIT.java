@@ -34,7 +34,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Runs the examples of {@code docs/mqtt.md} and the property test in one router with Mosquitto. */
+/**
+ * Runs the examples of {@code docs/guides/mqtt.md} and the property test in one router with
+ * Mosquitto.
+ */
 class MqttIT {
     private static final Pattern EXAMPLE = Pattern.compile("```json\n(.*?)```", Pattern.DOTALL);
     private static final String USERS = "/realms/realm1/users";
@@ -71,7 +74,7 @@ class MqttIT {
                                 MqttRoundTrip.spec("5"),
                                 MqttRoundTrip.spec("3.1.1"),
                                 LIMITED_SPEC));
-        EXAMPLE.matcher(Files.readString(Path.of("../distribution/docs/mqtt.md")))
+        EXAMPLE.matcher(Files.readString(Path.of("../distribution/docs/guides/mqtt.md")))
                 .results()
                 .forEach(
                         example ->

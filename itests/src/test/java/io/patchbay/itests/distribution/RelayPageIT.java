@@ -15,9 +15,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Runs the commands in {@code docs/relay.md}. */
+/** Runs the commands in {@code docs/guides/relay.md}. */
 class RelayPageIT {
-    private static final Path PAGE = Path.of("../distribution/docs/relay.md");
+    private static final Path PAGE = Path.of("../distribution/docs/guides/relay.md");
     private static final String REALM = "com.example.shop";
     private static final Pattern PORT =
             Pattern.compile("rawsocket-default listens on \\S*:(\\d+) ");

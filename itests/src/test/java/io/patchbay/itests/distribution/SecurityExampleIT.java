@@ -18,9 +18,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-/** Runs the example in {@code docs/security.md}. */
+/** Runs the example in {@code docs/concepts/security.md}. */
 class SecurityExampleIT {
-    private static final Path PAGE = Path.of("../distribution/docs/security.md");
+    private static final Path PAGE = Path.of("../distribution/docs/concepts/security.md");
     private static final String ADMIN_PASSWORD = "of the operator";
 
     @TempDir private Path folder;

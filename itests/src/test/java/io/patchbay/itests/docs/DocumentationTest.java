@@ -42,7 +42,7 @@ class DocumentationTest {
                 "io.patchbay.gateway.rest.GatewayConfiguration$Config"
             })
     void everySettingIsDocumented(String definition) throws Exception {
-        String page = Files.readString(DOCS.resolve("configuration.md"));
+        String page = Files.readString(DOCS.resolve("reference/configuration.md"));
 
         for (Method setting : Class.forName(definition).getDeclaredMethods()) {
             String key = setting.getName().replace("$", "").replace('_', '.');
@@ -52,7 +52,7 @@ class DocumentationTest {
 
     @Test
     void everyMetricIsDocumented() throws IOException {
-        String page = Files.readString(DOCS.resolve("metrics.md"));
+        String page = Files.readString(DOCS.resolve("reference/metrics.md"));
 
         assertThat(findMatches(ROOT.resolve("bundles"), "src/main", "\"(patchbay_[a-z_]*[a-z])\""))
                 .isNotEmpty()

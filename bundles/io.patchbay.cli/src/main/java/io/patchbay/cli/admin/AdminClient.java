@@ -185,7 +185,7 @@ final class AdminClient {
                     new CommandException(
                             ExitCode.DENIED,
                             "authentication failed at " + url,
-                            "Log in with --admin-user or --admin-token-file. From another host, the master realm also needs a source for this address; see docs/cli.md.");
+                            "Log in with --admin-user or --admin-token-file. From another host, the master realm also needs a source for this address; see docs/reference/cli.md.");
             case 403 -> new CommandException(ExitCode.DENIED, message);
             case 404 -> new CommandException(ExitCode.NOT_FOUND, message);
             case 501 ->

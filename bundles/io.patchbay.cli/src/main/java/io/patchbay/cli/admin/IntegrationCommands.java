@@ -129,7 +129,7 @@ public final class IntegrationCommands {
                         .example(
                                 "bridge add sensors --link mqtt --from 'sensors/#' --set from.encoding=json")
                         .details(
-                                "Create the link first with 'patchbay bridge link add'. See docs/bridges.md for all fields.")
+                                "Create the link first with 'patchbay bridge link add'. See docs/guides/bridges.md for all fields.")
                         .field(
                                 "name",
                                 Option.parameter(

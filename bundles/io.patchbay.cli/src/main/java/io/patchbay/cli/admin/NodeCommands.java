@@ -25,7 +25,7 @@ public final class NodeCommands {
     private static final Duration BACKUP_POLL_INTERVAL = Duration.ofMillis(100);
     private static final String BUNDLE = " /bundles/{bundle}";
     private static final String DEPLOYMENT_NOTE =
-            "Requires api.enabled = true in etc/io.patchbay.deployer.cfg; see docs/deployment.md.";
+            "Requires api.enabled = true in etc/io.patchbay.deployer.cfg; see docs/guides/deployment.md.";
 
     private NodeCommands() {}
 

@@ -90,7 +90,7 @@ public final class Doctor {
                             ? Finding.error(
                                     finding.subject(),
                                     finding.message(),
-                                    "correct the file; see docs/configuration.md")
+                                    "correct the file; see docs/reference/configuration.md")
                             : finding);
         }
         List<Component> components;
@@ -362,7 +362,7 @@ public final class Doctor {
                             : Finding.error(
                                     "store",
                                     output,
-                                    "run 'patchbay store salvage' or 'patchbay store restore'; see docs/store.md"));
+                                    "run 'patchbay store salvage' or 'patchbay store restore'; see docs/guides/store.md"));
         }
     }
 }

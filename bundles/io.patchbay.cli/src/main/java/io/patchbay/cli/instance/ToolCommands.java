@@ -115,7 +115,7 @@ public final class ToolCommands {
                                 Option.parameter(
                                         "NAME",
                                         "Lower-case letters, digits and hyphens; also the name that configurations and clients use."))
-                        .details("See docs/writing-a-plugin.md.")
+                        .details("See docs/guides/writing-a-plugin.md.")
                         .example("plugin new connector my-broker"));
     }
 

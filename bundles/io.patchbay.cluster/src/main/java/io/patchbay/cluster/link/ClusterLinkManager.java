@@ -234,7 +234,7 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
             }
             case MISMATCH -> {
                 String format =
-                        "cluster ID mismatch: %s has %s, %s has %s; see docs/replication.md";
+                        "cluster ID mismatch: %s has %s, %s has %s; see docs/concepts/replication.md";
                 throw Reason.CLUSTER.exception(
                         format.formatted(name, claim.id(), self.node(), bootstrap.claim().id()));
             }
@@ -506,7 +506,7 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
         if (!connection.info().secure() && !hasConnected) {
             LOG.warn(
                     "Cluster: TLS is not configured, so local processes can connect to"
-                            + " this node without a certificate; see docs/clustering.md");
+                            + " this node without a certificate; see docs/guides/clustering.md");
         }
         hasConnected = true;
         if (!link.isConnected()) {

@@ -344,10 +344,11 @@ class EventHistoryTest {
         assertThat((String) error.payload().args().get(0)).startsWith("argument '" + filter + "'");
     }
 
-    /** Runs the example in {@code docs/event-history.md}. */
+    /** Runs the example in {@code docs/reference/event-history.md}. */
     @Test
     void recordsEventsWithDocumentedExample() throws IOException {
-        String page = Files.readString(Path.of("../../distribution/docs/event-history.md"));
+        String page =
+                Files.readString(Path.of("../../distribution/docs/reference/event-history.md"));
         String realm = page.substring(page.indexOf("```json") + 7, page.indexOf("```\n\n|"));
         kit.realms(realm);
         TestClient client = kit.connect();

@@ -19,8 +19,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Measures event history queries. See {@code distribution/docs/event-history.md} for running it at
- * a larger scale.
+ * Measures event history queries. See {@code distribution/docs/reference/event-history.md} for
+ * running it at a larger scale.
  */
 class HistoryScaleTest {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryScaleTest.class);

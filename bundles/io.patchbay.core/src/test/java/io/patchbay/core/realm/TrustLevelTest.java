@@ -19,7 +19,7 @@ import java.nio.file.Path;
 
 /** Tests the trust levels of callers and publishers. */
 class TrustLevelTest {
-    private static final Path PAGE = Path.of("../../distribution/docs/trust-levels.md");
+    private static final Path PAGE = Path.of("../../distribution/docs/reference/trust-levels.md");
 
     private final RouterKit kit = new RouterKit(2);
 

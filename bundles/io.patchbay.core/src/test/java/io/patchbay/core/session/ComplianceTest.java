@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /** Checks the WAMP compliance table against the features that the router announces. */
 class ComplianceTest {
     private static final Path ROOT = Path.of("../..");
-    private static final Path PAGE = ROOT.resolve("distribution/docs/wamp-compliance.md");
+    private static final Path PAGE = ROOT.resolve("distribution/docs/reference/wamp-compliance.md");
 
     private final RouterKit kit = new RouterKit();
 

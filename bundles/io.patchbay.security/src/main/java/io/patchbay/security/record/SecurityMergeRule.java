@@ -19,7 +19,7 @@ import java.util.TreeSet;
 
 /**
  * Resolves concurrent changes to a security record in favor of revocation. Only the newest
- * incarnation of a record takes part. See {@code docs/replication.md} for the rules.
+ * incarnation of a record takes part. See {@code docs/concepts/replication.md} for the rules.
  */
 @Component(name = SecurityMergeRule.NAME, immediate = true)
 public final class SecurityMergeRule implements MergeRule {

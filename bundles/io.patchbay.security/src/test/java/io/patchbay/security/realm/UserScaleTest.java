@@ -28,7 +28,7 @@ import java.util.Random;
 
 /**
  * Measures lookup time and heap usage outside the store with many users. See {@code
- * distribution/docs/realms.md} to run it with more users.
+ * distribution/docs/guides/realms.md} to run it with more users.
  */
 class UserScaleTest {
     private static final Logger LOG = LoggerFactory.getLogger(UserScaleTest.class);

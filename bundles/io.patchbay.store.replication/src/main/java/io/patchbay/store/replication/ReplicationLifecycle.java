@@ -52,7 +52,7 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationLifecycle.class);
 
     private static final String EXPELLED_MESSAGE =
-            "this node was expelled from the cluster; see docs/replication.md for how to rejoin";
+            "this node was expelled from the cluster; see docs/concepts/replication.md for how to rejoin";
 
     private final LocalStore local;
     private final MergeRuleRegistry rules;
@@ -402,7 +402,7 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
             return context.blocker(peers).map(reason -> " (" + reason + ")").orElse("");
         }
         return peers.isEmpty()
-                ? " (a cluster exists but is unreachable; if it is lost, remove data/store and see docs/replication.md)"
+                ? " (a cluster exists but is unreachable; if it is lost, remove data/store and see docs/concepts/replication.md)"
                 : "";
     }
 
