@@ -43,6 +43,7 @@
     <errorprone.options>-XepDisableAllWarnings -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:CatchAndPrintStackTrace:WARN -Xep:ClassCanBeStatic:WARN -Xep:DefaultCharset:WARN -Xep:DoubleCheckedLocking:WARN -Xep:EmptyCatch:WARN -Xep:FallThrough:WARN -Xep:IntLongMath:WARN -Xep:MissingOverride:WARN -Xep:NarrowCalculation:WARN -Xep:NonAtomicVolatileUpdate:WARN -Xep:OperatorPrecedence:WARN -Xep:SynchronizeOnNonFinalField:WARN -Xep:UnusedMethod:WARN -Xep:UnusedVariable:WARN -Xep:WaitNotInLoop:WARN</errorprone.options>
 
     <archunit.version>1.5.0</archunit.version>
+    <commonmark.version>0.33.0</commonmark.version>
     <assertj.version>3.27.7</assertj.version>
     <avro.version>1.12.2</avro.version>
     <awaitility.version>4.3.0</awaitility.version>
@@ -229,6 +230,7 @@
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
       <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><version>${jqwik.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
+      <dependency><groupId>org.commonmark</groupId><artifactId>commonmark</artifactId><version>${commonmark.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>org.ops4j.pax.exam</groupId><artifactId>pax-exam</artifactId><version>${pax.exam.version}</version></dependency>

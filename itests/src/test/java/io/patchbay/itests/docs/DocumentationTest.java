@@ -60,20 +60,8 @@ class DocumentationTest {
     }
 
     @Test
-    void everyRelativeLinkResolves() throws IOException {
-        for (Path page : pages()) {
-            for (String link : findMatches(page, "", "]\\((?!https?:|#)([^)#]+)")) {
-                Path folder = page.toAbsolutePath().normalize().getParent();
-                assertThat(folder.resolve(link)).as("link in %s", page).exists();
-            }
-        }
-    }
-
-    private static List<Path> pages() throws IOException {
-        try (Stream<Path> docs = Files.walk(DOCS)) {
-            Stream<Path> pages = docs.filter(file -> file.toString().endsWith(".md"));
-            return Stream.concat(pages, Stream.of(ROOT.resolve("README.md"))).toList();
-        }
+    void everyRelativeLinkAndAnchorResolves() throws IOException {
+        assertThat(new LinkChecker(ROOT, "distribution/docs").check()).isEmpty();
     }
 
     private static List<String> findMatches(Path root, String pathFilter, String regex)
