@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * A data file: one MVStore map of records by full name, and one with the {@link CommitRecord}. Not
@@ -30,8 +31,8 @@ final class DataFile implements AutoCloseable {
      */
     private static final int RETENTION_MILLIS = 5_000;
 
-    /** Records per commit when a new file is filled. */
-    private static final int FILL_BATCH_SIZE = 10_000;
+    /** The size of a commit when a new file is filled. MVStore copies it to a write buffer. */
+    private static final int FILL_BATCH_BYTES = 1 << 20;
 
     private static final String RECORDS_MAP = "records";
     private static final String COMMIT_MAP = "seal";
@@ -154,17 +155,24 @@ final class DataFile implements AutoCloseable {
     /**
      * Reads every readable record, including corrupt ones.
      *
+     * @param filter selects the records to return
      * @return the records and any structural problems, including a mismatch with the commit record
      */
-    ScanResult read() {
+    ScanResult read(Predicate<StoredRecord> filter) {
         var found = new ArrayList<StoredRecord>();
-        var walker = new MvStoreTreeWalker(found::add);
+        RecordDigest[] digest = {RecordDigest.EMPTY};
+        liveBytes = 0;
+        var walker =
+                new MvStoreTreeWalker(
+                        record -> {
+                            liveBytes += record.estimatedBytes();
+                            digest[0] = digest[0].with(record.content());
+                            if (filter.test(record)) {
+                                found.add(record);
+                            }
+                        });
         walker.walk(records.getRootPage());
-        liveBytes = found.stream().mapToLong(StoredRecord::estimatedBytes).sum();
-        RecordDigest actual = RecordDigest.EMPTY;
-        for (StoredRecord record : found) {
-            actual = actual.with(record.content());
-        }
+        RecordDigest actual = digest[0];
         var problems = new ArrayList<>(walker.problems());
         RecordDigest expected = commitRecord.digest();
         if (actual.count() != expected.count()) {
@@ -213,15 +221,30 @@ final class DataFile implements AutoCloseable {
         return new IOException(file + " cannot be written: " + cause.getMessage(), failure);
     }
 
+    /** Returns a view of the records that reads them from the file on demand. */
+    Iterable<StoredRecord> records() {
+        return () ->
+                records.entrySet().stream()
+                        .map(entry -> new StoredRecord(entry.getKey(), entry.getValue()))
+                        .iterator();
+    }
+
     /** Commits the records in batches. */
     void fill(Iterable<StoredRecord> added) throws IOException {
         var batch = new LinkedHashMap<String, byte @Nullable []>();
-        for (StoredRecord record : added) {
-            batch.put(record.name(), record.content());
-            if (batch.size() == FILL_BATCH_SIZE) {
-                commit(batch);
-                batch.clear();
+        long batchBytes = 0;
+        try {
+            for (StoredRecord record : added) {
+                batch.put(record.name(), record.content());
+                batchBytes += record.estimatedBytes();
+                if (batchBytes >= FILL_BATCH_BYTES) {
+                    commit(batch);
+                    batch.clear();
+                    batchBytes = 0;
+                }
             }
+        } catch (MVStoreException unreadableSource) {
+            throw diskFailure(name, unreadableSource);
         }
         commit(batch);
     }

@@ -3,6 +3,7 @@ package io.patchbay.store.file;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The result of scanning a data file.
@@ -28,7 +29,13 @@ record ScanResult(CommitRecord commitRecord, List<StoredRecord> records, List<St
     }
 
     static ScanResult scan(DataFile file, ManifestFile.Position position) {
-        ScanResult read = file.read();
+        return scan(file, position, record -> true);
+    }
+
+    /** Verifies all records, but retains only those that match the filter. */
+    static ScanResult scan(
+            DataFile file, ManifestFile.Position position, Predicate<StoredRecord> filter) {
+        ScanResult read = file.read(filter);
         var problems = new ArrayList<>(read.problems);
         CommitRecord commitRecord = file.commitRecord();
         if (commitRecord.format() > CommitRecord.FORMAT) {

@@ -113,9 +113,11 @@ public final class StoreFiles implements AutoCloseable {
     private static StoreFiles create(StoreDirectory directory) throws IOException {
         long fileNumber = StoreDirectory.randomId();
         ManifestFile.replace(directory.path(), new Position(fileNumber, 0, false));
-        var empty = new ScanResult(CommitRecord.initial(fileNumber), List.of(), List.of());
+        CommitRecord initial = CommitRecord.initial(fileNumber);
         return new StoreFiles(
-                directory, fileNumber, rewrite(directory, fileNumber, empty, new IoStats()));
+                directory,
+                fileNumber,
+                rewrite(directory, fileNumber, initial, List.of(), new IoStats()));
     }
 
     private static StoreFiles reopen(
@@ -145,20 +147,25 @@ public final class StoreFiles implements AutoCloseable {
             throws IOException {
         ScanResult scan = CrashRecovery.read(directory, position);
         long fileNumber = position.fileNumber() + 1;
-        DataFile file = rewrite(directory, fileNumber, scan, new IoStats());
+        DataFile file =
+                rewrite(directory, fileNumber, scan.commitRecord(), scan.records(), new IoStats());
         scan.records().forEach(visitor);
         return new StoreFiles(directory, fileNumber, file);
     }
 
-    /** Writes the scanned records to a new data file and points the manifest at it. */
+    /** Writes the records to a new data file and points the manifest at it. */
     private static DataFile rewrite(
-            StoreDirectory directory, long fileNumber, ScanResult scan, IoStats ioStats)
+            StoreDirectory directory,
+            long fileNumber,
+            CommitRecord previous,
+            Iterable<StoredRecord> records,
+            IoStats ioStats)
             throws IOException {
         Files.deleteIfExists(directory.file(fileNumber));
-        CommitRecord initial = scan.commitRecord().withEmptyDigest();
+        CommitRecord initial = previous.withEmptyDigest();
         DataFile file = DataFile.create(directory.mvStoreName(fileNumber), initial, ioStats);
         try {
-            file.fill(scan.records());
+            file.fill(records);
             PrivateFiles.syncDirectory(directory.path());
             var position = new Position(fileNumber, file.commitRecord().sequence(), false);
             ManifestFile.replace(directory.path(), position);
@@ -201,23 +208,28 @@ public final class StoreFiles implements AutoCloseable {
     }
 
     /**
-     * Copies the live records to a new data file and switches to it.
+     * Copies the live records to a new data file and switches to it. The records are streamed,
+     * because the heap may have no room for a second copy.
      *
      * @return empty on success, otherwise the reason why the old file remains in use
      * @throws IOException if a failure leaves it uncertain which file is current
      */
     public Optional<String> compact() throws IOException {
-        ScanResult scan =
-                ScanResult.scan(
-                        file, new Position(fileNumber, file.commitRecord().sequence(), false));
-        if (!scan.isIntact()) {
+        var position = new Position(fileNumber, file.commitRecord().sequence(), false);
+        if (!ScanResult.scan(file, position, record -> !record.isIntact()).isIntact()) {
             return Optional.of(
                     "the data file is corrupt, but the records in memory are intact;"
                             + " create a backup now and restore it while the router is stopped");
         }
         DataFile compacted;
         try {
-            compacted = rewrite(directory, fileNumber + 1, scan, ioStats);
+            compacted =
+                    rewrite(
+                            directory,
+                            fileNumber + 1,
+                            file.commitRecord(),
+                            file.records(),
+                            ioStats);
         } catch (IOException e) {
             if (readManifest(directory).filter(last -> last.fileNumber() == fileNumber).isEmpty()) {
                 throw e;
@@ -261,7 +273,7 @@ public final class StoreFiles implements AutoCloseable {
                         RecordDigest.EMPTY);
         long next = last.fileNumber() + 1;
         try {
-            file = rewrite(directory, next, new ScanResult(previous, records, List.of()), ioStats);
+            file = rewrite(directory, next, previous, records, ioStats);
         } catch (IOException e) {
             if (currentPosition().fileNumber() != next) {
                 Files.deleteIfExists(directory.file(next));

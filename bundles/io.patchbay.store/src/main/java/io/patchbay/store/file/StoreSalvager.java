@@ -29,7 +29,7 @@ public final class StoreSalvager {
             for (long fileNumber : candidates(directory, problems)) {
                 DataFile file = DataFile.open(directory, fileNumber);
                 try {
-                    ScanResult scan = file.read();
+                    ScanResult scan = file.read(record -> true);
                     scan.records().forEach(visitor);
                     problems.addAll(scan.problems());
                 } finally {

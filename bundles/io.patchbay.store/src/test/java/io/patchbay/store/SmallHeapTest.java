@@ -1,0 +1,67 @@
+package io.patchbay.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.patchbay.store.file.StoreFiles;
+import io.patchbay.store.file.StoredRecord;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Map;
+
+/** Runs the store in a process whose heap has no room for a second copy of the records. */
+class SmallHeapTest {
+    private static final int RECORDS = 200;
+
+    @TempDir Path directory;
+
+    @Test
+    void compactsAndRecoversWithoutCopyingAllRecords() throws Exception {
+        assertSucceeds("compact");
+        assertSucceeds("recover");
+    }
+
+    private void assertSucceeds(String mode) throws Exception {
+        Process process =
+                new ProcessBuilder(
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "-XX:TieredStopAtLevel=1",
+                                "-XX:+ExitOnOutOfMemoryError",
+                                "-Xmx80m",
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                SmallHeapTest.class.getName(),
+                                directory.toString(),
+                                mode)
+                        .redirectErrorStream(true)
+                        .start();
+        try {
+            String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+            assertThat(process.waitFor()).as(output).isZero();
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    /** Ends without closing the store, so that the next process has to recover it. */
+    public static void main(String[] arguments) throws IOException {
+        // Like the router, keeps all records on the heap.
+        var records = new ArrayList<StoredRecord>();
+        StoreFiles files = StoreFiles.open(Path.of(arguments[0]), "", records::add);
+        if (arguments[1].equals("compact")) {
+            for (int i = 0; i < RECORDS; i++) {
+                var record = StoredRecord.of("m", "key" + i, new byte[200_000]);
+                records.add(record);
+                files.commit(Map.of(record.name(), record.content()));
+            }
+            assertThat(files.compact()).isEmpty();
+        }
+        assertThat(records.size()).isEqualTo(RECORDS);
+    }
+}
