@@ -31,6 +31,10 @@ public final class EventHistory {
     private final Uri realm;
     private final RealmMemory memory;
     private final EventHistoryStore historyStore;
+
+    /** Keeps another publisher from evicting and deleting an event before it is written. */
+    private final Object writeLock = new Object();
+
     private volatile HistoryLog[] logs = {};
     private List<HistoryRule> rules = List.of();
 
@@ -72,9 +76,10 @@ public final class EventHistory {
             if (!Arrays.asList(logs).contains(log)) {
                 log.releaseMemory();
                 if (log.isDurable()) {
-                    historyStore.remove(realm, log.all());
+                    historyStore.remove(realm, log.positions());
                 }
             }
+            deleteEvicted(log);
         }
         return previousRules;
     }
@@ -84,14 +89,14 @@ public final class EventHistory {
      * available.
      */
     public synchronized void restore() {
-        var obsolete = new ArrayList<HistoryEvent>();
+        var obsolete = new ArrayList<EventPosition>();
         historyStore.read(
                 realm,
                 publication -> position(publication) != null,
                 event -> {
                     HistoryLog log = logFor(event.topic());
                     if (log == null || !log.isDurable() || !log.add(event)) {
-                        obsolete.add(event);
+                        obsolete.add(event.position());
                     }
                 });
         for (HistoryLog log : logs) {
@@ -119,9 +124,25 @@ public final class EventHistory {
      */
     CompletableFuture<Void> add(HistoryEvent event, CodecCache codecs) {
         HistoryLog log = logFor(event.topic());
-        return log != null && log.add(event) && log.isDurable()
-                ? historyStore.replace(realm, log.drainEvicted(), event, codecs)
-                : COMPLETED;
+        if (log == null) {
+            return COMPLETED;
+        }
+        if (!log.isDurable()) {
+            log.add(event);
+            return COMPLETED;
+        }
+        byte[] record = historyStore.encode(event, codecs);
+        CompletableFuture<Void> stored;
+        synchronized (writeLock) {
+            boolean isAdded = log.add(event) && log.isDurable();
+            stored = isAdded ? historyStore.put(realm, event.position(), record) : COMPLETED;
+        }
+        deleteEvicted(log);
+        return stored;
+    }
+
+    private void deleteEvicted(HistoryLog log) {
+        historyStore.remove(realm, log.drainEvicted());
     }
 
     private @Nullable HistoryLog logFor(Uri topic) {
@@ -159,6 +180,7 @@ public final class EventHistory {
                 () -> {
                     boolean hasMore = search.step();
                     if (!hasMore) {
+                        Arrays.stream(logs).forEach(this::deleteEvicted);
                         onComplete.accept(search.results());
                     }
                     return hasMore;

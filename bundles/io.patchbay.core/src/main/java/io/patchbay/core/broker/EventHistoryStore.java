@@ -1,10 +1,7 @@
 package io.patchbay.core.broker;
 
-import io.patchbay.api.store.Change;
 import io.patchbay.api.store.RecordMap;
 import io.patchbay.api.store.Store;
-import io.patchbay.api.store.StoreException;
-import io.patchbay.api.store.StoreException.Reason;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.Publish;
@@ -37,13 +34,11 @@ import java.util.function.Supplier;
  */
 public final class EventHistoryStore {
     private static final Logger LOG = LoggerFactory.getLogger(EventHistoryStore.class);
-    private static final String MAP = "local.history";
-
-    private static final int REMOVAL_BATCH_SIZE = 10_000;
 
     private final Supplier<? extends Collection<? extends Format>> formats;
     private final AtomicReference<@Nullable Store> store;
     private final long generation;
+    private final HistoryWriter writer;
 
     /**
      * @param formats supplies the currently available serializers
@@ -59,6 +54,7 @@ public final class EventHistoryStore {
         this.formats = formats;
         this.store = store;
         this.generation = generation;
+        this.writer = new HistoryWriter(store::get);
     }
 
     /** Returns a view of the same store that discards the events of a realm's other generations. */
@@ -76,48 +72,26 @@ public final class EventHistoryStore {
     }
 
     /**
-     * Writes an event and deletes the evicted events in one commit.
+     * Returns the record of an event.
      *
      * @param codecs the codecs of the calling thread
      */
-    CompletableFuture<Void> replace(
-            Uri realm, List<HistoryEvent> evicted, HistoryEvent event, CodecCache codecs) {
-        List<Change> changes = removals(realm, evicted);
+    byte[] encode(HistoryEvent event, CodecCache codecs) {
         Format format = event.payload().format();
-        MessageCodec codec = codecs.of(format == null ? formats.get().iterator().next() : format);
-        changes.add(Change.put(MAP, key(realm, event), encode(event, codec)));
-        return commit(changes);
+        return encode(event, codecs.of(format == null ? formats.get().iterator().next() : format));
     }
 
-    void remove(Uri realm, List<HistoryEvent> evicted) {
-        commitInBatches(removals(realm, evicted));
+    CompletableFuture<Void> put(Uri realm, EventPosition position, byte[] record) {
+        return writer.put(key(realm, position), record);
     }
 
-    private void commitInBatches(List<Change> changes) {
-        for (int i = 0; i < changes.size(); i += REMOVAL_BATCH_SIZE) {
-            commit(changes.subList(i, Math.min(i + REMOVAL_BATCH_SIZE, changes.size())));
-        }
-    }
-
-    private List<Change> removals(Uri realm, List<HistoryEvent> evicted) {
-        var changes = new ArrayList<Change>();
-        evicted.forEach(event -> changes.add(Change.remove(MAP, key(realm, event))));
-        return changes;
-    }
-
-    private CompletableFuture<Void> commit(List<Change> changes) {
-        Store current = store.get();
-        if (current == null) {
-            return CompletableFuture.failedFuture(
-                    new StoreException(Reason.STOPPED, "the store is not available", null));
-        }
-        return current.commit(changes).toCompletableFuture();
+    void remove(Uri realm, List<EventPosition> positions) {
+        writer.delete(positions.stream().map(position -> key(realm, position)).toList());
     }
 
     /** Returns a key that sorts in publication order within the realm. */
-    private String key(Uri realm, HistoryEvent event) {
+    private String key(Uri realm, EventPosition at) {
         HexFormat hex = HexFormat.of();
-        EventPosition at = event.position();
         return prefix(realm)
                 + hex.toHexDigits(at.timestampMicros())
                 + hex.toHexDigits(at.publication());
@@ -152,13 +126,11 @@ public final class EventHistoryStore {
         }
         var codecs = new CodecCache();
         String prefix = prefix(realm);
-        var obsolete = new ArrayList<Change>();
+        var obsolete = new ArrayList<String>();
         RecordMap.Visitor visitor =
                 (key, value) -> {
                     if (!key.startsWith(prefix) || key.indexOf(' ', prefix.length()) >= 0) {
-                        obsolete.add(
-                                Change.remove(
-                                        MAP, key)); // the realm was replaced while it was closed
+                        obsolete.add(key); // the realm was replaced while it was closed
                         return;
                     }
                     long id = HexFormat.fromHexDigitsToLong(key, key.length() - 16, key.length());
@@ -167,8 +139,8 @@ public final class EventHistoryStore {
                         consumer.accept(event);
                     }
                 };
-        current.map(MAP).forEach(realm + " ", visitor);
-        commitInBatches(obsolete);
+        current.map(HistoryWriter.MAP).forEach(realm + " ", visitor);
+        writer.delete(obsolete);
     }
 
     private @Nullable HistoryEvent read(String key, byte[] value, CodecCache codecs) {

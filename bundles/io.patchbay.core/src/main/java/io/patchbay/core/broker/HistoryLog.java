@@ -27,7 +27,7 @@ final class HistoryLog {
     private long bytes;
 
     /** Events evicted from memory but not yet deleted from the store. */
-    private List<HistoryEvent> evicted = new ArrayList<>();
+    private List<EventPosition> evicted = new ArrayList<>();
 
     HistoryLog(HistoryRule rule, StorageAccount memory) {
         this.memory = memory;
@@ -45,8 +45,26 @@ final class HistoryLog {
     }
 
     synchronized void setRule(HistoryRule newRule) {
+        if (rule.isDurable() != newRule.isDurable()) {
+            setDurability(newRule);
+        }
         rule = newRule;
         trim();
+    }
+
+    /** Adds the events again, because their charge depends on the durability. */
+    private void setDurability(HistoryRule newRule) {
+        List<HistoryEvent> all = IntStream.range(0, events.size()).mapToObj(events::get).toList();
+        while (events.size() > 0) {
+            evict(events.removeFirst());
+        }
+        rule = newRule;
+        all.forEach(this::add);
+    }
+
+    /** The store holds a second copy of a durable event. */
+    private long charge(HistoryEvent event) {
+        return rule.isDurable() ? 2 * event.heapSize() : event.heapSize();
     }
 
     /** Returns whether the events are persisted across restarts. */
@@ -55,14 +73,14 @@ final class HistoryLog {
     }
 
     /** Returns the durable events evicted since the last call. */
-    synchronized List<HistoryEvent> drainEvicted() {
-        List<HistoryEvent> drained = evicted;
+    synchronized List<EventPosition> drainEvicted() {
+        List<EventPosition> drained = evicted;
         evicted = new ArrayList<>();
         return drained;
     }
 
-    synchronized List<HistoryEvent> all() {
-        return IntStream.range(0, events.size()).mapToObj(events::get).toList();
+    synchronized List<EventPosition> positions() {
+        return IntStream.range(0, events.size()).mapToObj(i -> events.get(i).position()).toList();
     }
 
     synchronized int size() {
@@ -83,7 +101,7 @@ final class HistoryLog {
         if (event.bytes() > rule.bytes()) {
             return false;
         }
-        long size = event.heapSize();
+        long size = charge(event);
         while (events.size() > 0 && !memory.hasRoomFor(size)) {
             evict(events.removeFirst());
         }
@@ -122,9 +140,9 @@ final class HistoryLog {
         }
         publications.remove(event.position().publication());
         bytes -= event.bytes();
-        memory.release(event.heapSize());
+        memory.release(charge(event));
         if (rule.isDurable()) {
-            evicted.add(event);
+            evicted.add(event.position());
         }
     }
 

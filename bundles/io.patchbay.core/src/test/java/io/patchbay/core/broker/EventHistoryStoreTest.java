@@ -1,6 +1,7 @@
 package io.patchbay.core.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.store.Change;
@@ -122,6 +123,38 @@ class EventHistoryStoreTest {
         setHistoryRules(after, "");
         assertThat(recordCount()).isZero();
         after.close();
+    }
+
+    @Test
+    void deletesEvictedEventsAfterStoreRecovers() {
+        RouterKit kit = start(", \"events_max\": 3");
+        TestClient client = kit.join();
+        for (long i = 1; i <= 3; i++) {
+            publish(kit, RouterKit.JSON, Dict.EMPTY, i);
+        }
+
+        store.setDiskFull(true);
+        for (long i = 4; i <= 9; i++) {
+            client.publish(TOPIC, Dict.of("acknowledge", true), Payload.of(i));
+            assertThat(client.next(Message.Error.class).error()).isEqualTo(WampError.UNAVAILABLE);
+        }
+        assertThat(recordCount()).isEqualTo(3);
+        store.setDiskFull(false);
+
+        await().until(() -> recordCount() == 0);
+        stop(kit);
+    }
+
+    @Test
+    void deletesRecordsWhenRuleIsNoLongerDurable() {
+        RouterKit kit = start("");
+        publish(kit, RouterKit.JSON, Dict.EMPTY, "event");
+
+        setHistoryRules(kit, "{\"uri\": \"com.example.log\"}");
+
+        assertThat(recordCount()).isZero();
+        assertThat(events(kit.join())).hasSize(1);
+        stop(kit);
     }
 
     @Test
