@@ -4,6 +4,9 @@ import io.patchbay.api.bridge.Converter;
 import io.patchbay.api.bridge.ConverterFactory.Usage;
 import io.patchbay.api.bridge.InvalidDataException;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.MemoryBudget;
+import io.patchbay.support.memory.NodeMemory;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,6 +30,17 @@ final class RegistryConverter implements Converter {
     /** Added to the weight of each cache entry, which also limits the number of entries. */
     private static final int ENTRY_BYTES = 1024;
 
+    /** The approximate ratio of a compiled schema's heap size to its text. */
+    private static final int EXPANSION = 16;
+
+    /** The text that a cache may hold even if the budget for bridges is exhausted. */
+    private static final long GUARANTEED_BYTES = 32 << 10;
+
+    /** Compiling temporarily needs much more memory than the result, so one runs at a time. */
+    private static final Object COMPILE_LOCK = new Object();
+
+    private final MemoryBudget budget = NodeMemory.SHARED.bridges();
+    private final MemoryAccount memory;
     private final SchemaFormat format;
     private final Usage usage;
     private final @Nullable SchemaSource localSchema;
@@ -61,6 +75,7 @@ final class RegistryConverter implements Converter {
         refreshInterval = section.getDuration("refresh", Duration.ofMinutes(1));
         maxCacheBytes = section.getSize("cache_max_bytes", 1 << 20, 0, 1 << 30);
         registry = new SchemaRegistryClient(section, usage.baseDirectory());
+        memory = budget.openUnsheddable("a schema cache");
     }
 
     private static String readVersion(ConfigReader settings) {
@@ -151,22 +166,31 @@ final class RegistryConverter implements Converter {
     private Entry compile(SchemaRegistryClient.Registered schema) throws InvalidSchemaException {
         SchemaSource source = schema.source();
         long bytes = source.inDependencyOrder().stream().mapToLong(it -> it.text().length()).sum();
-        SchemaFormat.Codec codec = format.compile(source, true);
-        return new Entry(schema.id(), codec, ENTRY_BYTES + bytes, System.nanoTime());
+        synchronized (COMPILE_LOCK) {
+            SchemaFormat.Codec codec = format.compile(source, true);
+            return new Entry(schema.id(), codec, ENTRY_BYTES + bytes, System.nanoTime());
+        }
     }
 
-    /** Caches an entry. The newest entry is kept even if it exceeds the limit. */
+    /**
+     * Caches an entry. The newest entry may exceed the configured limit, but the cache takes at
+     * most half of what the other users of the budget leave.
+     */
     private Entry put(Object key, Entry entry) {
         Entry replaced = cache.put(key, entry);
         cacheBytes += entry.bytes - (replaced == null ? 0 : replaced.bytes);
-        while (cacheBytes > maxCacheBytes && cache.size() > 1) {
+        long affordable = (memory.bytes() + budget.available(MemoryBudget.Use.TRAFFIC)) / 2;
+        long limit = Math.max(GUARANTEED_BYTES, affordable / EXPANSION);
+        while (cacheBytes > limit || (cacheBytes > maxCacheBytes && cache.size() > 1)) {
             cacheBytes -= cache.pollFirstEntry().getValue().bytes;
         }
+        memory.adjust(cacheBytes * EXPANSION - memory.bytes());
         return entry;
     }
 
     @Override
     public void close() {
+        memory.close();
         registry.close();
     }
 }

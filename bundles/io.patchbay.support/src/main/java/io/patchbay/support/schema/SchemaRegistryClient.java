@@ -47,7 +47,12 @@ final class SchemaRegistryClient implements AutoCloseable {
             "one or more http:// or https:// URLs without credentials or a query";
 
     /** The limit for one response, and for the text of a schema with all its references. */
-    private static final int MAX_SCHEMA_BYTES = 4 << 20;
+    private static final int MAX_SCHEMA_BYTES =
+            (int) Math.min(4 << 20, Runtime.getRuntime().maxMemory() / 512);
+
+    private static final String TOO_LARGE =
+            "the schema is too large; with its references it may have %d bytes at this heap size"
+                    .formatted(MAX_SCHEMA_BYTES);
 
     /**
      * The error codes for an unknown subject, version or schema, and for an incompatible or invalid
@@ -208,7 +213,7 @@ final class SchemaRegistryClient implements AutoCloseable {
             }
             bytes += text.length();
             if (bytes > MAX_SCHEMA_BYTES || requested.size() > SchemaSource.MAX_REFERENCES) {
-                throw new InvalidSchemaException("the schema or its references are too large");
+                throw new InvalidSchemaException(TOO_LARGE);
             }
             var references = new ArrayList<SchemaSource>();
             for (ConfigReader reference : response.get("references").optionalItems("an array")) {
@@ -285,7 +290,7 @@ final class SchemaRegistryClient implements AutoCloseable {
             throw new InterruptedIOException("interrupted");
         } catch (ExecutionException e) {
             if (e.getCause() instanceof ResponseTooLargeException) {
-                throw new InvalidSchemaException("the schema is too large");
+                throw new InvalidSchemaException(TOO_LARGE);
             }
             throw new IOException(String.valueOf(e.getCause()), e);
         }

@@ -15,6 +15,9 @@ import io.patchbay.api.bridge.Converter;
 import io.patchbay.api.bridge.ConverterFactory;
 import io.patchbay.api.bridge.InvalidDataException;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.MemoryBudget;
+import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.testkit.TestCertificate;
 
 import org.junit.jupiter.api.AfterEach;
@@ -161,6 +164,37 @@ class RegistryConverterTest {
         assertThat(converter.decode("t", framed(1, ""))).isEqualTo("c,ab,root");
         assertThat(requests).hasSize(4);
         assertThat(authorization).isEqualTo("Basic dTpw");
+    }
+
+    @Test
+    void chargesTheCacheUntilItIsClosed() throws Exception {
+        responses.put("GET /schemas/ids/1", referring("s".repeat(100_000)));
+        MemoryBudget budget = NodeMemory.SHARED.bridges();
+        long before = budget.used();
+        Converter converter = decoder();
+
+        converter.decode("t", framed(1, ""));
+        assertThat(budget.used() - before).isGreaterThan(1_000_000);
+        converter.close();
+
+        assertThat(budget.used()).isEqualTo(before);
+    }
+
+    @Test
+    void decodesWithoutCachingWhileTheBudgetIsExhausted() throws Exception {
+        String schema = "s".repeat(100_000);
+        responses.put("GET /schemas/ids/1", referring(schema));
+        MemoryAccount other = NodeMemory.SHARED.bridges().openUnsheddable("another mapping");
+        other.adjust(NodeMemory.SHARED.limit() / 2);
+        try {
+            Converter converter = decoder();
+
+            assertThat(converter.decode("t", framed(1, ""))).isEqualTo(schema);
+            assertThat(converter.decode("t", framed(1, ""))).isEqualTo(schema);
+            assertThat(requests).hasSize(2);
+        } finally {
+            other.close();
+        }
     }
 
     @Test
