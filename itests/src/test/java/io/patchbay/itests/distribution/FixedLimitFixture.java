@@ -36,6 +36,18 @@ final class FixedLimitFixture implements AutoCloseable {
             {"id": "limits", "realm_uri": "noisy", "variables": {"text": "%s"},
              "versions": {"1": {"base_path": "/limits", "paths": {%s}}}}
             """;
+    private static final String TUNNEL =
+            """
+            "/tunnel": {"security": {"type": "basic"},
+              "get": {"action": {"type": "forward", "host": "%1$s", "path": "/"}}},
+            "/public-tunnel": {"get": {"action": {"type": "forward", "host": "%1$s", "path": "/"}}}
+            """;
+    private static final String AVRO_INBOUND =
+            """
+            {"name": "%s", "bridge": "kafka-in",
+             "from": {"topics": "avro", "encoding": {"type": "avro", "registry": {"url": "%s"}}},
+             "action": {"type": "wamp_publish", "realm": "noisy", "topic": "decoded"}}
+            """;
     private static final String DELEGATED_REALM =
             """
             {"uri": "delegated", "authmethods": ["anonymous", "ticket"],
@@ -62,6 +74,8 @@ final class FixedLimitFixture implements AutoCloseable {
     private final KafkaBroker kafka;
     private final MqttBroker mqtt;
 
+    private final FloodingUpstream upstream = new FloodingUpstream();
+
     /** Accepts connections in the kernel and never reads from them. */
     private final ServerSocket stalled = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
 
@@ -73,12 +87,14 @@ final class FixedLimitFixture implements AutoCloseable {
                 TestCertificate.create(Files.createDirectories(folder), "localhost");
         kafka = KafkaBroker.start(folder, identity.certificate(), identity.key());
         kafka.createTopic("kafka", 4);
+        kafka.createTopic("avro", 4);
         mqtt =
                 MqttBroker.start(
                         MqttBroker.Kind.MOSQUITTO, folder, identity.certificate(), identity.key());
         for (RouterProcess router : routers) {
             router.deploy("io.patchbay.bridge.kafka");
             router.deploy("io.patchbay.bridge.mqtt");
+            router.deploy("io.patchbay.bridge.avro");
         }
         addLinks();
         addRealmsAndApi();
@@ -111,7 +127,7 @@ final class FixedLimitFixture implements AutoCloseable {
                 "durable",
                 "\"history\": [{\"uri\": \"durable\", \"is_durable\": true, \"age_max_s\": 5}],");
         admin.sendOk("POST", "/realms", parse(DELEGATED_REALM));
-        var paths = new StringJoiner(",");
+        var paths = new StringJoiner(",").add(TUNNEL.formatted(upstream.url()));
         for (int i = 0; i < ROUTES; i++) {
             paths.add(ROUTE_PAIR.formatted(i));
         }
@@ -131,6 +147,11 @@ final class FixedLimitFixture implements AutoCloseable {
             Flood flood, String name, String link, String topic, String procedure, String settings)
             throws Exception {
         create(flood, "/bridges", name, INBOUND.formatted(name, link, topic, procedure, settings));
+    }
+
+    /** Adds a mapping that fetches the schema of each record of the topic {@code avro}. */
+    void addAvroInbound(Flood flood, String name) throws Exception {
+        create(flood, "/bridges", name, AVRO_INBOUND.formatted(name, upstream.url()));
     }
 
     /** Creates a resource through the admin API, and deletes it when the flood is closed. */
@@ -159,7 +180,8 @@ final class FixedLimitFixture implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try (kafka;
-                mqtt) {
+                mqtt;
+                upstream) {
             stalled.close();
         }
     }

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.patchbay.itests.distribution.Flood.Peer;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.function.LongFunction;
 import java.util.zip.Deflater;
@@ -25,10 +26,12 @@ enum FixedLimitScenario {
     PASSWORD_GUESSES("noisy", 3000, FixedLimitScenario::guessPasswords),
     GATEWAY_CACHE("noisy", 10_000, FixedLimitScenario::fillGatewayCache),
     GATEWAY_RATE_LIMITS("noisy", 10_000, FixedLimitScenario::fillRateLimits),
+    GATEWAY_TUNNELS("noisy", 3000, FixedLimitScenario::stallTunnels),
     STORE_WRITES("durable", 400, (flood, fixture) -> publish(flood, "durable", 1_000_000)),
     STORED_RECORDS("noisy", 1000, FixedLimitScenario::addUsers),
     WEBHOOK_QUEUES("noisy", 400, FixedLimitScenario::publishToStalledWebhook),
     KAFKA_RECORDS("noisy", 400, FixedLimitScenario::publishThroughKafka),
+    FETCHED_SCHEMAS("noisy", 200, FixedLimitScenario::publishWithNewSchemas),
     MQTT_MESSAGES("noisy", 400, FixedLimitScenario::publishThroughMqtt),
     MQTT_REPLIES("noisy", 400, FixedLimitScenario::callThroughMqtt),
     MQTT_LOOP_DETECTION("noisy", 200, FixedLimitScenario::publishToMqtt311);
@@ -227,6 +230,58 @@ enum FixedLimitScenario {
             throw new IOException(head);
         }
         peer.skip(Long.parseLong(head.replaceAll("(?si).*content-length: (\\d+).*", "$1")));
+    }
+
+    /** Neither end of the connections reads. Half of them are authenticated. */
+    private static void stallTunnels(Flood flood, FixedLimitFixture fixture) {
+        String credentials = OverloadScenario.USER + ":" + OverloadScenario.PASSWORD;
+        String authorization =
+                "authorization: Basic "
+                        + Base64.getEncoder().encodeToString(credentials.getBytes(ISO_8859_1))
+                        + "\r\n";
+        String frame = Flood.webSocketFrame(0x82, "x".repeat(0xffff));
+        flood.repeat(
+                () -> {
+                    boolean isPublic = flood.nextId() % 2 == 0;
+                    Peer peer = flood.http();
+                    peer.write(
+                            isPublic
+                                    ? Flood.webSocketHandshake("/limits/public-tunnel", "")
+                                    : Flood.webSocketHandshake("/limits/tunnel", authorization));
+                    if (!peer.readUntil("\r\n\r\n").startsWith("HTTP/1.1 101")) {
+                        peer.close();
+                    } else {
+                        peer.writeInBackground(frame);
+                        flood.countRound();
+                    }
+                });
+    }
+
+    /** A round is one decoded record. */
+    private static void publishWithNewSchemas(Flood flood, FixedLimitFixture fixture)
+            throws Exception {
+        for (int i = 0; i < 4; i++) {
+            fixture.addAvroInbound(flood, "from-avro" + i);
+        }
+        String options = "{\"encoding\": \"raw\"}";
+        fixture.addOutbound(flood, "to-avro", "kafka-out", "avro", "at_least_once", options);
+        flood.repeat(
+                () -> {
+                    try (Peer peer = flood.join()) {
+                        peer.ask("[32,1,{},\"decoded\"]");
+                        while (true) {
+                            peer.send(8, FixedLimitScenario::publicationWithSchemaId);
+                            peer.read();
+                            flood.countRound();
+                        }
+                    }
+                });
+    }
+
+    private static String publicationWithSchemaId(long id) {
+        byte[] record = ByteBuffer.allocate(5).putInt(1, (int) id).array();
+        return "[16,%d,{},\"avro\",[\"\\u0000%s\"]]"
+                .formatted(id, Base64.getEncoder().encodeToString(record));
     }
 
     private static void addUsers(Flood flood, FixedLimitFixture fixture) throws Exception {

@@ -122,9 +122,18 @@ final class Flood implements AutoCloseable {
     /** Opens a WebSocket session. Each of the additional headers ends with a line break. */
     Peer joinOverWebSocket(String headers) throws IOException {
         Peer peer = http();
-        peer.write(
-                """
-                GET /ws HTTP/1.1\r
+        peer.write(webSocketHandshake("/ws", headers));
+        peer.readUntil("\r\n\r\n");
+        peer.write(webSocketFrame(0x81, hello()));
+        // The WELCOME may be compressed. It is longer than 125 bytes either way.
+        peer.in.readShort();
+        peer.skip(peer.in.readUnsignedShort());
+        return peer;
+    }
+
+    static String webSocketHandshake(String path, String headers) {
+        return """
+                GET %s HTTP/1.1\r
                 host: h\r
                 upgrade: websocket\r
                 connection: upgrade\r
@@ -133,13 +142,7 @@ final class Flood implements AutoCloseable {
                 sec-websocket-key: AAAAAAAAAAAAAAAAAAAAAA==\r
                 %s\r
                 """
-                        .formatted(headers));
-        peer.readUntil("\r\n\r\n");
-        peer.write(webSocketFrame(0x81, hello()));
-        // The WELCOME may be compressed. It is longer than 125 bytes either way.
-        peer.in.readShort();
-        peer.skip(peer.in.readUnsignedShort());
-        return peer;
+                .formatted(path, headers);
     }
 
     /** Returns a frame with a mask of zeros, for a payload of 126 to 65,535 bytes. */
@@ -220,6 +223,19 @@ final class Flood implements AutoCloseable {
         void write(String bytes) throws IOException {
             socket.getOutputStream().write(bytes.getBytes(ISO_8859_1));
             sentBytes.addAndGet(bytes.length());
+        }
+
+        /** Writes the bytes repeatedly until the connection ends, and then closes it. */
+        void writeInBackground(String bytes) {
+            Task writer =
+                    () -> {
+                        try (Peer peer = this) {
+                            while (true) {
+                                peer.write(bytes);
+                            }
+                        }
+                    };
+            Thread.startVirtualThread(() -> runUntilDisconnected(writer));
         }
 
         /** Sends a WAMP message and returns the next one. */

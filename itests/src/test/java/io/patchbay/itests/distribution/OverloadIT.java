@@ -45,6 +45,7 @@ import java.util.concurrent.Executors;
  *
  * <p>{@code -Doverload.peer=cluster} or {@code relay} adds a second router and spreads the load
  * over both, so that it crosses the link. The traffic of {@code realm1} crosses a cluster link too.
+ * {@code indirect} adds two nodes that reach each other only through the first.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class OverloadIT {
@@ -119,13 +120,17 @@ class OverloadIT {
         createRealmsAndApi(admin);
         switch (PEER) {
             case "cluster" -> startRouter("n2", "127.0.0.1:" + router.port("cluster"));
+            case "indirect" -> {
+                startRouter("n2", "127.0.0.1:" + router.port("cluster"));
+                startRouter("n3", "127.0.0.1:" + router.port("cluster"));
+            }
             case "relay" -> startRelay();
             default -> assertThat(PEER).isEmpty();
         }
         if (Long.getLong(MIX_SECONDS) != null) {
             fixture = new FixedLimitFixture(folder.resolve("brokers"), ROUTERS, admin);
         }
-        RouterProcess origin = PEER.equals("cluster") ? ROUTERS.getLast() : router;
+        RouterProcess origin = PEER.equals("relay") ? router : ROUTERS.getLast();
         sender = Client.overWebSocket(origin.port("http-public"), Format.JSON);
         receiver = Client.overRawSocket(router.port("rawsocket-default"), Format.JSON);
         receiver.register("echo");
@@ -151,6 +156,9 @@ class OverloadIT {
                         .withEnv("PATCHBAY_NODE_NAME", name)
                         .withEnv("PATCHBAY_CLUSTER_SEEDS", seeds)
                         .withEnv("PATCHBAY_ADMIN_PASSWORD", AdminClient.PASSWORD);
+        if (PEER.equals("indirect") && !seeds.isEmpty()) {
+            started.withEnv("PATCHBAY_CLUSTER_ADDRESS", "127.0.0.1:1");
+        }
         Files.writeString(
                 started.etc("io.patchbay.gateway.outbound.cfg"),
                 RPC_GATEWAY.formatted(upstream.getAddress().getPort()));
