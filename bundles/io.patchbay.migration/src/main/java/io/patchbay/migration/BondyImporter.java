@@ -28,7 +28,7 @@ final class BondyImporter {
                             "The cluster is not translated, and Bondy nodes cannot join it. Set node.name, seeds and certificates as in docs/guides/clustering.md."),
                     Map.entry(
                             "(erlang|vm|aae|store|startup|load_regulation|registry|job_manager|session_manager)\\..*",
-                            "These settings tune Erlang or Bondy's internals and need no replacement. For sizing, see docs/concepts/memory.md."),
+                            "These settings tune Erlang or Bondy's internals and need no replacement. For sizing, see docs/guides/sizing.md."),
                     Map.entry(
                             "platform_.*",
                             "Data and logs are in the instance directory. Bondy's database is not read: export and recreate records that no file declares."),

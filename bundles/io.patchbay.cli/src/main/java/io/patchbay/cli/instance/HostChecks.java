@@ -93,7 +93,7 @@ record HostChecks(Environment environment, Optional<ProcessHandle> router) {
                         .formatted(heap / MIB, memory / MIB);
         if (heap < MIN_HEAP_BYTES) {
             return Finding.warning(
-                    "heap", message, "set JAVA_OPTS=-Xmx256m or more; see docs/concepts/memory.md");
+                    "heap", message, "set JAVA_OPTS=-Xmx256m or more; see docs/guides/sizing.md");
         }
         return heap > memory / 4 * 3
                 ? Finding.warning(
