@@ -1,9 +1,8 @@
 #!/usr/bin/env bash
 # Benchmarks bridges to local brokers, with the brokers' direct throughput in the same run as the baseline.
-# See README.md. Stops only the processes that it started, by PID.
-set -euo pipefail
-
-script_dir=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+# See README.md.
+# shellcheck source=common.sh
+source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 usage() {
     cat <<'EOF'
@@ -19,87 +18,21 @@ Usage: bridges.sh kafka | mqtt | stuck  [OPTION]...
   --seconds S    duration of each measurement    (8)
   --payload B    event size in bytes             (256)
   --rate N       calls per second, for stuck     (2000)
-  --java DIR     home of a Java 21 or later      ($JAVA_HOME)
 EOF
 }
 
-die() {
-    echo "bridges.sh: $*" >&2
-    exit 2
-}
-
-scenario=${1:-}
-case $scenario in
-    kafka | mqtt | stuck) shift ;;
-    --help) usage; exit 0 ;;
-    *) usage >&2; exit 2 ;;
-esac
-router=$(echo "$script_dir"/../distribution/target/patchbay-*/)
-rounds=3 seconds=8 payload=256 rate=2000 home=${JAVA_HOME:-}
-while [ $# -gt 0 ]; do
-    [ $# -gt 1 ] || die "$1 needs a value; see --help"
-    case $1 in
-        --router) router=$2 ;;
-        --rounds) rounds=$2 ;;
-        --seconds) seconds=$2 ;;
-        --payload) payload=$2 ;;
-        --rate) rate=$2 ;;
-        --java) home=$2 ;;
-        *) die "unknown option $1; see --help" ;;
-    esac
-    shift 2
-done
-java=${home:+$home/bin/}java
-jar=$script_dir/target/patchbay-bench.jar
-libraries=$script_dir/../itests/brokers/target/classes/io/patchbay/itests/brokers/libraries.txt
-[ -x "$router/bin/patchbay" ] || die "no router in $router: build it, or specify it with --router"
-[ -r "$jar" ] || die "$jar is missing: build it first (README.md)"
-"$java" -jar "$jar" --help >/dev/null || die "$java cannot run $jar: specify a newer Java with --java"
+rounds=3 seconds=8 payload=256 rate=2000
+parse_options "$@"
+scenario=${operands[*]}
+[[ $scenario =~ ^(kafka|mqtt|stuck)$ ]] || die "specify kafka, mqtt or stuck; see --help"
+initialize
+libraries=$bench_dir/../itests/brokers/target/classes/io/patchbay/itests/brokers/libraries.txt
+# The broker, the router and the driver share all cores.
+server_cores=$(taskset -c -p $$ | sed 's/.*: //')
+driver_cores=$server_cores
+allocate_ports broker_port controller_port wamp_port admin_port
 
 # ---- processes
-
-work_dir=$(mktemp -d)
-pids=()
-
-cleanup() {
-    trap - EXIT
-    for pid in "${pids[@]}"; do
-        kill -9 "$pid" 2>/dev/null || true
-    done
-    wait 2>/dev/null || true
-    rm -rf "$work_dir"
-}
-trap cleanup EXIT
-trap 'exit 130' INT TERM
-
-# Starts a background process and waits until its log matches the pattern.
-start_process() { # NAME PATTERN COMMAND...
-    local log=$work_dir/$1.log pattern=$2 tries=0
-    shift 2
-    "$@" >"$log" 2>&1 &
-    pids+=($!)
-    until grep -q -- "$pattern" "$log"; do
-        tries=$((tries + 1))
-        if [ $tries -gt 600 ] || ! kill -0 "${pids[-1]}" 2>/dev/null; then
-            cat "$log" >&2
-            die "'$pattern' not found in the log"
-        fi
-        sleep 0.1
-    done
-}
-
-free_port() {
-    local port
-    while :; do
-        port=$((20000 + RANDOM % 12000))
-        (exec 3<>"/dev/tcp/127.0.0.1/$port") 2>/dev/null || break
-    done
-    echo $port
-}
-
-broker_port=$(free_port)
-wamp_port=$(free_port)
-admin_port=$(free_port)
 
 kafka_tool() {
     timeout "${timeout_s:-60}" "$java" -Xmx512m -Dorg.slf4j.simpleLogger.defaultLogLevel=error -cp "$(cat "$libraries")" "$@"
@@ -107,14 +40,12 @@ kafka_tool() {
 
 start_kafka() {
     [ -r "$libraries" ] || die "build itests/brokers first"
-    local controller
-    controller=$(free_port)
     cat >"$work_dir/kafka.properties" <<EOF
 process.roles=broker,controller
 node.id=1
-controller.quorum.voters=1@127.0.0.1:$controller
+controller.quorum.voters=1@127.0.0.1:$controller_port
 controller.listener.names=CONTROLLER
-listeners=CONTROLLER://127.0.0.1:$controller,PLAINTEXT://127.0.0.1:$broker_port
+listeners=CONTROLLER://127.0.0.1:$controller_port,PLAINTEXT://127.0.0.1:$broker_port
 log.dirs=$work_dir/kafka
 log.retention.bytes=500000000
 offsets.topic.replication.factor=1
@@ -130,14 +61,12 @@ EOF
 }
 
 start_mosquitto() { # LIMIT: maximum number of in-flight messages
-    command -v mosquitto >/dev/null || PATH=$PATH:/usr/sbin
     printf 'listener %s 127.0.0.1\nallow_anonymous true\nmax_queued_messages 0\nmax_inflight_messages %s\n' "$broker_port" "$1" >"$work_dir/mosquitto.conf"
     start_process mosquitto ' running' mosquitto -c "$work_dir/mosquitto.conf"
 }
 
-start_router() { # LINK: the link to which events from "load publish" are mapped
-    mkdir -p "$work_dir/router"
-    cp -r "$router/etc" "$router/deploy" "$work_dir/router/"
+start_bridge() { # LINK: the link to which events from "load publish" are mapped
+    create_base router "$router"
     cp "$router"/connectors/* "$work_dir/router/deploy/"
     cat >"$work_dir/router/etc/bridges.json" <<EOF
 { "links": [$1],
@@ -145,9 +74,7 @@ start_router() { # LINK: the link to which events from "load publish" are mapped
     "queue": { "max_bytes": 32000000, "when_full": "slow_publisher" },
     "action": { "topic": "events", "value": "{{event.args |> head}}", "options": { "encoding": "string" } } }] }
 EOF
-    export PATCHBAY_BASE=$work_dir/router JAVA_HOME=$home
-    export PATCHBAY_RAWSOCKET_PORT=$wamp_port PATCHBAY_ADMIN_PORT=$admin_port PATCHBAY_PUBLIC_PORT=0 PATCHBAY_CLUSTER_PORT=0
-    start_process router ' ready in ' "$router/bin/patchbay" run
+    start_router router "$router" PATCHBAY_RAWSOCKET_PORT="$wamp_port" PATCHBAY_ADMIN_PORT="$admin_port"
     router_pid=${pids[-1]}
     for _ in $(seq 100); do
         [ "$(metric mapping_up)" != 1 ] || return 0
@@ -161,11 +88,7 @@ metric() {
 }
 
 load() { # WORKLOAD...
-    "$java" -Xms256m -jar "$jar" load "$@" --seconds "$seconds"
-}
-
-field() { # NAME: the field to extract from a JSON line
-    sed -n "s/.*\"$1\": *\([0-9.]*\).*/\1/p"
+    driver load "$@" --seconds "$seconds"
 }
 
 # ---- runs
@@ -226,10 +149,6 @@ latency() { # TOPIC NAME: measures call latency while events are published to TO
     wait $publisher
 }
 
-median() { # NAME
-    sort -n "$work_dir/p99.$1" | awk '{ all[NR] = $1 } END { print (all[int((NR + 1) / 2)] + all[int(NR / 2) + 1]) / 2 }'
-}
-
 # Lets a process run for 1 ms in every 100 ms.
 throttle() { # PID
     while true; do
@@ -243,17 +162,17 @@ throttle() { # PID
 case $scenario in
     kafka)
         start_kafka
-        start_router "{ \"name\": \"broker\", \"connector\": \"kafka\", \"endpoints\": \"127.0.0.1:$broker_port\" }"
+        start_bridge "{ \"name\": \"broker\", \"connector\": \"kafka\", \"endpoints\": \"127.0.0.1:$broker_port\" }"
         compare kafka_limit
         ;;
     mqtt)
         start_mosquitto 1000
-        start_router "{ \"name\": \"broker\", \"connector\": \"mqtt\", \"endpoint\": \"127.0.0.1:$broker_port\" }"
+        start_bridge "{ \"name\": \"broker\", \"connector\": \"mqtt\", \"endpoint\": \"127.0.0.1:$broker_port\" }"
         compare mqtt_limit
         ;;
     stuck)
         start_mosquitto 20
-        start_router "{ \"name\": \"broker\", \"connector\": \"mqtt\", \"endpoint\": \"127.0.0.1:$broker_port\" }"
+        start_bridge "{ \"name\": \"broker\", \"connector\": \"mqtt\", \"endpoint\": \"127.0.0.1:$broker_port\" }"
         broker_pid=${pids[0]}
         mkfifo "$work_dir/never"
         for round in $(seq 0 "$rounds"); do
@@ -272,6 +191,8 @@ case $scenario in
             await_empty_queue
             [ "$round" != 0 ] || rm "$work_dir"/p99.*
         done
-        echo "median of $rounds rounds: not bridged $(median none), bridged $(median working), slow $(median slow), stopped $(median stopped)"
+        for state in none working slow stopped; do
+            echo "median p99 in us, broker $state: $(median "$work_dir/p99.$state")"
+        done
         ;;
 esac

@@ -11,7 +11,7 @@
   <artifactId>patchbay-bench</artifactId>
 
   <name>Patchbay :: Benchmarks</name>
-  <description>Load generator for any WAMP router, a baseline byte relay, and microbenchmarks</description>
+  <description>Load generator for WAMP routers and NATS, a baseline byte relay, and microbenchmarks</description>
 
   <properties>
     <!-- JMH initializes fields in @Setup, and we cannot fix its generated code. -->

@@ -3,7 +3,7 @@ package io.patchbay.bench;
 import io.patchbay.bench.load.ClusterCommand;
 import io.patchbay.bench.load.LoadCommand;
 import io.patchbay.bench.micro.MicroCommand;
-import io.patchbay.bench.report.TableCommand;
+import io.patchbay.bench.report.ReportCommand;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -18,10 +18,11 @@ import picocli.CommandLine.ScopeType;
         scope = ScopeType.INHERIT,
         subcommands = {
             LoadCommand.class,
+            BatchCommand.class,
             ClusterCommand.class,
             RelayCommand.class,
             HelloCommand.class,
-            TableCommand.class,
+            ReportCommand.class,
             MicroCommand.class
         })
 public final class Bench {

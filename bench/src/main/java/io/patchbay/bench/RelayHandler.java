@@ -14,7 +14,8 @@ import java.util.List;
 /**
  * Handles one relay connection, whose first byte declares its role. A frame from a caller has its
  * first four body bytes overwritten with the caller ID and is forwarded to a callee. A frame from a
- * callee is returned to the caller with that ID.
+ * callee is returned to the caller with that ID. Frames from a publisher are forwarded unchanged to
+ * all subscribers.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failed connections are closed
 final class RelayHandler extends ByteToMessageDecoder {
@@ -26,6 +27,7 @@ final class RelayHandler extends ByteToMessageDecoder {
     private final List<Channel> unflushed = new ArrayList<>();
     private boolean identified;
     private boolean callee;
+    private boolean publisher;
     private int callerId;
     private int cachedCallerId = -1;
     private @Nullable Channel cachedCallerChannel;
@@ -39,11 +41,11 @@ final class RelayHandler extends ByteToMessageDecoder {
         if (!identified) {
             identify(context.channel(), in.readByte());
         }
-        while (in.readableBytes() >= HEADER_BYTES) {
-            int frameLength = HEADER_BYTES + (in.getInt(in.readerIndex()) & LENGTH_MASK);
-            if (in.readableBytes() < frameLength) {
-                return;
-            }
+        if (publisher) {
+            fanOut(in);
+            return;
+        }
+        for (int frameLength; (frameLength = frameLength(in, in.readerIndex())) > 0; ) {
             if (frameLength < HEADER_BYTES + CALLER_ID_BYTES) {
                 context.close();
                 return;
@@ -52,14 +54,45 @@ final class RelayHandler extends ByteToMessageDecoder {
         }
     }
 
+    /**
+     * Returns the length of the frame at {@code index} including its header, or 0 if it is
+     * incomplete.
+     */
+    private static int frameLength(ByteBuf in, int index) {
+        int available = in.writerIndex() - index;
+        if (available < HEADER_BYTES) {
+            return 0;
+        }
+        int length = HEADER_BYTES + (in.getInt(index) & LENGTH_MASK);
+        return length <= available ? length : 0;
+    }
+
+    /** Sends all complete frames to each subscriber in a single write. */
+    private void fanOut(ByteBuf in) {
+        int end = in.readerIndex();
+        for (int length; (length = frameLength(in, end)) > 0; ) {
+            end += length;
+        }
+        ByteBuf frames = in.readSlice(end - in.readerIndex());
+        if (frames.isReadable()) {
+            for (Channel subscriber : peers.subscribers()) {
+                subscriber.writeAndFlush(frames.retainedDuplicate(), subscriber.voidPromise());
+            }
+        }
+    }
+
     private void identify(Channel channel, byte role) {
         identified = true;
         callee = role == Role.CALLEE.code();
+        publisher = role == Role.PUBLISHER.code();
         if (callee) {
             peers.addCallee(channel);
-        } else {
+        } else if (role == Role.SUBSCRIBER.code()) {
+            peers.addSubscriber(channel);
+        } else if (!publisher) {
             callerId = peers.addCaller(channel);
         }
+        channel.writeAndFlush(channel.alloc().buffer(1).writeByte(role), channel.voidPromise());
     }
 
     private void forward(ByteBuf frame) {

@@ -9,10 +9,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The callers and callees connected to the relay. Confined to the relay's single event loop. */
+/** The clients connected to the relay. Confined to the relay's single event loop. */
 final class RelayPeers {
     private final Map<Integer, Channel> callers = new HashMap<>();
     private final List<Channel> callees = new ArrayList<>();
+    private final List<Channel> subscribers = new ArrayList<>();
     private int lastCallerId;
     private int roundRobinIndex;
 
@@ -26,9 +27,18 @@ final class RelayPeers {
         callees.add(channel);
     }
 
+    void addSubscriber(Channel channel) {
+        subscribers.add(channel);
+    }
+
+    List<Channel> subscribers() {
+        return subscribers;
+    }
+
     void remove(int callerId, Channel channel) {
         callers.remove(callerId);
         callees.remove(channel);
+        subscribers.remove(channel);
     }
 
     @Nullable Channel caller(int callerId) {

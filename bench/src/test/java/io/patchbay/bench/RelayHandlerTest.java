@@ -9,6 +9,8 @@ import io.netty.channel.embedded.EmbeddedChannel;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
+
 class RelayHandlerTest {
     private final RelayPeers peers = new RelayPeers();
     private final EmbeddedChannel callee = connect("45");
@@ -43,6 +45,22 @@ class RelayHandlerTest {
     }
 
     @Test
+    void forwardsCompleteFramesToAllSubscribers() {
+        EmbeddedChannel first = connect("53");
+        EmbeddedChannel second = connect("53");
+        EmbeddedChannel publisher = connect("50");
+
+        receive(publisher, "00000001 aa 00000001 bb 00000002 cc");
+        receive(publisher, "dd");
+
+        for (EmbeddedChannel subscriber : List.of(first, second)) {
+            assertThat(sent(subscriber)).isEqualTo("00000001aa00000001bb");
+            assertThat(sent(subscriber)).isEqualTo("00000002ccdd");
+        }
+        assertThat(callee.<ByteBuf>readOutbound()).isNull();
+    }
+
+    @Test
     void buffersIncompleteFrame() {
         receive(caller, "00000006 0000");
         assertThat(callee.<ByteBuf>readOutbound()).isNull();
@@ -71,6 +89,7 @@ class RelayHandlerTest {
     private EmbeddedChannel connect(String role) {
         EmbeddedChannel channel = new EmbeddedChannel(new RelayHandler(peers));
         receive(channel, role);
+        assertThat(sent(channel)).isEqualTo(role);
         return channel;
     }
 

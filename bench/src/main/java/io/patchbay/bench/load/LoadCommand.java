@@ -19,5 +19,5 @@ import picocli.CommandLine.Command;
             MqttCommand.class
         },
         synopsisSubcommandLabel =
-                "(rpc | relay | pubsub | publish | idle | idle-http | slow-http | logins | storm | scale | mqtt)")
+                "(rpc | pubsub | publish | idle | idle-http | slow-http | logins | storm | scale | mqtt)")
 public final class LoadCommand {}

@@ -36,7 +36,8 @@ final class LoadOptions {
             required = true,
             description =
                     "rs://host:port, ws://host:port/path, the same over TLS as rss:// and wss://,"
-                            + " relay://host:port (rpc only), or mqtt://host:port (mqtt only)")
+                            + " relay[+tls]://host:port and nats[+tls]://host:port (rpc and pubsub only),"
+                            + " or mqtt://host:port (mqtt only)")
     private String url = "";
 
     @Option(

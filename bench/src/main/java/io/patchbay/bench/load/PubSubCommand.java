@@ -67,9 +67,21 @@ final class PubSubCommand implements Callable<Integer> {
     }
 
     private void run(LoadRun run) {
+        run.report().put("subscribers", subscribers).put("window", window).put("payload", payload);
+        drive(run, run.target().isBaseline() ? prepareBaseline(run) : prepareWamp(run));
+    }
+
+    private PublishDriver prepareBaseline(LoadRun run) {
+        if (subscriberFilter.receiverCount(subscribers) != subscribers
+                || !patterns.equals(List.of(TopicPattern.EXACT))) {
+            throw options.usageError("--match, --exclude and --eligible require a WAMP router");
+        }
+        return new BaselineWorkload(run).prepareEvents(subscribers, payload);
+    }
+
+    private PublishDriver prepareWamp(LoadRun run) {
         Format format = subscriberFormat == null ? options.format() : subscriberFormat;
         run.report().put("subscriber_serializer", LoadOptions.lowerCaseName(format));
-        run.report().put("subscribers", subscribers).put("window", window).put("payload", payload);
         run.report()
                 .put(
                         "match",
@@ -87,7 +99,7 @@ final class PubSubCommand implements Callable<Integer> {
                 new PublishDriver(
                         run, subscriberFilter.receiverCount(subscribers), publisher::publish);
         subscribe(run, subscriberSessions, driver);
-        drive(run, driver);
+        return driver;
     }
 
     private void subscribe(LoadRun run, List<LoadSession> sessions, PublishDriver driver) {

@@ -1,6 +1,5 @@
 package io.patchbay.bench.load;
 
-import io.patchbay.bench.net.Target;
 import io.patchbay.bench.wire.Format;
 
 import org.jspecify.annotations.Nullable;
@@ -13,10 +12,9 @@ import java.util.concurrent.Callable;
 
 @Command(
         name = "rpc",
-        aliases = "relay",
         description =
-                "Calls an echo procedure. With relay://host:port, sends equivalent"
-                        + " frames through the bare relay as a baseline.")
+                "Calls an echo procedure. With a relay or nats URL, sends equivalent"
+                        + " requests through that server.")
 final class RpcCommand implements Callable<Integer> {
     @Mixin private LoadOptions options = new LoadOptions();
 
@@ -36,6 +34,11 @@ final class RpcCommand implements Callable<Integer> {
     @Option(names = "--verify", description = "verify that every result contains the payload")
     private boolean verify;
 
+    @Option(
+            names = "--fixed-reply-subject",
+            description = "NATS: use one reply subject per caller instead of one per request")
+    private boolean fixedReplySubject;
+
     @Option(names = "--rate", description = "open loop: calls per second over all callers")
     private double rate;
 
@@ -49,8 +52,8 @@ final class RpcCommand implements Callable<Integer> {
         run.report().put("callee_serializer", LoadOptions.lowerCaseName(effectiveCalleeFormat));
         workload.report(run.report());
         CallDriver driver = new CallDriver(run, workload.payload);
-        if (run.target().scheme() == Target.Scheme.RELAY) {
-            new RelayCallWorkload(run, driver, workload).prepare();
+        if (run.target().isBaseline()) {
+            new BaselineWorkload(run).prepareCalls(driver, workload, procedure, fixedReplySubject);
         } else {
             new WampCallWorkload(run, driver, workload, procedure, verify)
                     .prepare(effectiveCalleeFormat);

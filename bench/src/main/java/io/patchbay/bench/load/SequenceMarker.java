@@ -11,10 +11,10 @@ import java.nio.charset.StandardCharsets;
  */
 final class SequenceMarker {
     static final int BYTES = 15;
+    static final int DIGITS = 8;
 
     private static final String PREFIX = "@@@@@@@";
     private static final byte[] PREFIX_BYTES = PREFIX.getBytes(StandardCharsets.US_ASCII);
-    private static final int DIGITS = BYTES - PREFIX.length();
     private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
     private final byte[] encoded;
@@ -38,9 +38,14 @@ final class SequenceMarker {
     }
 
     void write(long sequence) {
+        writeDigits(sequence, encoded, digitsOffset);
+    }
+
+    /** Writes the {@link #DIGITS} hex digits of a sequence number at {@code offset}. */
+    static void writeDigits(long sequence, byte[] target, int offset) {
         for (int i = 0; i < DIGITS; i++) {
             int shift = 4 * (DIGITS - 1 - i);
-            encoded[digitsOffset + i] = HEX[(int) (sequence >>> shift) & 0xf];
+            target[offset + i] = HEX[(int) (sequence >>> shift) & 0xf];
         }
     }
 

@@ -29,6 +29,7 @@ public final class NioConnection implements Framing.Sink {
     private final NioConnectionHandler handler;
 
     private @Nullable ByteArrayBuilder encrypted;
+    private boolean awaitingGreeting;
     private boolean open;
     private boolean closed;
     private boolean flushScheduled;
@@ -51,6 +52,7 @@ public final class NioConnection implements Framing.Sink {
         this.tls = tls;
         this.framing = framing;
         this.handler = handler;
+        awaitingGreeting = tls != null && framing.hasPlaintextGreeting();
     }
 
     public void send(byte[] message) {
@@ -141,6 +143,9 @@ public final class NioConnection implements Framing.Sink {
             fail("connection closed by the router");
         } else if (tls == null) {
             receive(loop.received(), count);
+        } else if (awaitingGreeting) {
+            awaitingGreeting = count == 0 || loop.received()[count - 1] != '\n';
+            scheduleFlush();
         } else {
             if (!tls.isEstablished()) {
                 scheduleFlush();
@@ -223,7 +228,7 @@ public final class NioConnection implements Framing.Sink {
 
     void flush() {
         flushScheduled = false;
-        if (closed) {
+        if (closed || awaitingGreeting) {
             return;
         }
         try {

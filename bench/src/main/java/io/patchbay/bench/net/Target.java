@@ -11,8 +11,9 @@ import java.util.Set;
 
 /**
  * The address of the system under test: {@code rs://host:port} or {@code ws://host:port/path} for a
- * router, {@code relay://host:port} for the bare relay, or {@code mqtt://host:port} for an MQTT
- * broker. The schemes {@code rss} and {@code wss} add TLS.
+ * router, {@code relay://host:port} for the bare relay, {@code nats://host:port} for a NATS server,
+ * or {@code mqtt://host:port} for an MQTT broker. The schemes {@code rss}, {@code wss}, {@code
+ * relay+tls} and {@code nats+tls} add TLS.
  *
  * @param deflate whether a WebSocket uses permessage-deflate
  */
@@ -23,6 +24,7 @@ public record Target(
         RS,
         WS,
         RELAY,
+        NATS,
         MQTT
     }
 
@@ -45,7 +47,7 @@ public record Target(
                 scheme(uri),
                 address,
                 uri.getRawPath().isEmpty() ? "/" : uri.getRawPath(),
-                Set.of("rss", "wss").contains(uri.getScheme()),
+                Set.of("rss", "wss", "relay+tls", "nats+tls").contains(uri.getScheme()),
                 false);
     }
 
@@ -53,11 +55,13 @@ public record Target(
         return switch (uri.getScheme()) {
             case "rs", "rss" -> Scheme.RS;
             case "ws", "wss" -> Scheme.WS;
-            case "relay" -> Scheme.RELAY;
+            case "relay", "relay+tls" -> Scheme.RELAY;
+            case "nats", "nats+tls" -> Scheme.NATS;
             case "mqtt" -> Scheme.MQTT;
             default ->
                     throw new IllegalArgumentException(
-                            "expected rs, rss, ws, wss, relay or mqtt, got " + uri.getScheme());
+                            "expected rs, rss, ws, wss, relay, relay+tls, nats, nats+tls or mqtt, got "
+                                    + uri.getScheme());
         };
     }
 
@@ -71,6 +75,11 @@ public record Target(
             throw new IllegalArgumentException("permessage-deflate requires ws or wss");
         }
         return new Target(scheme, address, path, tls, true);
+    }
+
+    /** Returns whether the target is the bare relay or a NATS server. */
+    public boolean isBaseline() {
+        return scheme == Scheme.RELAY || scheme == Scheme.NATS;
     }
 
     public boolean isLoopback() {
@@ -87,7 +96,7 @@ public record Target(
                             address.getHostString() + ":" + address.getPort(),
                             path,
                             deflate);
-            case RELAY, MQTT ->
+            case RELAY, NATS, MQTT ->
                     throw new IllegalArgumentException(
                             "scheme "
                                     + scheme

@@ -32,7 +32,11 @@ record RunResult(Map<String, String> fields) {
                 : OptionalDouble.of(Double.parseDouble(text));
     }
 
-    boolean failed() {
-        return fields.containsKey("failure");
+    /** Returns whether the run completed operations, without errors or lost messages. */
+    boolean isValid() {
+        return !fields.containsKey("failure")
+                && number("errors").orElse(0) == 0
+                && number("lost").orElse(0) == 0
+                && number(Metric.CPU.field(this)).isPresent();
     }
 }

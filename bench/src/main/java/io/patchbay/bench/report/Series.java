@@ -13,10 +13,6 @@ record Series(List<Double> sorted) {
         return of(runs.stream().flatMap(run -> run.number(metric).stream().boxed()).toList());
     }
 
-    boolean isEmpty() {
-        return sorted.isEmpty();
-    }
-
     /**
      * Returns the median, averaging the middle two values if the count is even. The series must not
      * be empty.
@@ -25,6 +21,11 @@ record Series(List<Double> sorted) {
         int half = sorted.size() / 2;
         double upper = sorted.get(half);
         return sorted.size() % 2 == 1 ? upper : (sorted.get(half - 1) + upper) / 2;
+    }
+
+    /** Returns half the range as a fraction of the median. */
+    double spread() {
+        return (max() - min()) / 2 / median();
     }
 
     double min() {

@@ -1,6 +1,6 @@
 /**
- * Summarizes the JSON results of many runs as tables of medians, ratios and ranges. Independent of
- * the load generator.
+ * Summarizes the JSON results of many runs as a Markdown table and SVG charts. Independent of the
+ * load generator.
  */
 @NullMarked
 package io.patchbay.bench.report;

@@ -8,6 +8,11 @@ public interface Framing {
     /** Returns the bytes that the client sends after connecting. */
     byte[] handshakeRequest();
 
+    /** Returns whether the server sends one line of plaintext before a TLS handshake can start. */
+    default boolean hasPlaintextGreeting() {
+        return false;
+    }
+
     /**
      * Reads the server's handshake response from {@code [from, to)}.
      *

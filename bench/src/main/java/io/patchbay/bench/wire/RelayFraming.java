@@ -2,7 +2,7 @@ package io.patchbay.bench.wire;
 
 /**
  * Framing for the bare relay: one role byte, followed by RawSocket frames with non-WAMP payloads.
- * There is no handshake response.
+ * The relay acknowledges the connection by returning the role byte.
  */
 public final class RelayFraming implements Framing {
     private final Role role;
@@ -14,7 +14,9 @@ public final class RelayFraming implements Framing {
     /** The role of a relay connection. */
     public enum Role {
         CALLER('C'),
-        CALLEE('E');
+        CALLEE('E'),
+        PUBLISHER('P'),
+        SUBSCRIBER('S');
 
         private final char code;
 
@@ -34,7 +36,7 @@ public final class RelayFraming implements Framing {
 
     @Override
     public int readHandshakeResponse(byte[] data, int from, int to) {
-        return from;
+        return from < to ? from + 1 : -1;
     }
 
     @Override

@@ -44,7 +44,8 @@ class NioConnectionTest {
                         new RelayFraming(Role.CALLER),
                         handler);
         peer = server.accept();
-        loop.runUntil(() -> handler.opened, TIMEOUT_NANOS);
+        peer.getOutputStream().write(Role.CALLER.code());
+        assertThat(loop.runUntil(() -> handler.opened, TIMEOUT_NANOS)).isTrue();
     }
 
     @AfterEach

@@ -20,6 +20,5 @@ class RunResultTest {
     void returnsEmptyForAbsentOrNullNumber() {
         assertThat(run.number("ratio")).isEmpty();
         assertThat(run.number("other")).isEmpty();
-        assertThat(run.failed()).isFalse();
     }
 }
