@@ -147,7 +147,7 @@ class OverloadIT {
                         });
         assertOthersAreServed(10);
         baseline = router.metric(USED);
-        heapBaseline = liveHeapBytes();
+        heapBaseline = totalBytes(liveHeapHistogram());
     }
 
     private static RouterProcess startRouter(String name, String seeds) throws IOException {
@@ -293,7 +293,13 @@ class OverloadIT {
                                                 "OutOfMemoryError", "OutOfDirectMemoryError"));
         long stored = (long) storedBytes();
         RouterProcess.eventually()
-                .until(() -> liveHeapBytes() < heapBaseline + stored + HEAP_SLACK_BYTES);
+                .untilAsserted(
+                        () -> {
+                            String histogram = liveHeapHistogram();
+                            assertThat(totalBytes(histogram))
+                                    .as(() -> histogram.substring(0, 3000))
+                                    .isLessThan(heapBaseline + stored + HEAP_SLACK_BYTES);
+                        });
     }
 
     @Order(5)
@@ -357,13 +363,16 @@ class OverloadIT {
         return sum;
     }
 
-    /** Returns the size of the objects that survive a full collection. */
-    private static long liveHeapBytes() throws IOException {
+    /** Lists the objects that survive a full collection, by class. */
+    private static String liveHeapHistogram() throws IOException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
         Process process =
                 new ProcessBuilder(jcmd, Long.toString(router.handle().pid()), "GC.class_histogram")
                         .start();
-        String histogram = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
+        return new String(process.getInputStream().readAllBytes(), UTF_8).strip();
+    }
+
+    private static long totalBytes(String histogram) {
         return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
     }
 }

@@ -2,6 +2,7 @@ package io.patchbay.gateway.rest.traffic;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.Expiry;
 
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -33,20 +35,40 @@ import java.util.stream.Stream;
  * serves stale responses. Thread-safe.
  */
 public final class ResponseCache {
-    private static final int MAX_ENTRIES = 1000;
+    /** The total size of the responses of all operations. */
+    static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 32;
+
+    private static final int ENTRY_OVERHEAD_BYTES = 600;
+    private static final int HEADER_OVERHEAD_BYTES = 150;
+    private static final int PATH_STRIPES = 256;
     private static final int MAX_BODY_BYTES = 65_536;
     private static final String CACHE_CONTROL = "cache-control";
     private static final String AUTHORIZATION = "authorization";
     private static final List<String> PRESERVED_DIRECTIVES =
             List.of("no-cache", "no-transform", "must-revalidate", "proxy-revalidate", "immutable");
 
+    private static final Cache<Key, Entry> RESPONSES =
+            Caffeine.newBuilder()
+                    .executor(Runnable::run)
+                    .maximumWeight(MAX_BYTES)
+                    .<Key, Entry>weigher((key, entry) -> entry.bytes())
+                    .expireAfter(
+                            Expiry.<Key, Entry>writing(
+                                    (key, entry) -> Duration.ofSeconds(entry.lifetimeS)))
+                    .build();
+
     private final Duration maxAge;
     private final CacheScope scope;
     private final LongSupplier clock;
-    private final Cache<Key, Entry> responses;
 
-    /** Digests of the path and of everything that selects a response. */
-    private record Key(String path, String request) {}
+    /** Incrementing a generation invalidates the responses for the paths that hash to it. */
+    private final AtomicLongArray generations = new AtomicLongArray(PATH_STRIPES);
+
+    /**
+     * @param operation identifies the operation by identity
+     * @param request the digest of everything that selects a response
+     */
+    private record Key(AtomicLongArray operation, long generation, String request) {}
 
     /**
      * @param vary the request headers that the response names in {@code Vary}
@@ -58,7 +80,17 @@ public final class ResponseCache {
             Set<String> vary,
             String varyDigest,
             long generatedAtNanos,
-            long lifetimeS) {}
+            long lifetimeS) {
+        int bytes() {
+            int bytes = ENTRY_OVERHEAD_BYTES + response.body().length;
+            for (var header : response.headers().entrySet()) {
+                for (String value : header.getValue()) {
+                    bytes += HEADER_OVERHEAD_BYTES + header.getKey().length() + value.length();
+                }
+            }
+            return bytes + vary.size() * HEADER_OVERHEAD_BYTES;
+        }
+    }
 
     /**
      * @param maxAge the longest freshness lifetime; zero adds only entity tags
@@ -68,21 +100,12 @@ public final class ResponseCache {
         this.maxAge = maxAge;
         this.scope = scope;
         this.clock = clock;
-        // Unauthenticated clients can fill the cache, so the JVM must be able to reclaim responses.
-        this.responses =
-                Caffeine.newBuilder()
-                        .executor(Runnable::run)
-                        .ticker(clock::getAsLong)
-                        .maximumSize(MAX_ENTRIES)
-                        .expireAfterWrite(maxAge)
-                        .softValues()
-                        .build();
     }
 
     /** Returns a fresh response that satisfies the request, with its {@code Age} (section 4). */
     public Optional<HttpResponse> get(HttpRequest request) {
         Entry entry =
-                isShared(request) && !maxAge.isZero() ? responses.getIfPresent(key(request)) : null;
+                isShared(request) && !maxAge.isZero() ? RESPONSES.getIfPresent(key(request)) : null;
         if (entry == null || !entry.varyDigest.equals(digest(request, entry.vary))) {
             return Optional.empty();
         }
@@ -167,19 +190,18 @@ public final class ResponseCache {
                 && ageS < lifetimeS
                 && response.body().length <= MAX_BODY_BYTES) {
             long generatedAtNanos = clock.getAsLong() - TimeUnit.SECONDS.toNanos(ageS);
-            responses.put(
+            RESPONSES.put(
                     key(request),
                     new Entry(tagged, vary, digest(request, vary), generatedAtNanos, lifetimeS));
         } else {
-            responses.invalidate(key(request));
+            RESPONSES.invalidate(key(request));
         }
         return tagged;
     }
 
-    /** Removes the responses for the path of a successful unsafe request (section 4.4). */
+    /** Invalidates the responses for the path of a successful unsafe request (section 4.4). */
     public void invalidate(HttpRequest request) {
-        String path = pathDigest(request);
-        responses.asMap().keySet().removeIf(key -> key.path.equals(path));
+        generations.incrementAndGet(stripe(request));
     }
 
     private Set<String> announcedVary(HttpRequest request, Set<String> vary) {
@@ -292,11 +314,14 @@ public final class ResponseCache {
     }
 
     private Key key(HttpRequest request) {
-        return new Key(pathDigest(request), digest(request, scope.keyHeaders(request)));
+        return new Key(
+                generations,
+                generations.get(stripe(request)),
+                digest(request, scope.keyHeaders(request)));
     }
 
-    private static String pathDigest(HttpRequest request) {
-        return digest(request.path().getBytes(StandardCharsets.UTF_8));
+    private static int stripe(HttpRequest request) {
+        return Math.floorMod(request.path().hashCode(), PATH_STRIPES);
     }
 
     /** Returns a digest of the request's URI and the given headers. */

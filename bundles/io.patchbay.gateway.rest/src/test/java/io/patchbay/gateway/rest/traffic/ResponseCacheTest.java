@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 class ResponseCacheTest {
     private static final HttpResponse OK = HttpResponse.of(200);
@@ -32,6 +34,19 @@ class ResponseCacheTest {
             headers.put(namesAndValues[i], List.of(namesAndValues[i + 1]));
         }
         return new HttpRequest("GET", "/x", Map.of(), headers, new byte[0], TestClient.local());
+    }
+
+    @Test
+    void limitsTheTotalSizeOfAllOperations() {
+        var large = new HttpResponse(200, Map.of(), new byte[60_000], Optional.empty());
+        long fitting = ResponseCache.MAX_BYTES / large.body().length;
+        List<ResponseCache> operations =
+                Stream.generate(this::cacheReading).limit(2 * fitting).toList();
+
+        operations.forEach(operation -> operation.put(request(), large, Map.of()));
+
+        assertThat(operations.stream().flatMap(each -> each.get(request()).stream()).count())
+                .isBetween(fitting / 2, fitting);
     }
 
     @ParameterizedTest
