@@ -13,6 +13,11 @@ final class BridgeMetrics {
     private BridgeMetrics() {}
 
     static void collect(LinkAndMappingManager bridges, Sink target) {
+        for (var link : bridges.links().entrySet()) {
+            var sink = new ScopedSink(target, PREFIX, "link", link.getKey());
+            boolean isUp = link.getValue().currentError().isEmpty();
+            sink.gauge("link_up", "Whether the connection to the broker is healthy", isUp ? 1 : 0);
+        }
         for (RunningMapping mapping : bridges.mappings()) {
             var sink = new ScopedSink(target, PREFIX, "mapping", mapping.spec().name());
             collectCounters(mapping, sink);
@@ -21,12 +26,8 @@ final class BridgeMetrics {
             mapping.stats.deliveryDurations.collect(
                     sink,
                     "delivery_duration_seconds",
-                    "Time from receiving an event or record until the destination accepted it");
-        }
-        for (var link : bridges.links().entrySet()) {
-            var sink = new ScopedSink(target, PREFIX, "link", link.getKey());
-            boolean isUp = link.getValue().currentError().isEmpty();
-            sink.gauge("link_up", "Whether the connection to the broker is healthy", isUp ? 1 : 0);
+                    "Time from the publication of an event (resolution 1 ms), or the"
+                            + " arrival of a record, until the destination accepted it");
         }
     }
 
@@ -46,7 +47,7 @@ final class BridgeMetrics {
                 stats.returned.sum());
         sink.counter(
                 "corrupt_bytes_total",
-                "Damaged bytes skipped in the queue files",
+                "Damaged bytes skipped in the queue and dead-letter files",
                 mapping.corruptBytes());
         sink.counter(
                 "delivered_total",
@@ -72,13 +73,16 @@ final class BridgeMetrics {
                 "failover_events_total",
                 "Events taken over from the queues of failed nodes",
                 stats.takenOver.sum());
-        String help = "Events and records dropped, by reason";
+        String help =
+                "Events and records dropped, by reason: `full`, `expired`,"
+                        + " `at_most_once`, `corrupt` (a lower bound) or `dead_letter_overflow`";
         mapping.dropCounts()
                 .forEach((reason, n) -> sink.counter("dropped_total", help, n, "reason", reason));
     }
 
     private static void collectReplies(MappingStats stats, Sink sink) {
-        String help = "Replies to requests, by outcome";
+        String help =
+                "Replies to requests: `result`, `error`, or `failed` if none could be" + " sent";
         sink.counter("replies_total", help, stats.resultReplies.sum(), "outcome", "result");
         sink.counter("replies_total", help, stats.errorReplies.sum(), "outcome", "error");
         sink.counter("replies_total", help, stats.failedReplies.sum(), "outcome", "failed");
@@ -93,7 +97,8 @@ final class BridgeMetrics {
         sink.gauge("queue_bytes", "Size of the queued events, in bytes", depth.bytes());
         sink.gauge(
                 "lag",
-                "Records on the broker that the mapping has not consumed yet",
+                "Records on the broker that the mapping has not consumed yet, if the"
+                        + " connector reports them (Kafka does)",
                 mapping.lag());
         sink.gauge("oldest_event_age_seconds", "Age of the oldest queued event, in seconds", age);
         sink.gauge("dead_letters", "Number of entries in the dead-letter queue", deadLetters);

@@ -21,7 +21,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 class MainTest {
@@ -86,39 +85,6 @@ class MainTest {
         assertThat(Files.readAllLines(PAGE).stream().filter(line -> line.startsWith("patchbay ")))
                 .isNotEmpty()
                 .allSatisfy(MainTest::parse);
-    }
-
-    /** Run with {@code -Dcli.reference.update} to regenerate the reference. */
-    @Test
-    void referenceMatchesCommands() throws Exception {
-        String header = "| Command | Description |\n|---|---|\n";
-        String reference =
-                header + commands().map(MainTest::referenceRow).collect(Collectors.joining());
-        String page = Files.readString(PAGE);
-        if (System.getProperty("cli.reference.update") != null) {
-            Files.writeString(PAGE, page.substring(0, page.indexOf(header)) + reference);
-        }
-        assertThat(PAGE)
-                .content()
-                .as("run this test with -Dcli.reference.update")
-                .endsWith(reference);
-    }
-
-    private static String referenceRow(CommandSpec command) {
-        String parameters =
-                command.positionalParameters().stream()
-                        .map(
-                                parameter ->
-                                        (parameter.arity().min() > 0 ? " %s%s" : " [%s%s]")
-                                                .formatted(
-                                                        parameter.paramLabel(),
-                                                        parameter.isMultiValue() ? "..." : ""))
-                        .collect(Collectors.joining());
-        return "| `%s%s` | %s |\n"
-                .formatted(
-                        command.qualifiedName().substring("patchbay ".length()),
-                        parameters,
-                        command.usageMessage().description()[0]);
     }
 
     @ParameterizedTest

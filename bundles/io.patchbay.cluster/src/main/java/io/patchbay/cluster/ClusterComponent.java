@@ -67,82 +67,121 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
 
     @ObjectClassDefinition(name = "Cluster")
     @interface Config {
-        @AttributeDefinition(description = "Stable name of this node; empty = the host name")
+        @AttributeDefinition(
+                description =
+                        "Unique, stable name of this node. If empty, the host name is used."
+                                + " Requires a restart.")
         String node_name() default "";
 
-        @AttributeDefinition(description = "Cluster name, which must be the same on all nodes")
+        @AttributeDefinition(
+                description =
+                        "Cluster name, which must be the same on all nodes. Requires a restart.")
         String cluster_name() default "patchbay";
 
         @AttributeDefinition(
-                description = "Comma-separated seed nodes: host, host:port, srv:NAME or file:PATH")
+                description =
+                        "Comma-separated seed nodes: `HOST`, `HOST:PORT`, `srv:NAME` or"
+                                + " `srv:NAME@SERVER` (DNS SRV record), or `file:PATH` (one seed per"
+                                + " line).")
         String seeds() default "";
 
         @AttributeDefinition(
-                description = "Address to listen on; non-loopback addresses require TLS")
+                description =
+                        "Address to listen on. An address other than loopback requires TLS"
+                                + " certificates.")
         String host() default "127.0.0.1";
 
-        @AttributeDefinition(description = "TCP port; -1 disables clustering")
+        @AttributeDefinition(
+                description = "TCP port. 0 selects a free port; -1 disables clustering.")
         int port() default ClusterSettings.DEFAULT_PORT;
 
         @AttributeDefinition(
                 description =
-                        "Host or host:port advertised to other nodes; empty = the listen address")
+                        "`HOST` or `HOST:PORT` at which other nodes reach this node. If empty,"
+                                + " the listen address is used. Required if `host` is `0.0.0.0` and the"
+                                + " machine has several addresses.")
         String advertised_address() default "";
 
         @AttributeDefinition(
                 description =
-                        "Time to wait for another node before serving standalone, in milliseconds")
+                        "Time after which a node that has data but reaches no seed serves"
+                                + " clients on its own, in milliseconds. Discovery continues.")
         int discovery_timeout_ms() default 30_000;
 
-        @AttributeDefinition(description = "Initialize a new cluster even if seeds are unreachable")
+        @AttributeDefinition(
+                description =
+                        "Whether empty nodes initialize a new cluster although a seed is"
+                                + " unreachable.")
         boolean bootstrap_force() default false;
 
         @AttributeDefinition(
                 description =
-                        "Minimum number of reachable nodes, including this one,"
-                                + " required to serve clients; 0 = no minimum")
+                        "Number of reachable nodes, including this one, that is required to"
+                                + " serve clients. 0 means no minimum.")
         int nodes_min() default 0;
 
         @AttributeDefinition(
                 description =
-                        "Time the node may stay below nodes.min before it stops serving, in milliseconds")
+                        "Time that the node may stay below `nodes.min` before it stops serving"
+                                + " clients, in milliseconds.")
         int nodes_min_timeout_ms() default 10_000;
 
         @AttributeDefinition(
                 description =
-                        "Time after which an unreachable node is evicted, in seconds; 0 = never")
+                        "Time after which an unreachable node is removed, as by `patchbay"
+                                + " cluster forget`, in seconds. 0 means never.")
         int node_eviction_timeout_s() default 0;
 
         @AttributeDefinition(
-                description = "Idle time before a ping is sent to a node, in milliseconds")
+                description =
+                        "Idle time before a connection to another node is probed, in"
+                                + " milliseconds.")
         int heartbeat_interval_ms() default 1_000;
 
         @AttributeDefinition(
-                description = "Time to wait for the response to a ping, in milliseconds")
+                description =
+                        "Time without a response to the probe before the connection is closed,"
+                                + " in milliseconds.")
         int heartbeat_timeout_ms() default 2_500;
 
-        @AttributeDefinition(description = "Longest outage that loses no events, in milliseconds")
+        @AttributeDefinition(
+                description =
+                        "Longest outage that loses no events, in milliseconds, at most 600000."
+                                + " Use the same value on all nodes.")
         int resume_timeout_ms() default 10_000;
 
         @AttributeDefinition(
-                description = "Total size of the replay buffers during an outage, in bytes")
+                description =
+                        "Total size of the events that are buffered for unreachable nodes, in"
+                                + " bytes.")
         long resume_buffer_bytes() default 67_108_864;
 
-        @AttributeDefinition(description = "Maximum size of a message between nodes, in bytes")
+        @AttributeDefinition(
+                description =
+                        "Maximum size of a message between nodes, in bytes, at least 65536."
+                                + " Records larger than half of it are not replicated.")
         int message_limit_bytes() default 33_554_432;
 
         @AttributeDefinition(
-                description = "Maximum size of the outbound queue of one channel, in bytes")
+                description =
+                        "Maximum size of the outbound queue of one channel, in bytes. The"
+                                + " channel is closed when it is exceeded.")
         long queue_limit_bytes() default 536_870_912;
 
-        @AttributeDefinition(description = "PEM file with the certificate of this node")
+        @AttributeDefinition(
+                description =
+                        "PEM file with this node's certificate, which must be issued to the"
+                                + " node name. It is reloaded when it changes.")
         String tls_certificate_file() default "";
 
         @AttributeDefinition(
-                description = "PEM file with the private key of this node, in PKCS#8 format")
+                description = "PEM file with this node's private key, in PKCS#8 format.")
         String tls_key_file() default "";
 
-        @AttributeDefinition(description = "PEM file with the certificate of the cluster CA")
+        @AttributeDefinition(
+                description =
+                        "PEM file with the certificate of the CA that issued the certificates"
+                                + " of all nodes.")
         String tls_client_ca_file() default "";
     }
 

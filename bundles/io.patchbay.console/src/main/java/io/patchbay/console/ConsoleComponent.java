@@ -40,10 +40,16 @@ public final class ConsoleComponent {
 
     @ObjectClassDefinition(name = "Web console")
     @interface Config {
-        @AttributeDefinition(description = "HTTP listener that also serves the admin API")
+        @AttributeDefinition(
+                description =
+                        "HTTP listener that serves the console. It must also serve the admin"
+                                + " API.")
         String listener() default "admin";
 
-        @AttributeDefinition(description = "WebSocket URL to which the playground connects")
+        @AttributeDefinition(
+                description =
+                        "URL to which the playground connects. If empty, it uses this router's"
+                                + " WebSocket endpoint on the host in the browser's address bar.")
         String websocket_url() default "";
     }
 

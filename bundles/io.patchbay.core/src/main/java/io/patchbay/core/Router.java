@@ -69,65 +69,80 @@ public final class Router {
     @ObjectClassDefinition(name = "Patchbay core")
     @interface Config {
         @AttributeDefinition(
-                description = "Handshake timeout, from the first byte to WELCOME, in milliseconds")
+                description =
+                        "Handshake timeout, from the first byte to WELCOME, in milliseconds."
+                                + " Also the time for which sessions stay open after the security bundle"
+                                + " stops.")
         int hello_timeout_ms() default 10_000;
 
         @AttributeDefinition(
-                description = "Time to wait for the client's reply to GOODBYE, in milliseconds")
+                description = "Time to wait for the client's reply to GOODBYE, in milliseconds.")
         int goodbye_timeout_ms() default 2_000;
 
         @AttributeDefinition(
-                description = "Time to wait for in-flight calls during shutdown, in milliseconds")
+                description = "Time to wait for in-flight calls during shutdown, in milliseconds.")
         int shutdown_grace_ms() default 5_000;
 
-        @AttributeDefinition(description = "Outbound queue capacity per client, in bytes")
+        @AttributeDefinition(
+                description =
+                        "Outbound queue capacity per client, in bytes, excluding its largest"
+                                + " message. Applies while the memory budget has room.")
         int outbound_limit_bytes() default 4 << 20;
 
         @AttributeDefinition(
                 description =
-                        "Time a client may exceed the outbound limit without reading,"
-                                + " in milliseconds")
+                        "Time after which a client that is above the outbound limit and reads"
+                                + " nothing is disconnected, in milliseconds.")
         int slow_consumer_timeout_ms() default 10_000;
 
         @AttributeDefinition(
                 description =
-                        "Maximum number of pending calls, and of pending invocations, per session")
+                        "Maximum number of pending calls, and of pending invocations, per"
+                                + " session.")
         int calls_pending_max() default 100_000;
 
         @AttributeDefinition(
                 description =
-                        "Timeout for calls that do not specify one, in milliseconds; 0 disables it")
+                        "Timeout for calls without a `timeout` option, in milliseconds. 0 means"
+                                + " no timeout.")
         int call_timeout_ms() default 0;
 
         @AttributeDefinition(
-                description = "Upper limit for all call timeouts, in milliseconds; 0 disables it")
+                description =
+                        "Upper limit for the timeout of all calls, including those without one,"
+                                + " in milliseconds. 0 means no limit.")
         int call_timeout_max_ms() default 0;
 
-        @AttributeDefinition(description = "Maximum number of subscriptions per session")
+        @AttributeDefinition(description = "Maximum number of subscriptions per session.")
         int subscriptions_max() default 200_000;
 
-        @AttributeDefinition(description = "Maximum number of registrations per session")
+        @AttributeDefinition(description = "Maximum number of registrations per session.")
         int registrations_max() default 200_000;
 
-        @AttributeDefinition(description = "Maximum number of client connections")
+        @AttributeDefinition(
+                description = "Maximum number of client connections over all transports.")
         int connections_max() default 1_000_000;
 
         @AttributeDefinition(
-                description = "Maximum number of outbound bytes queued per channel to another node")
+                description = "Like `outbound.limit.bytes`, for each channel to another node.")
         int peer_outbound_limit_bytes() default 16 << 20;
 
         @AttributeDefinition(
                 description =
-                        "Load balancing scope of shared registrations: cluster (all"
-                                + " callees) or node (prefer local callees)")
+                        "Callees among which shared registrations balance calls: all in the"
+                                + " `cluster`, or those on this `node` if there are any.")
         String calls_balancing_scope() default "cluster";
 
         @AttributeDefinition(
-                description = "Request ID validation: strict (must be sequential) or loose")
+                description =
+                        "`loose` accepts any valid request ID that is not in use. `strict`"
+                                + " requires sequential IDs, as the specification does.")
         String request_ids() default "loose";
 
         @AttributeDefinition(
-                description = "Realm of clients whose HELLO names none; empty = reject them",
+                description =
+                        "Realm of clients whose HELLO has a null realm; its dynamic"
+                                + " authenticator may choose another. If empty, such clients are rejected.",
                 required = false)
         String default_realm() default "";
     }

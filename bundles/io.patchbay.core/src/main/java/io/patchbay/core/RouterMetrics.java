@@ -9,6 +9,7 @@ import io.patchbay.core.realm.RealmRegistry;
 import io.patchbay.core.runtime.RealmCounters;
 import io.patchbay.support.memory.PressureAction;
 import io.patchbay.support.metrics.LatencyHistogramFamily;
+import io.patchbay.support.metrics.ScopedSink;
 import io.patchbay.wamp.Uri;
 
 import java.util.function.Predicate;
@@ -26,7 +27,8 @@ record RouterMetrics(
         context.loops().collect(sink);
         sink.counter(
                 "patchbay_tap_rejected_total",
-                "Events rejected because their sink was stopped",
+                "Events not queued because the bridge bundle was stopped, once per"
+                        + " matching mapping",
                 realms.taps().rejectedEvents());
         sink.gauge(
                 "patchbay_connections_active", "Open WAMP client connections", connections.count());
@@ -47,35 +49,32 @@ record RouterMetrics(
                         "action",
                         action.label());
             }
-            collect(
-                    realm,
-                    (name, help, value) ->
-                            sink.gauge(name, help, value, "realm", realm.uri().toString()));
+            collect(realm, sink);
         }
         Predicate<String> realmExists = uri -> realms.find(Uri.of(uri)).isPresent();
         callDurations.collect(sink, realmExists);
         handshakes.loginDurations().collect(sink, realmExists);
     }
 
-    /** Reports gauges with the label of one realm. */
-    private interface RealmSink {
-        void gauge(String name, String help, long value);
-    }
-
-    private static void collect(Realm realm, RealmSink sink) {
+    private static void collect(Realm realm, Sink target) {
+        var sink = new ScopedSink(target, "", "realm", realm.uri().toString());
         Broker broker = realm.broker();
         sink.gauge(
                 "patchbay_realm_memory_bytes",
                 "Estimated memory held for the realm",
                 realm.policy().memory().used());
-        sink.gauge("patchbay_realm_sessions", "Open sessions in the realm", realm.sessionCount());
+        sink.gauge(
+                "patchbay_realm_sessions",
+                "Open sessions in the realm, excluding the router's internal sessions",
+                realm.sessionCount());
         sink.gauge(
                 "patchbay_realm_subscriptions",
                 "Subscriptions in the realm",
                 broker.subscriptionCount());
         sink.gauge(
                 "patchbay_realm_retained_events",
-                "Retained events in the realm",
+                "Retained events in the realm, including expired ones until the next"
+                        + " event is retained",
                 broker.retainedCount());
         sink.gauge(
                 "patchbay_realm_retained_bytes",
@@ -91,7 +90,7 @@ record RouterMetrics(
                 broker.history().bytes());
         sink.gauge(
                 "patchbay_realm_registrations",
-                "Registrations in the realm",
+                "Registrations in the realm, including those of the management API",
                 realm.dealer().registrationCount());
     }
 }

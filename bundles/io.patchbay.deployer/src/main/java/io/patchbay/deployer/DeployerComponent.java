@@ -59,10 +59,16 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
 
     @ObjectClassDefinition(name = "Deployer")
     @interface Config {
-        @AttributeDefinition(description = "Time allowed for a bundle to start or stop")
+        @AttributeDefinition(
+                description =
+                        "Time allowed for a bundle to start or stop, in seconds. A new version"
+                                + " that takes longer is rolled back.")
         int timeout_s() default 20;
 
-        @AttributeDefinition(description = "Whether the management API may deploy jars")
+        @AttributeDefinition(
+                description =
+                        "Whether the management API may install, remove and roll back jars."
+                                + " Callers also need the permission `patchbay.deploy`.")
         boolean api_enabled() default false;
     }
 
@@ -205,7 +211,7 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
             };
             sink.gauge(
                     "patchbay_bundle_info",
-                    "Bundles and deployed jars, with their state",
+                    "Always 1; one series for each bundle or deployed jar",
                     1,
                     labels);
         }

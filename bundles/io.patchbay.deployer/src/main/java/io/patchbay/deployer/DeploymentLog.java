@@ -123,7 +123,8 @@ final class DeploymentLog {
         for (Outcome outcome : Outcome.values()) {
             sink.counter(
                     "patchbay_bundle_deployments_total",
-                    "Bundle deployments by outcome",
+                    "Bundles that were `installed`, `updated`, `removed`, `rejected` or"
+                            + " `rolled_back`",
                     (double) counts.get(outcome.ordinal()),
                     "outcome",
                     outcome.label());

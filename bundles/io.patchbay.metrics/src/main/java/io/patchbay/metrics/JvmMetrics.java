@@ -34,8 +34,8 @@ final class JvmMetrics implements MetricSource {
 
     private static void collectMemory(Sink sink) {
         var memory = ManagementFactory.getMemoryMXBean();
-        collectMemory(sink, memory.getHeapMemoryUsage(), "area", "heap");
-        collectMemory(sink, memory.getNonHeapMemoryUsage(), "area", "nonheap");
+        collectMemory(sink, memory.getHeapMemoryUsage(), "heap");
+        collectMemory(sink, memory.getNonHeapMemoryUsage(), "nonheap");
         for (var pool : ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class)) {
             sink.gauge(
                     "jvm_buffer_pool_used_bytes",
@@ -46,7 +46,8 @@ final class JvmMetrics implements MetricSource {
         }
     }
 
-    private static void collectMemory(Sink sink, MemoryUsage usage, String... labels) {
+    private static void collectMemory(Sink sink, MemoryUsage usage, String area) {
+        String[] labels = {"area", area};
         double committed = (double) usage.getCommitted();
         double max = (double) usage.getMax();
         sink.gauge("jvm_memory_used_bytes", "Memory in use", (double) usage.getUsed(), labels);
@@ -82,12 +83,15 @@ final class JvmMetrics implements MetricSource {
             double seconds = Math.max(0, cpuNanos.getAsDouble()) / NANOS_PER_SECOND;
             sink.counter("process_cpu_seconds_total", "User and system CPU time", seconds);
         }
-        osGauge(sink, "process_open_fds", "Open file descriptors", "OpenFileDescriptorCount");
-        osGauge(
-                sink,
-                "process_max_fds",
-                "Maximum number of file descriptors",
-                "MaxFileDescriptorCount");
+        osAttribute("OpenFileDescriptorCount")
+                .ifPresent(count -> sink.gauge("process_open_fds", "Open file descriptors", count));
+        osAttribute("MaxFileDescriptorCount")
+                .ifPresent(
+                        count ->
+                                sink.gauge(
+                                        "process_max_fds",
+                                        "Maximum number of file descriptors",
+                                        count));
         sink.gauge(
                 "process_start_time_seconds",
                 "Process start time, in seconds since the Unix epoch",
@@ -108,9 +112,5 @@ final class JvmMetrics implements MetricSource {
         } catch (JMException unsupported) {
             return OptionalDouble.empty();
         }
-    }
-
-    private static void osGauge(Sink sink, String name, String help, String attribute) {
-        osAttribute(attribute).ifPresent(value -> sink.gauge(name, help, value));
     }
 }

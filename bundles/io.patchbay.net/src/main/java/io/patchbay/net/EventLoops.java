@@ -68,11 +68,16 @@ public final class EventLoops implements MetricSource {
     /** All configuration keys are read at router startup. */
     @ObjectClassDefinition(name = "Event loops")
     public @interface Config {
-        @AttributeDefinition(description = "Number of event loops; 0 = one per processor")
+        @AttributeDefinition(
+                description =
+                        "Number of event loop threads. 0 means one per processor. Requires a"
+                                + " restart.")
         int io_threads() default 0;
 
         @AttributeDefinition(
-                description = "I/O transport; auto = epoll if available, otherwise nio",
+                description =
+                        "I/O transport: `epoll`, `nio`, or `auto` for epoll where it is"
+                                + " available. Requires a restart.",
                 options = {
                     @Option(label = "auto", value = "auto"),
                     @Option(label = "epoll", value = "epoll"),
@@ -81,12 +86,16 @@ public final class EventLoops implements MetricSource {
         String io_transport() default "auto";
 
         @AttributeDefinition(
-                description = "Memory for all unauthenticated peers; 0 = one sixth of the heap")
+                description =
+                        "Memory that all unauthenticated clients share, in bytes, at least"
+                                + " 1048576. 0 means one sixth of the maximum heap size, or of the direct"
+                                + " memory limit if that is lower. Requires a restart.")
         long unauthenticated_limit_bytes() default 0;
 
         @AttributeDefinition(
                 description =
-                        "Time after which an unreachable TCP peer is disconnected, in milliseconds; 0 = use the system's settings")
+                        "Time after which an unreachable TCP peer is disconnected, in"
+                                + " milliseconds. 0 uses the operating system's settings.")
         int dead_peer_timeout_ms() default 40_000;
     }
 
@@ -181,13 +190,16 @@ public final class EventLoops implements MetricSource {
                 (double) unauthenticatedBudget.count(PressureAction.DISCONNECT));
         MemoryBudget node = NodeMemory.SHARED.root();
         sink.gauge(
-                "patchbay_memory_bytes", "Estimated memory held for peers", (double) node.used());
+                "patchbay_memory_bytes",
+                "Estimated memory charged to the node's budget",
+                (double) node.used());
         sink.gauge(
                 "patchbay_memory_limit_bytes", "Memory budget of the node", (double) node.limit());
         for (PressureAction action : PressureAction.values()) {
             sink.counter(
                     "patchbay_memory_actions_total",
-                    "Actions taken because of memory pressure",
+                    "Actions taken because of memory pressure: `back_pressure`, `refuse` or"
+                            + " `disconnect`",
                     (double) node.count(action),
                     "action",
                     action.label());

@@ -22,7 +22,8 @@ public final class TrafficCounters {
         return loops[loop.index()];
     }
 
-    public void collect(Sink sink, String... labels) {
+    public void collect(Sink sink, String transport, String listener) {
+        String[] labels = {"transport", transport, "listener", listener};
         sink.counter(
                 "patchbay_transport_bytes_received_total",
                 "Bytes received",

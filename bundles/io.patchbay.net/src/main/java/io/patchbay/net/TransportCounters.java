@@ -2,12 +2,10 @@ package io.patchbay.net;
 
 import io.patchbay.api.metrics.MetricSource.Sink;
 
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.Stream;
 
 /** The metrics of a transport on one listener. Thread-safe. */
 public final class TransportCounters {
@@ -19,8 +17,8 @@ public final class TransportCounters {
     private final LongAdder accepted = new LongAdder();
     private final Map<String, LongAdder> rejected = new ConcurrentHashMap<>();
 
-    /** Keyed by alternating label names and values. */
-    private final Map<List<String>, LongAdder> violations = new ConcurrentHashMap<>();
+    /** Keyed by error code. */
+    private final Map<String, LongAdder> violations = new ConcurrentHashMap<>();
 
     /**
      * Creates the counters.
@@ -59,10 +57,10 @@ public final class TransportCounters {
     /**
      * Counts a protocol violation by a peer.
      *
-     * @param labels alternating names and values of low-cardinality labels
+     * @param code a low-cardinality error code, or an empty string if the protocol has none
      */
-    public void protocolViolation(String... labels) {
-        violations.computeIfAbsent(List.of(labels), key -> new LongAdder()).increment();
+    public void protocolViolation(String code) {
+        violations.computeIfAbsent(code, key -> new LongAdder()).increment();
     }
 
     /**
@@ -72,14 +70,13 @@ public final class TransportCounters {
      * @param dropped the number of connections that the listener closed because of a limit
      */
     public void collect(Sink sink, String listener, int open, long dropped) {
-        List<String> labels = List.of("transport", transport, "listener", listener);
-        String[] labelArray = labels.toArray(String[]::new);
-        sink.gauge("patchbay_transport_connections", "Open connections", open, labelArray);
+        String[] labels = {"transport", transport, "listener", listener};
+        sink.gauge("patchbay_transport_connections", "Open connections", open, labels);
         sink.counter(
                 "patchbay_transport_connections_accepted_total",
                 "Connections accepted",
                 (double) (accepted.sum() + dropped),
-                labelArray);
+                labels);
         for (var entry : rejected.entrySet()) {
             long count =
                     entry.getValue().sum() + (entry.getKey().equals(DROP_REASON) ? dropped : 0);
@@ -87,19 +84,26 @@ public final class TransportCounters {
                     "patchbay_transport_connections_rejected_total",
                     "Connections rejected during the handshake",
                     (double) count,
-                    concat(labels, List.of("reason", entry.getKey())));
+                    "transport",
+                    transport,
+                    "listener",
+                    listener,
+                    "reason",
+                    entry.getKey());
         }
         for (var entry : violations.entrySet()) {
             sink.counter(
                     "patchbay_transport_violations_total",
-                    "Connections that violated the framing protocol",
+                    "Connections that violated the framing protocol; `code` is the"
+                            + " WebSocket close code",
                     entry.getValue().doubleValue(),
-                    concat(labels, entry.getKey()));
+                    "transport",
+                    transport,
+                    "listener",
+                    listener,
+                    "code",
+                    entry.getKey());
         }
-        traffic.collect(sink, labelArray);
-    }
-
-    private static String[] concat(List<String> labels, List<String> extraLabels) {
-        return Stream.concat(labels.stream(), extraLabels.stream()).toArray(String[]::new);
+        traffic.collect(sink, transport, listener);
     }
 }

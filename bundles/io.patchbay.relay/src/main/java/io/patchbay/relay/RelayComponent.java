@@ -195,8 +195,13 @@ public final class RelayComponent implements ManagementProcedures, MetricSource,
                 counters.connects.sum());
         for (RelayCounters.Traffic traffic : List.of(counters.out, counters.in)) {
             String[] direction = {"direction", traffic.direction};
-            sink.counter("calls_total", "Calls forwarded", traffic.calls.sum(), direction);
-            sink.counter("events_total", "Events forwarded", traffic.events.sum(), direction);
+            sink.counter(
+                    "calls_total", "Calls forwarded `out` or `in`", traffic.calls.sum(), direction);
+            sink.counter(
+                    "events_total",
+                    "Events forwarded `out` or `in`",
+                    traffic.events.sum(),
+                    direction);
         }
         sink.counter(
                 "dropped_total",

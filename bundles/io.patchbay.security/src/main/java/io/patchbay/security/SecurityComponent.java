@@ -118,98 +118,130 @@ public final class SecurityComponent
     /** {@code etc/io.patchbay.security.cfg}. */
     @ObjectClassDefinition(name = "Patchbay security")
     @interface Config {
-        @AttributeDefinition(description = "The static realm file, relative to the base directory")
+        @AttributeDefinition(
+                description = "File that declares realms. It is reloaded when it changes.")
         String realms_file() default SecuritySettings.DEFAULT_REALMS_FILE;
 
         @AttributeDefinition(
-                description = "Whether unknown realms are created when a client tries to join them")
+                description = "Whether an unknown realm is created when a client tries to join it.")
         boolean realms_auto_create() default false;
 
-        @AttributeDefinition(description = "Prototype of auto-created realms; empty for none")
+        @AttributeDefinition(description = "Prototype of automatically created realms.")
         String realms_auto_prototype() default "";
 
-        @AttributeDefinition(description = "Maximum number of auto-created realms")
+        @AttributeDefinition(description = "Maximum number of automatically created realms.")
         int realms_auto_max() default 100;
 
         @AttributeDefinition(
-                description = "Realm auto-creation requests per address before throttling")
+                description =
+                        "Number of realms that one address may request before it is throttled."
+                                + " The delay doubles from one second up to one hour.")
         int realms_auto_per_address_max() default 10;
 
         @AttributeDefinition(
-                description = "File that contains only the initial administrator's password")
+                description =
+                        "File that contains only the password of the first administrator."
+                                + " `PATCHBAY_ADMIN_PASSWORD` takes precedence.")
         String admin_password_file() default "";
 
         @AttributeDefinition(
-                description = "Number of password hashing threads; 0 for half of the processors")
+                description =
+                        "Number of threads that hash and verify passwords. 0 means half of the"
+                                + " processors.")
         int passwords_threads() default 0;
 
-        @AttributeDefinition(description = "Capacity of the password hashing queue")
+        @AttributeDefinition(
+                description =
+                        "Capacity of the password hashing queue. Further requests fail with"
+                                + " `wamp.error.unavailable`.")
         int passwords_queue_max() default 64;
 
         @AttributeDefinition(
                 description =
-                        "Maximum number of cached password verifications; 0 disables the cache")
+                        "Maximum number of cached successful password verifications, at most"
+                                + " 100000. The cache holds MACs under a per-process key, not passwords. 0"
+                                + " disables it.")
         int passwords_cache_max() default 1000;
 
         @AttributeDefinition(
-                description = "Time to live of cached password verifications, in seconds")
+                description =
+                        "Time to live of a cached verification, in seconds, at most 60. Changes"
+                                + " to the user apply immediately.")
         int passwords_cache_ttl_s() default 30;
 
         @AttributeDefinition(
-                description = "Failed logins per address before throttling; 0 disables the limit")
+                description =
+                        "Number of failed logins from one address before it is throttled. 0"
+                                + " means no limit.")
         int login_failures_per_address_max() default 20;
 
         @AttributeDefinition(
                 description =
-                        "Failed logins per authid and address before throttling; 0 for no limit")
+                        "Number of failed logins as one authid from one address before it is"
+                                + " throttled. 0 means no limit.")
         int login_failures_per_authid_max() default 5;
 
-        @AttributeDefinition(description = "Maximum login throttling delay, in seconds")
+        @AttributeDefinition(description = "Maximum login throttling delay, in seconds.")
         int login_throttle_delay_max_s() default 60;
 
         @AttributeDefinition(
-                description = "Maximum number of addresses, and of authids, tracked for throttling")
+                description =
+                        "Maximum number of addresses, and of authids, that are tracked for"
+                                + " throttling. Those with few failures are evicted first.")
         int login_throttle_entries_max() default 100_000;
 
         @AttributeDefinition(
                 description =
-                        "Maximum in-flight calls to dynamic authenticators and authorizers per realm")
+                        "Maximum number of in-flight calls to dynamic authenticators and"
+                                + " authorizers, per realm.")
         int dynamic_calls_max() default 1000;
 
         @AttributeDefinition(
-                description = "Timeout for dynamic authenticators and authorizers, in milliseconds")
+                description =
+                        "Timeout for dynamic authenticators and authorizers, in milliseconds.")
         int dynamic_timeout_ms() default 5000;
 
         @AttributeDefinition(
-                description = "Maximum number of cached dynamic authorization decisions")
+                description =
+                        "Maximum number of cached decisions of dynamic authorizers. A small"
+                                + " heap lowers the limit.")
         int authorizer_cache_max() default 100_000;
 
         @AttributeDefinition(
-                description = "Time to live of cached dynamic authorization decisions, in seconds")
+                description = "Time to live of cached dynamic authorization decisions, in seconds.")
         int authorizer_cache_ttl_s() default 60;
 
         @AttributeDefinition(
-                description = "Authentication methods whose sessions may request tickets")
+                description =
+                        "Comma-separated authentication methods whose sessions may request"
+                                + " tickets. `anonymous`, `oauth2` and `cookie` sessions never may.")
         String ticket_authmethods() default "password,wampcra,wamp-scram,cryptosign,tls,trust,jwt";
 
-        @AttributeDefinition(description = "Maximum ticket lifetime, in seconds")
+        @AttributeDefinition(description = "Default and maximum lifetime of a ticket, in seconds.")
         int ticket_lifetime_s() default 2_592_000;
 
-        @AttributeDefinition(description = "Maximum number of tickets per user")
+        @AttributeDefinition(
+                description =
+                        "Maximum number of tickets per user. At the limit, the ticket that"
+                                + " expires first is revoked.")
         int tickets_per_user_max() default 100;
 
-        @AttributeDefinition(description = "Access token lifetime, in seconds")
+        @AttributeDefinition(description = "Access token lifetime, in seconds.")
         int oauth2_access_lifetime_s() default 900;
 
-        @AttributeDefinition(description = "Refresh token lifetime, in seconds")
+        @AttributeDefinition(description = "Refresh token lifetime, in seconds.")
         int oauth2_refresh_lifetime_s() default 2_592_000;
 
         @AttributeDefinition(
-                description = "Maximum number of OAuth 2 grants (client and device pairs) per user")
+                description =
+                        "Maximum number of grants with a refresh token per user. At the limit,"
+                                + " the oldest grant of the client with the most grants is revoked.")
         int oauth2_grants_per_user_max() default 25;
 
         @AttributeDefinition(
-                description = "Maximum concurrent client_credentials tokens per client")
+                description =
+                        "Maximum number of valid `client_credentials` tokens per client. At the"
+                                + " limit, the oldest is revoked.")
         int oauth2_tokens_per_client_max() default 1000;
     }
 

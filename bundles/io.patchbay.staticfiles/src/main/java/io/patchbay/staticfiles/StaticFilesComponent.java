@@ -42,25 +42,33 @@ public final class StaticFilesComponent implements ReadyCheck {
 
     @ObjectClassDefinition(name = "Static files")
     @interface Config {
-        @AttributeDefinition(description = "Directory to serve")
+        @AttributeDefinition(description = "Directory to serve. Required.")
         String directory() default "";
 
-        @AttributeDefinition(description = "HTTP listener that serves the directory")
+        @AttributeDefinition(description = "HTTP listener that serves the directory.")
         String listener() default "public";
 
-        @AttributeDefinition(description = "URL path of the directory")
+        @AttributeDefinition(description = "URL path of the directory.")
         String path() default "/";
 
-        @AttributeDefinition(description = "File that is served for a directory")
+        @AttributeDefinition(description = "File that is served for a directory.")
         String index_file() default "index.html";
 
-        @AttributeDefinition(description = "File that is served instead of a 404 response")
+        @AttributeDefinition(
+                description =
+                        "File that is served instead of a 404 response, for single-page"
+                                + " applications. The path is relative to `directory`.")
         String fallback_file() default "";
 
-        @AttributeDefinition(description = "Seconds for which clients need not revalidate a file")
+        @AttributeDefinition(
+                description =
+                        "Time for which clients may use a file without revalidating it, in"
+                                + " seconds. With 0, they always revalidate.")
         int cache_max_age_s() default 0;
 
-        @AttributeDefinition(description = "Additional content types, as extension=type")
+        @AttributeDefinition(
+                description =
+                        "Additional content types, as comma-separated `extension=type` pairs.")
         String content_types() default "";
     }
 

@@ -41,24 +41,28 @@ public final class StoreComponent implements ReadyCheck, MetricSource {
     /** The settings in {@code etc/io.patchbay.store.cfg}. */
     @ObjectClassDefinition(name = "Patchbay store")
     @interface Config {
-        @AttributeDefinition(
-                description = "Directory of the store files, relative to the base directory")
+        @AttributeDefinition(description = "Directory of the store's files. Requires a restart.")
         String data_dir() default "data/store";
 
-        @AttributeDefinition(description = "Maximum size of a value, in bytes")
+        @AttributeDefinition(description = "Maximum size of a value, in bytes, at most 67108864.")
         int value_limit_bytes() default 4 << 20;
 
         @AttributeDefinition(
                 description =
-                        "Maximum size of the write queue, in bytes; at most 1/32 of the heap is used")
+                        "Maximum size of the write queue, in bytes, capped at 1/32 of the heap."
+                                + " Further writes are rejected.")
         long write_queue_limit_bytes() default 64 << 20;
 
         @AttributeDefinition(
-                description = "Directory of the backups, relative to the base directory")
+                description =
+                        "Directory in which backups are created and from which they are"
+                                + " restored.")
         String backup_dir() default "data/backup";
 
         @AttributeDefinition(
-                description = "File with the backup encryption key, as 64 hexadecimal digits")
+                description =
+                        "File with a key of 64 hexadecimal digits. If set, backups are"
+                                + " encrypted.")
         String backup_key_file() default "";
     }
 

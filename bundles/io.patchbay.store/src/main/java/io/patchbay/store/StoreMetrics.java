@@ -19,14 +19,14 @@ final class StoreMetrics {
         sink.gauge("patchbay_store_file_bytes", "Size of the data file", store.fileBytes());
         sink.gauge(
                 "patchbay_store_corrupt_records",
-                "Corrupt records in quarantine",
+                "Corrupt records, which are unreadable until they are written again",
                 store.corruptCount());
         sink.counter(
                 "patchbay_store_quarantined_total",
                 "Corrupt values found at startup",
                 counters.quarantined.sum());
         String backups = "patchbay_store_backups_total";
-        String help = "Backup and restore operations";
+        String help = "Backups and restores that are `done` or have `failed`";
         sink.counter(backups, help, counters.backups.sum(), "outcome", "done");
         sink.counter(backups, help, counters.backupFailures.sum(), "outcome", "failed");
         sink.counter(
@@ -41,7 +41,7 @@ final class StoreMetrics {
                 counters.changedBytes.sum());
         sink.gauge(
                 "patchbay_store_writable",
-                "1 unless the disk is failing",
+                "Whether the store can write to its disk",
                 store.failure().isEmpty() ? 1 : 0);
         sink.counter(
                 "patchbay_store_disk_failures_total",

@@ -111,7 +111,9 @@ final class OpenTelemetryTracer implements Tracer, AutoCloseable {
 
     void collect(MetricSource.Sink sink) {
         String name = "patchbay_tracing_spans_total";
-        String help = "Sampled spans, by outcome";
+        String help =
+                "Sampled spans that were `exported`, `failed` to export, or were"
+                        + " `dropped` because the queue was full";
         sink.counter(name, help, exported.doubleValue(), "outcome", "exported");
         sink.counter(name, help, failed.doubleValue(), "outcome", "failed");
         sink.counter(name, help, dropped.doubleValue(), "outcome", "dropped");

@@ -17,6 +17,7 @@ import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
+import org.osgi.service.metatype.annotations.Designate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +27,7 @@ import java.util.Optional;
 
 /** Installs a tracer that exports spans over OTLP/HTTP. */
 @Component(name = TracingSettings.PID, immediate = true)
+@Designate(ocd = TracingSettings.Config.class)
 public final class TracingComponent implements MetricSource {
     private static final Logger LOG = LoggerFactory.getLogger(TracingComponent.class);
 

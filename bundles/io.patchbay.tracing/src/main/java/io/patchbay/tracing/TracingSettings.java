@@ -3,6 +3,9 @@ package io.patchbay.tracing;
 import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigReader;
 
+import org.osgi.service.metatype.annotations.AttributeDefinition;
+import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.HashMap;
@@ -20,12 +23,17 @@ record TracingSettings(
 
     private static final String HEADER_PREFIX = "header.";
 
-    /** The keys and their defaults. */
+    @ObjectClassDefinition(name = "Tracing")
     @interface Config {
+        @AttributeDefinition(description = "URL of the collector, for OTLP over HTTP.")
         String endpoint() default "http://localhost:4318/v1/traces";
 
+        @AttributeDefinition(
+                description =
+                        "Percentage of new traces to record. Fractions such as 0.1 are allowed.")
         String sample_percent() default "100";
 
+        @AttributeDefinition(description = "Value of the resource attribute `service.name`.")
         String service_name() default "patchbay";
     }
 

@@ -16,6 +16,7 @@ import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.RawSocketClientConnection;
 import io.patchbay.itests.client.Wamp;
 import io.patchbay.itests.distribution.OtlpCollector.ExportedSpan;
+import io.patchbay.itests.docs.MetricsReference;
 import io.patchbay.json.Json;
 
 import org.junit.jupiter.api.AfterAll;
@@ -158,6 +159,11 @@ class ObservabilityIT {
                     .contains("method=\"GET\",route=\"/items/:id\"")
                     .doesNotContain("/items/7");
         }
+    }
+
+    @Test
+    void reportsOnlyDocumentedMetrics() throws Exception {
+        MetricsReference.assertDocumented(n1.get("/metrics").body());
     }
 
     @Test

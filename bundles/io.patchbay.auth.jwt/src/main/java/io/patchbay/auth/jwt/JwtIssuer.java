@@ -51,47 +51,64 @@ public final class JwtIssuer implements ReadyCheck {
     /** {@code etc/io.patchbay.auth.jwt-<name>.cfg}. */
     @ObjectClassDefinition(name = "Issuer of JSON Web Tokens")
     @interface Config {
-        @AttributeDefinition(description = "Required value of the iss claim")
+        @AttributeDefinition(description = "Required value of the `iss` claim.")
         String issuer() default "";
 
-        @AttributeDefinition(description = "JWKS URL; empty to use OpenID Connect Discovery")
+        @AttributeDefinition(
+                description =
+                        "URL of the issuer's JSON Web Key Set; HTTPS, or HTTP on this host. If"
+                                + " empty, `issuer` must be such a URL and OpenID Connect Discovery is"
+                                + " used.")
         String jwks_url() default "";
 
         @AttributeDefinition(
-                description = "Whether keys may be fetched over plain HTTP from non-loopback hosts")
+                description =
+                        "Whether keys may be fetched over plain HTTP from other hosts. An"
+                                + " attacker on the network can then forge tokens.")
         boolean jwks_insecure() default false;
 
-        @AttributeDefinition(description = "Accepted values of the aud claim")
+        @AttributeDefinition(
+                description = "Comma-separated values, one of which the `aud` claim must contain.")
         String audience() default "";
 
-        @AttributeDefinition(description = "Realms that trust this issuer")
+        @AttributeDefinition(
+                description = "Comma-separated URIs of the realms that trust this issuer.")
         String realms() default "";
 
-        @AttributeDefinition(description = "Accepted signature algorithms")
+        @AttributeDefinition(
+                description =
+                        "Accepted signature algorithms, out of `RS256`, `RS384`, `RS512`,"
+                                + " `PS256`, `PS384`, `PS512`, `ES256`, `ES384`, `ES512`, `EdDSA` and"
+                                + " `Ed25519`. The last two require Ed25519 keys.")
         String algorithms() default "RS256,ES256,EdDSA";
 
-        @AttributeDefinition(description = "Claim that contains the authid")
+        @AttributeDefinition(description = "Claim that contains the authid.")
         String authid_claim() default "sub";
 
         @AttributeDefinition(
-                description = "Claim that contains the roles; empty to use the realm user's roles")
+                description =
+                        "Claim that contains the roles, as a list or a space-separated string;"
+                                + " `a.b` selects a nested claim. If empty, the realm assigns the roles.")
         String roles_claim() default "";
 
         @AttributeDefinition(
                 description =
-                        "Role mapping as value=role pairs; empty to use claim values as roles")
+                        "Comma-separated `value=role` pairs; other claim values are ignored. If"
+                                + " empty, the claim values are the roles.")
         String roles_map() default "";
 
-        @AttributeDefinition(description = "Maximum clock skew, in seconds")
+        @AttributeDefinition(
+                description = "Tolerated clock difference to the issuer, in seconds, at most 600.")
         int clock_skew_s() default 30;
 
-        @AttributeDefinition(description = "Time to live of the JWKS cache, in seconds")
+        @AttributeDefinition(description = "Time to live of the cached keys, in seconds.")
         int jwks_cache_ttl_s() default 300;
 
-        @AttributeDefinition(description = "Rate limit interval for JWKS fetches, in seconds")
+        @AttributeDefinition(
+                description = "Interval in which the keys are fetched at most twice, in seconds.")
         int jwks_rate_limit_interval_s() default 30;
 
-        @AttributeDefinition(description = "Timeout for requests to the issuer, in milliseconds")
+        @AttributeDefinition(description = "Timeout for requests to the issuer, in milliseconds.")
         int fetch_timeout_ms() default 2000;
     }
 

@@ -44,24 +44,28 @@ public record BridgeSettings(
     public @interface Config {
         @AttributeDefinition(
                 description =
-                        "JSON file that defines links and mappings, relative to the base directory")
+                        "JSON file that defines links and mappings. It is reloaded when it"
+                                + " changes.")
         String file() default DEFAULT_FILE;
 
         @AttributeDefinition(
-                description = "Directory for the queues, relative to the base directory")
+                description =
+                        "Directory for queues and dead letters. A new directory is accessible"
+                                + " only to the router's account. Requires a restart.")
         String data_dir() default "data/bridge";
 
         @AttributeDefinition(
                 description =
-                        "Milliseconds that a node must be unreachable before another"
-                                + " node sends its queued events; 0 disables failover and queue"
-                                + " replication")
+                        "Time that a node must be unreachable before another node sends its"
+                                + " queued events, in milliseconds. 0 disables failover and queue"
+                                + " replication. Requires a restart.")
         int failover_timeout_ms() default 5_000;
 
         @AttributeDefinition(
                 description =
-                        "Milliseconds after which a connector call or a send without a result"
-                                + " is abandoned and retried")
+                        "Time after which a connector call, or a send without a result, is"
+                                + " abandoned and retried, in milliseconds. Applies when a link or its"
+                                + " connector next changes.")
         int connector_timeout_ms() default 180_000;
     }
 

@@ -45,7 +45,10 @@ public final class RejectionReporter {
 
     public void collect(Sink sink) {
         String name = "patchbay_cluster_handshakes_rejected_total";
-        String help = "Inbound cluster connections that were rejected";
+        String help =
+                "Inbound cluster connections rejected, by reason: `malformed`,"
+                        + " `certificate`, `cluster`, `version`, `replayed`, `name_taken`,"
+                        + " `timeout` or `too_many`";
         counts.forEach(
                 (reason, count) ->
                         sink.counter(name, help, count.doubleValue(), "reason", reason.label()));

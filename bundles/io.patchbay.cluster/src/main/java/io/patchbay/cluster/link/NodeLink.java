@@ -208,15 +208,23 @@ public final class NodeLink {
 
     public void collect(Sink target) {
         var sink = new ScopedSink(target, "patchbay_cluster_", "node", name);
-        sink.gauge("link_up", "Whether the remote node is reachable", node() == null ? 0 : 1);
+        sink.gauge(
+                "link_up",
+                "Whether the remote node is a member and is reachable, directly or"
+                        + " through a third node",
+                node() == null ? 0 : 1);
         sink.gauge(
                 "link_relayed",
                 "Whether the traffic to the remote node passes through a third node",
                 relay().isPresent() ? 1 : 0);
-        sink.gauge("link_connections", "Connections to the remote node", connectionCount());
+        sink.gauge(
+                "link_connections",
+                "Connections to the remote node: the shared one, and one per busy" + " channel",
+                connectionCount());
         sink.gauge(
                 "clock_skew_seconds",
-                "Offset of the remote node's clock from the local clock",
+                "Time by which the remote node's clock is ahead; more than 5 seconds is"
+                        + " also logged",
                 skewMillis / 1_000.0);
         sink.counter(
                 "link_received_bytes_total",

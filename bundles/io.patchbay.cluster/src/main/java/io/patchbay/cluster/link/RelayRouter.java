@@ -164,7 +164,9 @@ final class RelayRouter {
     /** Thread-safe. */
     void collect(Sink sink) {
         String name = "patchbay_cluster_relay_frames_total";
-        String help = "Frames that other nodes sent to each other through this node";
+        String help =
+                "Frames that other nodes sent to each other through this node:"
+                        + " `forwarded`, or `dropped` because of congestion and then retransmitted";
         sink.counter(name, help, forwarded.doubleValue(), "result", "forwarded");
         sink.counter(name, help, dropped.doubleValue(), "result", "dropped");
     }

@@ -133,7 +133,8 @@ public final class PartitionMonitor implements ReachabilityTracker {
                 partitioned ? 1 : 0);
         sink.gauge(
                 "patchbay_cluster_isolated",
-                "Whether this node rejects clients because too few nodes are reachable",
+                "Whether this node rejects clients because fewer than `nodes.min` nodes"
+                        + " are reachable",
                 view.isolated() ? 1 : 0);
     }
 }

@@ -73,7 +73,8 @@ public final class CertificateExpiryMonitor {
                 (certificate, expiry) ->
                         sink.gauge(
                                 "patchbay_cluster_certificate_expiry_seconds",
-                                "Certificate expiry, in seconds since the Unix epoch",
+                                "Expiry of the `node` certificate and of the earliest `ca` certificate,"
+                                        + " in seconds since the Unix epoch",
                                 (double) expiry.getEpochSecond(),
                                 "certificate",
                                 certificate));

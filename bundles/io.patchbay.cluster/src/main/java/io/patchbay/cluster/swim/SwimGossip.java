@@ -31,7 +31,9 @@ public final class SwimGossip implements Gossip {
     private static final int FANOUT = 3;
     private static final String QUALIFIER_PREFIX = "patchbay/";
     private static final String METRIC = "patchbay_cluster_gossip_messages_total";
-    private static final String METRIC_HELP = "Gossip messages, without membership updates";
+    private static final String METRIC_HELP =
+            "Gossip messages, without membership updates: `sent`, `received`, or"
+                    + " `rejected` as malformed or too many";
 
     private final List<Subscription> subscriptions = new CopyOnWriteArrayList<>();
     private final AtomicReference<@Nullable Attachment> attachment = new AtomicReference<>();

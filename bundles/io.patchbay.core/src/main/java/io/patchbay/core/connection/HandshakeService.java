@@ -42,7 +42,8 @@ public final class HandshakeService {
     private final LatencyHistogramFamily loginDurations =
             new LatencyHistogramFamily(
                     "patchbay_login_duration_seconds",
-                    "Time from HELLO to WELCOME or to the rejection of the client",
+                    "Time from HELLO to `success` or `failure`, including challenges; also"
+                            + " covers HTTP logins",
                     List.of("realm"),
                     List.of("method", "outcome"));
     private volatile boolean isolated;

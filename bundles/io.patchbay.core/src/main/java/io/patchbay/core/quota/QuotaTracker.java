@@ -186,7 +186,8 @@ public final class QuotaTracker {
                     if (limits.containsKey(quota.key())) {
                         sink.gauge(
                                 "patchbay_quota_usage",
-                                "Usage of the realm's quota on this node",
+                                "Usage of `sessions_max`, `subscriptions_max` and `registrations_max`"
+                                        + " on this node, where they are set",
                                 count.get(),
                                 "realm",
                                 uri,
@@ -198,7 +199,8 @@ public final class QuotaTracker {
                 (quota, action, count) ->
                         sink.counter(
                                 "patchbay_quota_exceeded_total",
-                                "Actions taken because a quota was exceeded",
+                                "Actions taken because a quota was exceeded: `refused`, `paused` or"
+                                        + " `ended_while_paused`",
                                 count,
                                 "realm",
                                 uri,

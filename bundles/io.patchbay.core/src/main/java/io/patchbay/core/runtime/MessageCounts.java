@@ -28,15 +28,22 @@ final class MessageCounts {
 
     void collect(MetricSource.Sink sink) {
         for (int type = 0; type < TYPES; type++) {
-            count(sink, "patchbay_messages_received_total", "Messages received", type, received);
-            count(sink, "patchbay_messages_sent_total", "Messages sent", type, sent);
-        }
-    }
-
-    private static void count(
-            MetricSource.Sink sink, String name, String help, int type, long[] counts) {
-        if (counts[type] > 0) {
-            sink.counter(name, help, counts[type], "type", RouterCounters.messageName(type));
+            if (received[type] > 0) {
+                sink.counter(
+                        "patchbay_messages_received_total",
+                        "WAMP messages received",
+                        received[type],
+                        "type",
+                        RouterCounters.messageName(type));
+            }
+            if (sent[type] > 0) {
+                sink.counter(
+                        "patchbay_messages_sent_total",
+                        "WAMP messages sent",
+                        sent[type],
+                        "type",
+                        RouterCounters.messageName(type));
+            }
         }
     }
 }

@@ -25,7 +25,9 @@ public final class RouterCounters {
     private final List<Counter> counters = new ArrayList<>();
 
     public final LongAdder sessionsOpened =
-            counter("patchbay_sessions_opened_total", "Sessions opened since startup");
+            counter(
+                    "patchbay_sessions_opened_total",
+                    "Sessions opened, excluding the router's internal sessions");
     public final LongAdder sessionsClosed = new LongAdder();
     public final LongAdder callsOpened =
             counter("patchbay_calls_total", "Calls routed to a callee");
@@ -49,7 +51,8 @@ public final class RouterCounters {
     public final LongAdder retainedEventsRejected =
             counter(
                     "patchbay_retained_events_rejected_total",
-                    "Events not retained because of the realm's retention limits");
+                    "Events not retained because of the realm's limits on their number or"
+                            + " size");
     public final LongAdder publishesRejected =
             counter(
                     "patchbay_publishes_rejected_total",
@@ -57,7 +60,8 @@ public final class RouterCounters {
     public final LongAdder invocationsRejected =
             counter(
                     "patchbay_invocations_rejected_total",
-                    "Invocations not sent because the callee was overloaded");
+                    "Invocations not sent because the callee was overloaded; another callee"
+                            + " may have taken the call");
     public final LongAdder registrationsSuperseded =
             counter(
                     "patchbay_registrations_superseded_total",
@@ -65,8 +69,8 @@ public final class RouterCounters {
     public final LongAdder nodeEventsDropped =
             counter(
                     "patchbay_cluster_events_dropped_total",
-                    "Events not forwarded to another node because the channel was"
-                            + " overloaded or the event was too large");
+                    "Events for another node that were dropped because the channel was"
+                            + " overloaded, the event was too large or an outage lasted too long");
     public final LongAdder callsUndeliverable =
             counter(
                     "patchbay_cluster_calls_undeliverable_total",
@@ -90,11 +94,13 @@ public final class RouterCounters {
     public final LongAdder internalErrors =
             counter(
                     "patchbay_internal_errors_total",
-                    "Internal errors in sessions and routing channels");
+                    "Internal errors in sessions and routing channels; each indicates a bug"
+                            + " in the router");
     public final LatencyHistogramFamily callDurations =
             new LatencyHistogramFamily(
                     "patchbay_call_duration_seconds",
-                    "Time from routing a call to its final response, on the caller's node",
+                    "Time from routing a call to its `result` or `error`, on the caller's"
+                            + " node; excludes the meta API and calls rejected before routing",
                     List.of("realm"),
                     List.of("outcome"));
 
@@ -133,31 +139,32 @@ public final class RouterCounters {
     }
 
     public void collect(MetricSource.Sink sink) {
-        sink.gauge("patchbay_sessions", "Open sessions", openSessions());
+        sink.gauge(
+                "patchbay_sessions",
+                "Open sessions, excluding the router's internal sessions",
+                openSessions());
         sink.gauge("patchbay_calls_pending", "Calls awaiting a final response", openCalls());
         sink.gauge(
                 "patchbay_call_timeouts_pending",
                 "Pending calls with a timeout enforced by the router",
                 timeoutsPending.sum());
         counters.forEach(counter -> sink.counter(counter.name, counter.help, counter.value.sum()));
-        collectByLabel(
-                sink, "patchbay_aborts_total", "Sessions aborted by the router", "reason", aborted);
-        collectByLabel(
-                sink,
-                "patchbay_errors_total",
-                "Requests rejected by the router",
-                "error",
-                rejected);
-    }
-
-    private static void collectByLabel(
-            MetricSource.Sink sink,
-            String name,
-            String help,
-            String label,
-            Map<Uri, LongAdder> counts) {
-        counts.forEach(
-                (uri, count) -> sink.counter(name, help, count.sum(), label, uri.toString()));
+        aborted.forEach(
+                (uri, count) ->
+                        sink.counter(
+                                "patchbay_aborts_total",
+                                "Sessions aborted by the router",
+                                count.sum(),
+                                "reason",
+                                uri.toString()));
+        rejected.forEach(
+                (uri, count) ->
+                        sink.counter(
+                                "patchbay_errors_total",
+                                "Requests rejected by the router",
+                                count.sum(),
+                                "error",
+                                uri.toString()));
     }
 
     /** Returns the specification's name for a message type. */

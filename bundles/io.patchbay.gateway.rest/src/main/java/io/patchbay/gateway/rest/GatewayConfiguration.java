@@ -50,23 +50,24 @@ public final class GatewayConfiguration {
     @ObjectClassDefinition(name = "Patchbay API gateway")
     @interface Config {
         @AttributeDefinition(
-                description =
-                        "File with the API specifications to load, relative to the base directory")
+                description = "File with API specifications. It is reloaded when it changes.")
         String apis_file() default DEFAULT_APIS_FILE;
 
         @AttributeDefinition(
                 description =
-                        "Allowed hosts for the forward action; if empty, any constant host in"
-                                + " an API specification is allowed")
+                        "Comma-separated hosts that the `forward` action may reach, with"
+                                + " wildcards such as `*.example.com`. If empty, any constant host in an"
+                                + " API specification is allowed.")
         String forward_hosts() default "";
 
         @AttributeDefinition(
                 description =
-                        "Time in seconds for which an authenticated session is reused for"
-                                + " further requests")
+                        "Time for which a login is reused for requests with the same"
+                                + " credentials, in seconds; at most 1 for tickets and tokens. 0"
+                                + " authenticates every request.")
         int session_cache_ttl_s() default 30;
 
-        @AttributeDefinition(description = "Names of the HTTP listeners that serve the APIs")
+        @AttributeDefinition(description = "Names of the HTTP listeners that serve the APIs.")
         String patchbay_http_listener() default "public";
     }
 

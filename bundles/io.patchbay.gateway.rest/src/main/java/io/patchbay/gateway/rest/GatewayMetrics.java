@@ -21,7 +21,8 @@ final class GatewayMetrics {
     private final LatencyHistogramFamily durations =
             new LatencyHistogramFamily(
                     "patchbay_gateway_request_duration_seconds",
-                    "Time from the start of an API operation to its response headers",
+                    "Time from the start of an API operation to its response headers;"
+                            + " `route` is the path in the specification",
                     List.of("api", "route"),
                     List.of("method", "status"));
 

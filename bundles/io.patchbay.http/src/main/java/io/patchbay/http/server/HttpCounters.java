@@ -3,6 +3,7 @@ package io.patchbay.http.server;
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.http.stream.RequestBodyBudget;
 import io.patchbay.net.SocketListener;
+import io.patchbay.support.metrics.ScopedSink;
 
 import org.jspecify.annotations.Nullable;
 
@@ -59,16 +60,22 @@ final class HttpCounters {
             String listener,
             @Nullable SocketListener sockets,
             RequestBodyBudget budget) {
-        var metrics = new ListenerMetrics(sink, listener);
+        var metrics = new ScopedSink(sink, "", "listener", listener);
         for (int i = 1; i < STATUS_CLASSES; i++) {
-            metrics.counterByStatus(
-                    "patchbay_http_responses_total", "HTTP responses", responses[i], i + "xx");
+            metrics.counter(
+                    "patchbay_http_responses_total",
+                    "HTTP responses, by status class such as `2xx`",
+                    responses[i].sum(),
+                    "status",
+                    i + "xx");
         }
         for (var entry : rejections.entrySet()) {
-            metrics.counterByStatus(
+            metrics.counter(
                     "patchbay_http_requests_rejected_total",
-                    "HTTP requests rejected by the listener without a response from a route",
-                    entry.getValue(),
+                    "HTTP requests that the listener rejected as malformed, too large or"
+                            + " too slow",
+                    entry.getValue().sum(),
+                    "status",
                     entry.getKey().toString());
         }
         metrics.counter(
@@ -108,21 +115,6 @@ final class HttpCounters {
                     "patchbay_http_certificate_expiry_seconds",
                     "Earliest certificate expiry, in seconds since the Unix epoch",
                     expiry.get().getEpochSecond());
-        }
-    }
-
-    /** Adds the {@code listener} label to each sample. */
-    private record ListenerMetrics(Sink sink, String listener) {
-        void counter(String name, String help, long value) {
-            sink.counter(name, help, (double) value, "listener", listener);
-        }
-
-        void counterByStatus(String name, String help, LongAdder value, String status) {
-            sink.counter(name, help, value.doubleValue(), "listener", listener, "status", status);
-        }
-
-        void gauge(String name, String help, long value) {
-            sink.gauge(name, help, (double) value, "listener", listener);
         }
     }
 }

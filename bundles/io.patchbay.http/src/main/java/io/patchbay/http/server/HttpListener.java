@@ -63,104 +63,158 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
 
     @ObjectClassDefinition(name = "HTTP listener")
     @interface Config {
-        @AttributeDefinition(description = "Address to listen on")
+        @AttributeDefinition(description = "Address to listen on.")
         String host() default "127.0.0.1";
 
-        @AttributeDefinition(description = "TCP port; 0 = any free port, -1 = no TCP")
+        @AttributeDefinition(
+                description = "TCP port. 0 selects a free port, which is logged; -1 disables TCP.")
         int port() default 18080;
 
-        @AttributeDefinition(description = "Path of an additional Unix domain socket; empty = none")
+        @AttributeDefinition(description = "Path of an additional Unix domain socket (Linux only).")
         String unix_path() default "";
 
-        @AttributeDefinition(description = "File permissions of the Unix domain socket")
+        @AttributeDefinition(description = "File permissions of the Unix domain socket.")
         String unix_permissions() default "rw-rw----";
 
-        @AttributeDefinition(description = "Maximum length of the accept queue")
+        @AttributeDefinition(
+                description =
+                        "Maximum length of the accept queue. Linux caps it at"
+                                + " `net.core.somaxconn`.")
         int backlog() default 65535;
 
-        @AttributeDefinition(description = "Maximum concurrent connections; 0 = no limit")
+        @AttributeDefinition(description = "Maximum number of open connections. 0 means no limit.")
         int connections_max() default 100_000;
 
         @AttributeDefinition(
                 description =
-                        "Maximum connections per client address, except trusted"
-                                + " proxies; 0 = no limit")
+                        "Maximum number of connections per client address or IPv6 /64 network."
+                                + " Trusted proxies are exempt. 0 means no limit.")
         int connections_per_address_max() default 0;
 
-        @AttributeDefinition(description = "Maximum length of the request line")
+        @AttributeDefinition(description = "Maximum length of the request line, in bytes.")
         int url_limit_bytes() default 8_192;
 
-        @AttributeDefinition(description = "Maximum total size of the request headers")
+        @AttributeDefinition(description = "Maximum total size of the request headers, in bytes.")
         int header_limit_bytes() default 16_384;
 
-        @AttributeDefinition(description = "Maximum number of headers per request")
+        @AttributeDefinition(description = "Maximum number of headers per request.")
         int headers_max() default 100;
 
-        @AttributeDefinition(description = "Maximum size of a request body")
+        @AttributeDefinition(description = "Maximum size of a request body, in bytes.")
         int body_limit_bytes() default 1_048_576;
 
-        @AttributeDefinition(description = "Memory limit for all buffered request bodies")
+        @AttributeDefinition(
+                description =
+                        "Memory for all buffered request bodies, in bytes, separately for"
+                                + " authenticated and unauthenticated requests. An unauthenticated body of"
+                                + " up to 1/1024 of this is limited only by `unauthenticated.limit.bytes`.")
         long body_memory_limit_bytes() default 67_108_864;
 
-        @AttributeDefinition(description = "Timeout for receiving a complete request")
+        @AttributeDefinition(
+                description =
+                        "Timeout for receiving a complete request, in milliseconds. It restarts"
+                                + " with every 16 KiB of the body.")
         int request_timeout_ms() default 10_000;
 
         @AttributeDefinition(
                 description =
-                        "Timeout for a route to respond, and for the client to read the response")
+                        "Timeout for a route to respond, and for the client to read the next 32"
+                                + " KiB of the response, in milliseconds.")
         int response_timeout_ms() default 60_000;
 
-        @AttributeDefinition(description = "Keep-alive timeout between requests")
+        @AttributeDefinition(
+                description =
+                        "Time after which a connection without a request is closed, in"
+                                + " milliseconds.")
         int idle_timeout_ms() default 60_000;
 
-        @AttributeDefinition(description = "Maximum requests per connection; 0 = no limit")
+        @AttributeDefinition(
+                description =
+                        "Number of requests after which a connection is closed. 0 means no"
+                                + " limit.")
         int requests_max() default 0;
 
         @AttributeDefinition(
-                description = "Maximum concurrent streams per HTTP/2 connection; 0 disables HTTP/2")
+                description =
+                        "Maximum number of concurrent streams per HTTP/2 connection. 0 disables"
+                                + " HTTP/2.")
         int http2_streams_max() default 100;
 
-        @AttributeDefinition(description = "Minimum response size for gzip; 0 disables compression")
+        @AttributeDefinition(
+                description =
+                        "Minimum size of a text response for gzip compression, in bytes. 0"
+                                + " disables compression.")
         int compression_min_bytes() default 0;
 
-        @AttributeDefinition(description = "Addresses or CIDR ranges of trusted proxies")
+        @AttributeDefinition(
+                description =
+                        "Comma-separated addresses and CIDR ranges of the proxies that may"
+                                + " report a client's address. `unix` trusts all peers of the Unix domain"
+                                + " socket.")
         String proxy_trusted() default "";
 
-        @AttributeDefinition(description = "Whether to require a PROXY protocol header")
+        @AttributeDefinition(
+                description =
+                        "Whether every connection must come from a trusted proxy and start with"
+                                + " a PROXY protocol header (version 1 or 2).")
         boolean proxy_protocol() default false;
 
         @AttributeDefinition(
-                description = "Forwarding headers that the trusted proxies set",
+                description =
+                        "Headers in which trusted proxies report the client's address:"
+                                + " `x-forwarded` or `forwarded`.",
                 options = {
                     @Option(label = "x-forwarded", value = "x-forwarded"),
                     @Option(label = "forwarded", value = "forwarded")
                 })
         String proxy_headers() default "x-forwarded";
 
-        @AttributeDefinition(description = "X-Frame-Options header; empty = omit")
+        @AttributeDefinition(
+                description =
+                        "`X-Frame-Options` header of responses that do not set it. If empty,"
+                                + " the header is omitted.")
         String header_x_frame_options() default "SAMEORIGIN";
 
-        @AttributeDefinition(description = "Content-Security-Policy header; empty = omit")
+        @AttributeDefinition(
+                description =
+                        "`Content-Security-Policy` header of responses that do not set it. If"
+                                + " empty, the header is omitted.")
         String header_content_security_policy() default "";
 
         @AttributeDefinition(
-                description = "Strict-Transport-Security max-age on TLS listeners; 0 = omit")
+                description =
+                        "`max-age` of the `Strict-Transport-Security` header on TLS listeners,"
+                                + " in seconds. Browsers apply it to all ports of the host. 0 omits the"
+                                + " header.")
         int header_strict_transport_security_s() default 0;
 
-        @AttributeDefinition(description = "Server header; empty = omit")
+        @AttributeDefinition(
+                description =
+                        "`Server` header of responses that do not set it. If empty, the header"
+                                + " is omitted.")
         String header_server() default "";
 
-        @AttributeDefinition(description = "PEM files with certificate chains; empty = no TLS")
+        @AttributeDefinition(
+                description =
+                        "Comma-separated PEM files with certificate chains. If set, the"
+                                + " listener accepts only TLS. A client gets the certificate for the host"
+                                + " that it requests (SNI), or else the first.")
         String tls_certificate_file() default "";
 
-        @AttributeDefinition(description = "PEM files with the private keys, PKCS#8")
+        @AttributeDefinition(
+                description =
+                        "Comma-separated PEM files with the private keys, in PKCS#8 format and"
+                                + " in the order of the certificates.")
         String tls_key_file() default "";
 
-        @AttributeDefinition(description = "PEM file with the CAs trusted for client certificates")
+        @AttributeDefinition(
+                description = "PEM file with the CAs that are trusted for client certificates.")
         String tls_client_ca_file() default "";
 
         @AttributeDefinition(
-                description = "Client certificate authentication mode",
+                description =
+                        "Client certificate authentication: `none`, `want` (optional) or `need`"
+                                + " (required).",
                 options = {
                     @Option(label = "none", value = "none"),
                     @Option(label = "want", value = "want"),
@@ -168,11 +222,13 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
                 })
         String tls_client_auth() default "none";
 
-        @AttributeDefinition(description = "Enabled TLS versions")
+        @AttributeDefinition(description = "Comma-separated TLS versions to enable.")
         String tls_protocols() default "TLSv1.3,TLSv1.2";
 
         @AttributeDefinition(
-                description = "TLS implementation; auto = boringssl if usable, otherwise jdk",
+                description =
+                        "TLS implementation: `boringssl`, `jdk`, or `auto` for BoringSSL where"
+                                + " it is usable.",
                 options = {
                     @Option(label = "auto", value = "auto"),
                     @Option(label = "boringssl", value = "boringssl"),

@@ -60,25 +60,29 @@ public final class LoginEndpointsComponent implements ReadyCheck {
 
     @ObjectClassDefinition(name = "Login endpoints of a realm")
     @interface Config {
-        @AttributeDefinition(description = "Realm URI")
+        @AttributeDefinition(description = "URI of the realm. Required.")
         String realm() default "";
 
         @AttributeDefinition(
-                description = "Login type provided by a bundle, such as oauth2 or oidc")
+                description = "Login type: `oauth2`, `oidc`, or one that a plug-in provides.")
         String type() default "oauth2";
 
-        @AttributeDefinition(description = "HTTP listener that serves the endpoints")
+        @AttributeDefinition(description = "HTTP listener that serves the endpoints.")
         String listener() default "public";
 
-        @AttributeDefinition(description = "Path prefix of the endpoints")
+        @AttributeDefinition(description = "Path prefix of the endpoints.")
         String base_path() default "";
 
         @AttributeDefinition(
-                description = "Origins whose pages may call the endpoints, separated by commas")
+                description =
+                        "Comma-separated origins whose pages may call the endpoints. `*` allows"
+                                + " all.")
         String cors_origins() default "";
 
         @AttributeDefinition(
-                description = "Public URL of the OAuth 2 base path; empty to use the request's URL")
+                description =
+                        "For `oauth2`, the public URL of the base path. If empty, it is derived"
+                                + " from the request.")
         String issuer() default "";
     }
 

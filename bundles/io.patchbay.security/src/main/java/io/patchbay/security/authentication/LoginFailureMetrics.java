@@ -13,7 +13,9 @@ final class LoginFailureMetrics {
     void collect(MetricSource.Sink sink) {
         sink.counter("patchbay_logins_failed_total", "Failed login attempts", failed.sum());
         String throttled = "patchbay_logins_throttled_total";
-        String help = "Login attempts rejected because of too many earlier failures";
+        String help =
+                "Login attempts rejected because of too many earlier failures of the"
+                        + " `address` or `authid`";
         sink.counter(throttled, help, throttledByAddress.sum(), "scope", "address");
         sink.counter(throttled, help, throttledByAuthid.sum(), "scope", "authid");
     }

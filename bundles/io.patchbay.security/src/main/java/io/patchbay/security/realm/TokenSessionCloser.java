@@ -164,7 +164,8 @@ public final class TokenSessionCloser {
 
     public void collect(MetricSource.Sink sink) {
         String name = "patchbay_token_sessions_closed_total";
-        String help = "Sessions closed because their ticket or token became invalid";
+        String help =
+                "Sessions closed because their ticket or token had `expired` or was" + " `revoked`";
         sink.counter(name, help, expired.sum(), "reason", "expired");
         sink.counter(name, help, revoked.sum(), "reason", "revoked");
     }

@@ -11,9 +11,11 @@ import java.util.Locale;
 /** Reports replication metrics. */
 final class ReplicationMetrics {
     private static final String EXCHANGED = "exchanged_total";
-    private static final String EXCHANGED_HELP = "Records exchanged with other nodes";
+    private static final String EXCHANGED_HELP =
+            "Records `written` on this node, `sent` unrequested, `served` on"
+                    + " request, `merged` or `repaired`";
     private static final String ALARMS = "alarms_total";
-    private static final String ALARMS_HELP = "Replication anomalies detected";
+    private static final String ALARMS_HELP = "Replication anomalies, by kind";
 
     private ReplicationMetrics() {}
 

@@ -225,7 +225,8 @@ public final class FileManifests {
     public void collect(Sink sink) {
         sink.gauge(
                 "patchbay_config_file_differing_nodes",
-                "Other nodes whose copy of the configuration file differs from this node's",
+                "Other nodes whose `realms`, `apis` or `bridges` file differs from this"
+                        + " node's",
                 differingNodes.size(),
                 "file",
                 kind);

@@ -342,7 +342,7 @@ public final class FileOwnership {
         Plan plan = lastPlan;
         sink.gauge(
                 "patchbay_config_file_deferred_edits",
-                "Edits of the configuration file that this node has not applied yet",
+                "Edits of the `realms` or `apis` file that this node has not applied" + " yet",
                 plan == null ? 0 : plan.deferred.size(),
                 "file",
                 kind);

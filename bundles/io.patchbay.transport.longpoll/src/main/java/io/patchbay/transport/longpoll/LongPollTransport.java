@@ -33,32 +33,40 @@ public final class LongPollTransport extends HttpTransport {
 
     @ObjectClassDefinition(name = "Long-poll transport")
     @interface Config {
-        @AttributeDefinition(description = "Name of the HTTP listener")
+        @AttributeDefinition(description = "HTTP listener that serves the endpoint.")
         String listener() default "public";
 
-        @AttributeDefinition(description = "Path prefix of the transport's requests")
+        @AttributeDefinition(description = "Path prefix of the transport's requests.")
         String path() default "/wamp/longpoll";
 
         @AttributeDefinition(
-                description = "Allowed origins: *, loopback, null or origins with wildcards")
+                description =
+                        "Comma-separated origins of the web pages that may connect: `loopback`,"
+                                + " `null`, `*`, or an origin with optional wildcards.")
         String origins() default "loopback";
 
-        @AttributeDefinition(description = "Maximum concurrent connections; 0 = no limit")
+        @AttributeDefinition(
+                description =
+                        "Maximum number of open connections; further clients get status 503. 0"
+                                + " means no limit.")
         int connections_max() default 10_000;
 
-        @AttributeDefinition(description = "Maximum body size of a send request")
+        @AttributeDefinition(description = "Maximum body size of a send request, in bytes.")
         int message_limit_bytes() default 16_777_216;
 
-        @AttributeDefinition(description = "Maximum time that a poll waits for a message")
+        @AttributeDefinition(
+                description = "Maximum time that a poll waits for a message, in milliseconds.")
         int poll_timeout_ms() default 10_000;
 
         @AttributeDefinition(
-                description = "Maximum time between polls before the session is closed")
+                description =
+                        "Maximum time between polls before the session is closed, in"
+                                + " milliseconds.")
         int reconnect_timeout_ms() default 30_000;
 
         @AttributeDefinition(
                 description =
-                        "HTTP status of a successful send or close: 202, or 204 for AutobahnJS")
+                        "HTTP status of a successful send or close: 202, or 204 for AutobahnJS.")
         int success_status() default 202;
     }
 

@@ -94,7 +94,7 @@ final class RawSocketFrameReader extends LengthPrefixedFrameHandler {
     }
 
     private void fail(String reason) {
-        counters.protocolViolation();
+        counters.protocolViolation("");
         ConnectionHandler handler = connection.handler();
         if (handler != null) {
             handler.onProtocolViolation(reason);

@@ -57,57 +57,80 @@ public final class RawSocketTransport implements Transport, MetricSource, ReadyC
 
     @ObjectClassDefinition(name = "Raw socket listener")
     @interface Config {
-        @AttributeDefinition(description = "Address to listen on")
+        @AttributeDefinition(description = "Address to listen on.")
         String host() default "0.0.0.0";
 
-        @AttributeDefinition(description = "TCP port; 0 = any free port, -1 = no TCP")
+        @AttributeDefinition(
+                description = "TCP port. 0 selects a free port, which is logged; -1 disables TCP.")
         int port() default 18082;
 
-        @AttributeDefinition(description = "Path of an additional Unix domain socket; empty = none")
+        @AttributeDefinition(description = "Path of an additional Unix domain socket (Linux only).")
         String unix_path() default "";
 
-        @AttributeDefinition(description = "File permissions of the Unix domain socket")
+        @AttributeDefinition(description = "File permissions of the Unix domain socket.")
         String unix_permissions() default "rw-rw----";
 
-        @AttributeDefinition(description = "Maximum length of the accept queue")
+        @AttributeDefinition(
+                description =
+                        "Maximum length of the accept queue. Linux caps it at"
+                                + " `net.core.somaxconn`.")
         int backlog() default 65535;
 
-        @AttributeDefinition(description = "Maximum concurrent connections; 0 = no limit")
+        @AttributeDefinition(description = "Maximum number of open connections. 0 means no limit.")
         int connections_max() default 100_000;
 
         @AttributeDefinition(
                 description =
-                        "Maximum connections per client address, except trusted"
-                                + " proxies; 0 = no limit")
+                        "Maximum number of connections per client address or IPv6 /64 network."
+                                + " Trusted proxies are exempt. 0 means no limit.")
         int connections_per_address_max() default 0;
 
         @AttributeDefinition(
-                description = "Maximum inbound message size, a power of two from 512 to 16777216")
+                description =
+                        "Maximum size of an inbound message, in bytes: a power of two from 512"
+                                + " to 16777216. It is announced in the handshake.")
         int message_limit_bytes() default 16_777_216;
 
-        @AttributeDefinition(description = "Handshake timeout")
+        @AttributeDefinition(description = "Timeout for the RawSocket handshake, in milliseconds.")
         int handshake_timeout_ms() default 5_000;
 
-        @AttributeDefinition(description = "Timeout for receiving a complete message")
+        @AttributeDefinition(
+                description =
+                        "Timeout for receiving a complete message, in milliseconds. An"
+                                + " authenticated client may continue while it sends 16 KiB per timeout.")
         int frame_timeout_ms() default 60_000;
 
-        @AttributeDefinition(description = "Idle time before a PING is sent; 0 = never")
+        @AttributeDefinition(
+                description = "Idle time before a ping is sent, in milliseconds. 0 disables pings.")
         int ping_interval_ms() default 0;
 
-        @AttributeDefinition(description = "Timeout for the response to a PING")
+        @AttributeDefinition(
+                description =
+                        "Time to wait for the response to a ping before the connection is"
+                                + " closed, in milliseconds.")
         int ping_timeout_ms() default 10_000;
 
-        @AttributeDefinition(description = "PEM file with the certificate chain; empty = no TLS")
+        @AttributeDefinition(
+                description =
+                        "Comma-separated PEM files with certificate chains. If set, the"
+                                + " listener accepts only TLS. A client gets the certificate for the host"
+                                + " that it requests (SNI), or else the first.")
         String tls_certificate_file() default "";
 
-        @AttributeDefinition(description = "PEM file with the private key, PKCS#8")
+        @AttributeDefinition(
+                description =
+                        "Comma-separated PEM files with the private keys, in PKCS#8 format and"
+                                + " in the order of the certificates.")
         String tls_key_file() default "";
 
-        @AttributeDefinition(description = "PEM file with the CAs trusted for client certificates")
+        @AttributeDefinition(
+                description = "PEM file with the CAs that are trusted for client certificates.")
         String tls_client_ca_file() default "";
 
         @AttributeDefinition(
-                description = "Client certificate authentication mode",
+                description =
+                        "Client certificate authentication: `none`, `want` (optional) or `need`"
+                                + " (required).",
                 options = {
                     @Option(label = "none", value = "none"),
                     @Option(label = "want", value = "want"),
@@ -115,11 +138,13 @@ public final class RawSocketTransport implements Transport, MetricSource, ReadyC
                 })
         String tls_client_auth() default "none";
 
-        @AttributeDefinition(description = "Enabled TLS versions")
+        @AttributeDefinition(description = "Comma-separated TLS versions to enable.")
         String tls_protocols() default "TLSv1.3,TLSv1.2";
 
         @AttributeDefinition(
-                description = "TLS implementation; auto = boringssl if usable, otherwise jdk",
+                description =
+                        "TLS implementation: `boringssl`, `jdk`, or `auto` for BoringSSL where"
+                                + " it is usable.",
                 options = {
                     @Option(label = "auto", value = "auto"),
                     @Option(label = "boringssl", value = "boringssl"),
@@ -127,10 +152,17 @@ public final class RawSocketTransport implements Transport, MetricSource, ReadyC
                 })
         String tls_provider() default "auto";
 
-        @AttributeDefinition(description = "Addresses or CIDR ranges of trusted proxies")
+        @AttributeDefinition(
+                description =
+                        "Comma-separated addresses and CIDR ranges of the proxies that may"
+                                + " report a client's address. `unix` trusts all peers of the Unix domain"
+                                + " socket.")
         String proxy_trusted() default "";
 
-        @AttributeDefinition(description = "Whether to require a PROXY protocol header")
+        @AttributeDefinition(
+                description =
+                        "Whether every connection must come from a trusted proxy and start with"
+                                + " a PROXY protocol header (version 1 or 2).")
         boolean proxy_protocol() default false;
     }
 

@@ -33,30 +33,41 @@ public final class SseTransport extends HttpTransport {
 
     @ObjectClassDefinition(name = "SSE transport")
     @interface Config {
-        @AttributeDefinition(description = "Name of the HTTP listener")
+        @AttributeDefinition(description = "HTTP listener that serves the endpoint.")
         String listener() default "public";
 
-        @AttributeDefinition(description = "Path prefix of the transport's requests")
+        @AttributeDefinition(description = "Path prefix of the transport's requests.")
         String path() default "/wamp/sse";
 
         @AttributeDefinition(
-                description = "Allowed origins: *, loopback, null or origins with wildcards")
+                description =
+                        "Comma-separated origins of the web pages that may connect: `loopback`,"
+                                + " `null`, `*`, or an origin with optional wildcards.")
         String origins() default "loopback";
 
-        @AttributeDefinition(description = "Maximum concurrent connections; 0 = no limit")
+        @AttributeDefinition(
+                description =
+                        "Maximum number of open connections; further clients get status 503. 0"
+                                + " means no limit.")
         int connections_max() default 10_000;
 
-        @AttributeDefinition(description = "Maximum body size of a send request")
+        @AttributeDefinition(description = "Maximum body size of a send request, in bytes.")
         int message_limit_bytes() default 16_777_216;
 
-        @AttributeDefinition(description = "Interval between keep-alive comments for proxies")
+        @AttributeDefinition(
+                description = "Idle time before a keep-alive comment is sent, in milliseconds.")
         int heartbeat_ms() default 20_000;
 
-        @AttributeDefinition(description = "Size of the replay buffer for reconnecting clients")
+        @AttributeDefinition(
+                description =
+                        "Size of the buffer of sent messages for a client that reconnects, in"
+                                + " bytes.")
         int replay_limit_bytes() default 16_384;
 
         @AttributeDefinition(
-                description = "Time allowed for reconnecting before the session is closed")
+                description =
+                        "Time allowed for reconnecting before the session is closed, in"
+                                + " milliseconds.")
         int reconnect_timeout_ms() default 20_000;
     }
 

@@ -134,7 +134,7 @@ final class WebSocketConnection extends NettyConnection {
 
     /** Aborts the session and closes the connection after a protocol violation. */
     void fail(int code, String text) {
-        counters.protocolViolation("code", Integer.toString(code));
+        counters.protocolViolation(Integer.toString(code));
         failed = true;
         if (closeCode == 0) {
             closeCode = code;

@@ -44,46 +44,58 @@ public final class WebSocketTransport implements MetricSource, ReadyCheck {
 
     @ObjectClassDefinition(name = "WebSocket endpoint")
     @interface Config {
-        @AttributeDefinition(description = "Name of the HTTP listener")
+        @AttributeDefinition(description = "HTTP listener that serves the endpoint.")
         String listener() default "public";
 
         @AttributeDefinition(
                 description =
-                        "Listener name that sources and session details use for this endpoint")
+                        "Listener name that sources and session details use for this endpoint."
+                                + " If empty, it is `http-<listener>`.")
         String listener_alias() default "";
 
-        @AttributeDefinition(description = "Path of the endpoint")
+        @AttributeDefinition(description = "URL path of the endpoint.")
         String path() default "/ws";
 
         @AttributeDefinition(
-                description = "Allowed origins: *, loopback, null or origins with wildcards")
+                description =
+                        "Comma-separated origins of the web pages that may connect: `loopback`,"
+                                + " `null`, `*`, or an origin with optional wildcards.")
         String origins() default "loopback";
 
-        @AttributeDefinition(description = "Maximum inbound message size after decompression")
+        @AttributeDefinition(
+                description = "Maximum size of an inbound message after decompression, in bytes.")
         int message_limit_bytes() default 16_777_216;
 
-        @AttributeDefinition(description = "Maximum inbound frame size")
+        @AttributeDefinition(description = "Maximum size of an inbound frame, in bytes.")
         int frame_limit_bytes() default 16_777_216;
 
-        @AttributeDefinition(description = "Timeout for receiving a complete message")
+        @AttributeDefinition(
+                description =
+                        "Timeout for receiving a complete message, in milliseconds. An"
+                                + " authenticated client may continue while it sends 16 KiB per timeout.")
         int frame_timeout_ms() default 60_000;
 
-        @AttributeDefinition(description = "Idle time before a ping is sent; 0 = never")
+        @AttributeDefinition(
+                description = "Idle time before a ping is sent, in milliseconds. 0 disables pings.")
         int ping_interval_ms() default 30_000;
 
-        @AttributeDefinition(description = "Timeout for the response to a ping")
+        @AttributeDefinition(
+                description =
+                        "Time to wait for the response to a ping before the connection is"
+                                + " closed, in milliseconds.")
         int ping_timeout_ms() default 10_000;
 
-        @AttributeDefinition(description = "Whether permessage-deflate is accepted when offered")
+        @AttributeDefinition(
+                description = "Whether `permessage-deflate` is accepted when a client offers it.")
         boolean compression() default true;
 
-        @AttributeDefinition(description = "Minimum message size for compression")
+        @AttributeDefinition(description = "Minimum size of a message for compression, in bytes.")
         int compression_threshold_bytes() default 1_024;
 
         @AttributeDefinition(
                 description =
-                        "Whether to keep the compression context between messages;"
-                                + " uses 300 KiB per connection")
+                        "Whether to keep the compression context between messages. This"
+                                + " compresses better but uses 300 KiB per connection.")
         boolean compression_context_takeover() default false;
     }
 
