@@ -22,14 +22,16 @@ function metaField(value = {}) {
   return { name: 'meta', label: 'Metadata', type: 'json', value, isRequired: true };
 }
 
-function fetchGroups(realm) {
-  return api.get(`${realmPath(realm)}/groups`);
+/** Omits the built-in group "anonymous", which can be neither edited nor joined. */
+async function fetchGroups(realm) {
+  const groups = await api.get(`${realmPath(realm)}/groups`);
+  return groups.filter(({ name }) => name !== 'anonymous');
 }
 
 /** Returns no names if the groups cannot be listed; the user can then type them. */
 async function groupNames(realm) {
   const groups = await fetchGroups(realm).catch(() => []);
-  return groups.map(({ name }) => name).filter((name) => name !== 'anonymous');
+  return groups.map(({ name }) => name);
 }
 
 function confirmDeletion(noun, name, target, consequence) {

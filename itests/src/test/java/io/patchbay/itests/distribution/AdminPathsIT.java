@@ -413,7 +413,12 @@ class AdminPathsIT {
         addUser("kim");
         String groups = REALM + "/groups";
         expect(201, admin.send("POST", groups, ADMIN, Map.of("name", "night")));
-        assertThat(listField(groups, "name")).contains("night");
+        assertThat(listField(groups, "name")).contains("night", "anonymous");
+        assertThat(listField("/realms/realm1/groups/anonymous/grants", "roles"))
+                .containsOnly(List.of("anonymous"));
+        assertThat(getObject("/realms/com.leapsight.bondy").get("authmethods"))
+                .asString()
+                .contains("wampcra");
         admin.sendOk("PUT", groups + "/night", Map.of("meta", Map.of("from", 22)));
         assertThat(getObject(groups + "/night").get("meta")).hasToString("{from=22}");
 

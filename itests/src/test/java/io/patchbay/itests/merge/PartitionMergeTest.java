@@ -383,7 +383,7 @@ class PartitionMergeTest {
         b.await(b.realms.create(Map.of("uri", "other")));
         heal();
 
-        assertThat(a.groups.list(OTHER)).hasSize(30);
+        assertThat(a.groups.list(OTHER)).hasSize(31); // includes anonymous
     }
 
     @Test

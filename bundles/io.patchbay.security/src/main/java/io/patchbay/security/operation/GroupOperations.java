@@ -19,10 +19,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Management operations for a realm's groups. Thread-safe. */
 public record GroupOperations(OperationExecutor executor) {
     private static final Set<String> IMMUTABLE_FIELDS = Set.of("name");
+
+    /** The built-in group of anonymous clients. It is listed, but neither stored nor editable. */
+    private static final GroupRecord ANONYMOUS =
+            new GroupRecord(PrincipalNames.ANONYMOUS, List.of(), Map.of());
 
     public CompletionStage<Map<String, Object>> add(Uri realm, Map<String, Object> data) {
         return executor.submit(
@@ -104,13 +109,18 @@ public record GroupOperations(OperationExecutor executor) {
     }
 
     public Map<String, Object> get(Uri realm, String name) {
-        return Views.group(find(executor.records(), realm, name));
+        RecordView records = executor.records();
+        requireRealm(records, realm);
+        boolean isAnonymous = PrincipalNames.normalize(name).equals(ANONYMOUS.name());
+        return Views.group(isAnonymous ? ANONYMOUS : find(records, realm, name));
     }
 
     public List<Map<String, Object>> list(Uri realm) {
         RecordView records = executor.records();
         requireRealm(records, realm);
-        return records.groups(realm).values().stream().map(Views::group).toList();
+        return Stream.concat(records.groups(realm).values().stream(), Stream.of(ANONYMOUS))
+                .map(Views::group)
+                .toList();
     }
 
     private static GroupRecord find(RecordView records, Uri realm, String name) {

@@ -324,6 +324,11 @@ public record RealmOperations(OperationExecutor executor, AsyncPasswordHasher ha
     /** Returns the public view of a realm, with public keys but no private keys or secrets. */
     private static Map<String, Object> view(RecordView records, RealmRecord realm) {
         var view = new LinkedHashMap<>(realm.toJson());
+        if (realm.uri().equals(RealmRecord.MASTER)) {
+            // Like Bondy, report these defaults: the master realm has no prototype to inherit from.
+            view.putIfAbsent("authmethods", InheritableSettings.MASTER_AUTHMETHODS);
+            view.putIfAbsent("allow_connections", true);
+        }
         view.remove("private_keys");
         view.put("public_keys", KeyRing.of(realm.uri(), realm.keys().signing()).publicKeys());
         view.remove("encryption_keys");

@@ -3,6 +3,7 @@ package io.patchbay.security.procedure;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.security.operation.GrantOperations;
 import io.patchbay.security.operation.GroupOperations;
+import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.RoleNameFormat;
 
 import java.util.List;
@@ -41,7 +42,8 @@ record GroupProcedures(GroupOperations groups, GrantOperations grants) {
     }
 
     private List<?> listGrants(ManagementCall call) {
-        Object name = groups.get(call.realm(), name(call)).get("name");
-        return grants.list(call.realm(), RoleNameFormat.group(String.valueOf(name)));
+        String name = String.valueOf(groups.get(call.realm(), name(call)).get("name"));
+        boolean isAnonymous = name.equals(PrincipalNames.ANONYMOUS);
+        return grants.list(call.realm(), isAnonymous ? name : RoleNameFormat.group(name));
     }
 }

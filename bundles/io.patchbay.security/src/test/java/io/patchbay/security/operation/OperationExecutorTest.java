@@ -455,7 +455,11 @@ class OperationExecutorTest {
 
         assertThat(mayCall("joe", "com.b")).isFalse();
         assertThat(groups.get(REALM, "ops")).containsEntry("groups", List.of());
-        assertThat(groups.list(REALM)).hasSize(1);
+        assertThat(groups.list(REALM))
+                .extracting(group -> group.get("name"))
+                .containsExactly("ops", "anonymous");
+        assertThat(groups.get(REALM, "Anonymous")).isEqualTo(groups.list(REALM).getLast());
+        assertRejected(() -> join(groups.remove(REALM, "anonymous")), "not_found", "anonymous");
         assertRejected(() -> groups.get(REALM, "staff"), "not_found", "staff");
         assertThat(events)
                 .contains(
