@@ -6,9 +6,11 @@ import io.patchbay.relay.spec.RelaySpec;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -19,6 +21,10 @@ final class RelayManager {
 
     private final RealmLink.Context context;
     private final Map<String, RunningRelay> running = new TreeMap<>();
+
+    /** The relays that have been enabled since this node started, on whichever node they ran. */
+    private final Set<String> started = new HashSet<>();
+
     private @Nullable Cluster cluster;
 
     private record RunningRelay(RelaySpec spec, List<RealmLink> links) {}
@@ -58,7 +64,11 @@ final class RelayManager {
                 stop(relay.links);
             }
         }
+        started.retainAll(specs.keySet());
         for (RelaySpec spec : specs.values()) {
+            if (spec.isEnabled()) {
+                started.add(spec.name());
+            }
             if (runsHere(spec) && !running.containsKey(spec.name())) {
                 List<RealmLink> links =
                         spec.realms().stream()
@@ -99,8 +109,10 @@ final class RelayManager {
         if (relay != null) {
             status.put("status", "running");
             status.put("realms", relay.links.stream().map(RealmLink::status).toList());
+        } else if (spec.isEnabled()) {
+            status.put("status", "elsewhere");
         } else {
-            status.put("status", spec.isEnabled() ? "elsewhere" : "stopped");
+            status.put("status", started.contains(spec.name()) ? "stopped" : "not_started");
         }
         if (cluster != null && spec.isEnabled()) {
             status.put("node", cluster.owner(taskName(spec)).name());

@@ -6,6 +6,7 @@ import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.store.Store;
 import io.patchbay.relay.spec.RelaySpec;
+import io.patchbay.relay.spec.RelaySpecReader;
 import io.patchbay.support.secret.SecretReferences;
 import io.patchbay.support.spec.SpecRepository;
 import io.patchbay.wamp.Payload;
@@ -65,6 +66,7 @@ record RelayProcedures(
 
     private CompletionStage<Payload> add(ManagementCall call) {
         Map<String, Object> json = call.dictArg(SPEC);
+        RelaySpecReader.removeFixedSettings(json);
         if (call.booleanKwarg("autostart")) {
             json.put(ENABLED, true);
         }
@@ -76,6 +78,7 @@ record RelayProcedures(
         RelaySpec previous = requireSpec(call);
         Map<String, Object> json =
                 SecretReferences.restoreRedacted(call.dictArg(SPEC), previous.json());
+        RelaySpecReader.removeFixedSettings(json);
         json.put(NAME, previous.name());
         json.putIfAbsent(ENABLED, previous.isEnabled());
         RelaySpec spec = read(json);

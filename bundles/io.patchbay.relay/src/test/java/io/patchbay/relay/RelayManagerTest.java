@@ -20,6 +20,7 @@ import io.patchbay.testkit.StubSerializer;
 import org.junit.jupiter.api.Test;
 
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -135,5 +136,27 @@ class RelayManagerTest {
                                 .mapToInt(Member::connectAttempts)
                                 .sum())
                 .isEqualTo(1);
+    }
+
+    @Test
+    void reportsStoppedOnlyForRelayThatWasStarted() {
+        RelayManager relays = new Member("n1").relays;
+        var json = new HashMap<>(SPECS.get("core").json());
+        json.put("enabled", false);
+        RelaySpec disabled = new RelaySpecReader(Path.of("")).read(json);
+        // Another node owns the relay, so that no link has to be stopped here.
+        reachableNodes.clear();
+        reachableNodes.add(new Node("n2", 1));
+
+        relays.apply(Map.of("core", disabled));
+        assertThat(relays.status(disabled)).containsEntry("status", "not_started");
+
+        relays.apply(SPECS);
+        relays.apply(Map.of("core", disabled));
+        assertThat(relays.status(disabled)).containsEntry("status", "stopped");
+
+        relays.apply(Map.of());
+        relays.apply(Map.of("core", disabled));
+        assertThat(relays.status(disabled)).containsEntry("status", "not_started");
     }
 }

@@ -27,6 +27,23 @@ import java.util.TreeMap;
 public final class RelaySpecReader {
     private static final int MAX_MESSAGE_BYTES = 1 << 24;
 
+    /** Keys of Bondy's results that have no effect here, with values that describe this router. */
+    private static final Map<String, Object> FIXED_SETTINGS =
+            Map.of(
+                    "type", "bridge_relay",
+                    "version", "1.0",
+                    "restart", "permanent",
+                    "network_timeout", "infinity",
+                    "idle_timeout", "infinity",
+                    "hibernate", "never",
+                    "parallelism", 1L,
+                    "socket_opts", Map.of("keepalive", true, "nodelay", true));
+
+    private static final Map<String, Object> TLS_DEFAULTS =
+            Map.of("verify", "verify_peer", "versions", List.of("tlsv1.3"));
+    private static final Map<String, Object> ROUTE_DEFAULTS =
+            Map.of("match", "exact", "direction", "out");
+
     private final Path base;
 
     enum Transport {
@@ -134,7 +151,12 @@ public final class RelaySpecReader {
                 withDefaults(relay, source));
     }
 
-    /** Adds the omitted settings that Bondy reports and that have an effect here. */
+    /** Removes the keys that only a view added, so that sending it back causes no warnings. */
+    public static void removeFixedSettings(Map<String, Object> json) {
+        FIXED_SETTINGS.forEach(json::remove);
+    }
+
+    /** Adds the omitted settings that Bondy reports. */
     private static Map<String, Object> withDefaults(Document relay, ConfigReader source) {
         Map<String, Object> view =
                 withFallback(
@@ -145,9 +167,9 @@ public final class RelaySpecReader {
                                 "transport",
                                 relay.transport.name().toLowerCase(Locale.ROOT),
                                 "max_frame_size",
-                                relay.maxFrameSize,
-                                "tls_opts",
-                                Map.of()));
+                                relay.maxFrameSize));
+        new TreeMap<>(FIXED_SETTINGS).forEach(view::putIfAbsent);
+        view.put("tls_opts", withFallback(source.get("tls_opts"), TLS_DEFAULTS));
         putUnlessAliased(view, "connect_timeout", "timeout", relay.timeout.toMillis());
         Map<String, Object> ping =
                 withFallback(
@@ -172,12 +194,23 @@ public final class RelaySpecReader {
                                 "backoff_max", reconnect.backoffMax().toMillis(),
                                 "backoff_type",
                                         reconnect.backoffType().name().toLowerCase(Locale.ROOT))));
-        Map<String, Object> noRoutes = Map.of("procedures", List.of(), "topics", List.of());
         view.put(
                 "realms",
                 source.get("realms").items("a list of realms").stream()
-                        .map(realm -> withFallback(realm, noRoutes))
+                        .map(RelaySpecReader::withRouteDefaults)
                         .toList());
+        return view;
+    }
+
+    private static Map<String, Object> withRouteDefaults(ConfigReader realm) {
+        var view = new LinkedHashMap<>(realm.asMap());
+        for (String kind : List.of("procedures", "topics")) {
+            view.put(
+                    kind,
+                    realm.get(kind).optionalItems("a list of routes").stream()
+                            .map(route -> withFallback(route, ROUTE_DEFAULTS))
+                            .toList());
+        }
         return view;
     }
 

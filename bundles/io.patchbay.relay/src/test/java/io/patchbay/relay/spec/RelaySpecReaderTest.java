@@ -132,4 +132,22 @@ class RelaySpecReaderTest {
 
         assertThat(tested.covers(Uri.of(pattern), policy)).isEqualTo(covers);
     }
+
+    @Test
+    void viewHasTheKeysOfBondysResult() {
+        Map<String, Object> view = read(VALID_SPEC).view();
+
+        assertThat(view)
+                .containsEntry("type", "bridge_relay")
+                .containsEntry("parallelism", 4)
+                .containsKeys(
+                        "version",
+                        "restart",
+                        "network_timeout",
+                        "idle_timeout",
+                        "hibernate",
+                        "socket_opts")
+                .containsEntry("tls_opts", Map.of("versions", "1.2, 1.3", "verify", "verify_peer"));
+        assertThat(view.get("realms")).asString().contains("match=wildcard", "direction=out");
+    }
 }
