@@ -4,7 +4,7 @@ import { monitor } from '../core/monitor.js';
 import { Resource } from '../core/resource.js';
 import { html, nothing } from '../core/view.js';
 import { badge, button, emptyState, iconButton, loaded, status, withNote } from '../ui/elements.js';
-import { confirmDialog, jsonDialog, showDialog, toastFailure } from '../ui/overlays.js';
+import { confirmDialog, jsonDialog, showDialog, toast, toastFailure } from '../ui/overlays.js';
 import { filteredTable, table } from '../ui/table.js';
 
 const EXAMPLE = {
@@ -18,13 +18,22 @@ const EXAMPLE = {
   },
 };
 
+async function loadStatuses() {
+  const { args: [statuses] } = await api.post('/services/call', { procedure: 'bondy.http_gateway.api.status' });
+  return statuses;
+}
+
 function loadDialog(title, value) {
   jsonDialog({
     title,
     value,
     text: 'Enter an API specification or an OpenAPI document as JSON.',
     action: async (specification) => {
-      const { id, revision } = await api.post('/services/load_api_spec', specification);
+      const { id, revision, warnings } = await api.post('/services/load_api_spec', specification);
+      if (warnings.length > 0) {
+        const more = warnings.length > 1 ? ` Run "patchbay api validate" to see all ${warnings.length} warnings.` : '';
+        toast(`Warning for ${id}: ${warnings[0]}.${more}`, true);
+      }
       return `Loaded revision ${revision} of ${id}.`;
     },
   });
@@ -107,7 +116,7 @@ export const apisPage = {
   icon: 'globe2',
   description: 'The REST APIs that the gateway serves. The counts are those of this node.',
   open() {
-    const apis = new Resource(() => api.get('/api_specs'));
+    const apis = new Resource(loadStatuses);
     return {
       resources: [apis],
       actions: () => button('Load API', 'plus-lg', () => loadDialog('Load an API', EXAMPLE)),

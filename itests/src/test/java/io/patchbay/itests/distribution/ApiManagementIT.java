@@ -85,6 +85,7 @@ class ApiManagementIT {
         API + "get",
         API + "info",
         API + "list",
+        API + "status",
         API + "history",
         API + "rollback",
         API + "delete"
@@ -101,7 +102,11 @@ class ApiManagementIT {
                     .containsEntry("revision", 2L)
                     .containsEntry("author", "admin")
                     .containsEntry("active", true);
-            assertThat(admin.result(API + "list").toString()).contains(ID);
+            Object loaded = admin.result(API + "get", ID);
+            assertThat(Caller.dict(loaded).get("ts")).isInstanceOf(Long.class);
+            assertThat(Caller.list(admin.result(API + "list"))).contains(loaded);
+            assertThat(Caller.list(admin.result(API + "status")))
+                    .contains(admin.result(API + "info", ID));
             assertThat((List<?>) admin.result(API + "history", ID)).hasSize(2);
 
             admin.result(API + "rollback", ID, 1);

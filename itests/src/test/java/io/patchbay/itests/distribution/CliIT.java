@@ -253,6 +253,25 @@ class CliIT {
 
         assertThat(cli.run("api get clock")).contains("first");
         assertThat(cli.run("api history clock").lines()).hasSize(3);
+        assertThat(cli.run("api list")).containsPattern("clock\trealm1\t.*\t3\t");
+    }
+
+    @Test
+    void printsWarningsAboutOpenApiDocumentInYaml() {
+        String document =
+                """
+                openapi: 3.0.3
+                info: {title: Pets, version: '1'}
+                servers: [{url: /pets}]
+                x-wamp-api: {id: pets, realm_uri: realm1}
+                paths:
+                  /all: {get: {x-wamp-procedure: com.example.pets}, put: {}}
+                """;
+
+        Cli.Execution validation = cli.withInput(document).expect(0, "api validate -");
+
+        assertThat(validation.out()).contains("API pets is valid");
+        assertThat(validation.err()).contains("Warning: /paths/~1all/put: not served");
     }
 
     @Test

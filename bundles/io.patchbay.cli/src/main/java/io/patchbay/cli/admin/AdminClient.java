@@ -44,6 +44,9 @@ final class AdminClient {
     private final Optional<String> authorization;
     private final int timeoutMs;
 
+    /** A request body that the router parses as YAML. */
+    record Yaml(String text) {}
+
     AdminClient(Invocation invocation, Connection connection) throws IOException {
         this.connection = connection;
         this.url = connection.url(Connection.ADMIN_URL, "admin");
@@ -95,7 +98,7 @@ final class AdminClient {
     /**
      * Sends a request and returns the parsed response, or {@code null} if it is empty.
      *
-     * @param body a JSON value, the bytes of a jar, or {@code null}
+     * @param body a JSON value, the bytes of a jar, a {@link Yaml} document, or {@code null}
      * @throws CommandException if the router is unreachable or responds with an error
      */
     @Nullable Object send(String method, String path, @Nullable Object body) throws IOException {
@@ -118,9 +121,18 @@ final class AdminClient {
         authorization.ifPresent(value -> http.setRequestProperty("Authorization", value));
         http.setRequestProperty(
                 "Content-Type",
-                body instanceof byte[] ? "application/java-archive" : "application/json");
+                switch (body) {
+                    case byte[] jar -> "application/java-archive";
+                    case Yaml yaml -> "application/yaml";
+                    case null, default -> "application/json";
+                });
         byte[] content =
-                body == null ? new byte[0] : body instanceof byte[] jar ? jar : Json.write(body);
+                switch (body) {
+                    case null -> new byte[0];
+                    case byte[] jar -> jar;
+                    case Yaml yaml -> yaml.text().getBytes(UTF_8);
+                    default -> Json.write(body);
+                };
         if (!method.equals("GET")) {
             // Streaming also prevents the JDK from silently repeating a failed request.
             http.setDoOutput(true);

@@ -7,6 +7,7 @@ import io.patchbay.cli.command.CommandException;
 import io.patchbay.cli.command.ExitCode;
 import io.patchbay.cli.command.Invocation;
 import io.patchbay.cli.command.Option;
+import io.patchbay.cli.command.Terminal;
 import io.patchbay.cli.command.Values;
 import io.patchbay.cli.connection.Connection;
 import io.patchbay.support.http.PercentEncoding;
@@ -14,6 +15,7 @@ import io.patchbay.support.http.PercentEncoding;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 
@@ -25,7 +27,8 @@ public final class IntegrationCommands {
 
     private static final Option SPECIFICATION =
             Option.parameter(
-                    "FILE", "API specification or OpenAPI document in JSON; - for standard input.");
+                    "FILE",
+                    "API specification or OpenAPI document in JSON or YAML; - for standard input.");
     private static final Option TOPIC =
             Option.of(
                     "--topic", "TOPIC", "WAMP topic or pattern whose events are sent to the link.");
@@ -38,7 +41,8 @@ public final class IntegrationCommands {
         return group(
                 "api",
                 "Manage the REST APIs of the gateway.",
-                new AdminRequest("list", "List the APIs.", "GET /api_specs", "api list")
+                new AdminRequest("list", "List the APIs.", "POST /services/call", "api list")
+                        .exchange(call -> call.client().call("bondy.http_gateway.api.status"))
                         .columns(
                                 "id",
                                 "realm=realm_uri",
@@ -93,12 +97,24 @@ public final class IntegrationCommands {
     }
 
     private static AdminRequest withSpecification(AdminRequest request) {
-        return request.options(SPECIFICATION)
-                .body(
-                        (invocation, connection, body) -> {
-                            String file = invocation.get(SPECIFICATION);
-                            body.putAll(Values.parseObject(file, invocation.terminal().read(file)));
-                        });
+        return request.options(SPECIFICATION).exchange(IntegrationCommands::sendSpecification);
+    }
+
+    /** Sends the file, and prints the router's warnings about it to standard error. */
+    private static @Nullable Object sendSpecification(AdminRequest.Call call) throws IOException {
+        Terminal terminal = call.invocation().terminal();
+        String file = call.invocation().get(SPECIFICATION);
+        byte[] content = terminal.read(file);
+        String text = new String(content, StandardCharsets.UTF_8);
+        Object body =
+                text.isBlank() || text.stripLeading().startsWith("{")
+                        ? Values.parseObject(file, content)
+                        : new AdminClient.Yaml(text);
+        Object result = call.client().send("POST", call.path(), body);
+        for (Object warning : Values.array(Values.get(result, "warnings"))) {
+            terminal.info("Warning: " + warning);
+        }
+        return result;
     }
 
     public static Command bridge() {

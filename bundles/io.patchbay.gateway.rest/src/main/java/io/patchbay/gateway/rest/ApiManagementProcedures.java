@@ -16,6 +16,7 @@ import io.patchbay.gateway.rest.spec.ApiVersion;
 import io.patchbay.gateway.rest.spec.CompiledApi;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +27,9 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
@@ -39,6 +42,9 @@ final class ApiManagementProcedures {
     private static final String REVISION = "revision";
     private static final String VERSION = "version";
     private static final String WARNINGS = "warnings";
+
+    /** Bounds the estimated heap size of the result of {@link #list}. */
+    private static final long MAX_LIST_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
     private final ApiRegistry registry;
     private final ApiSpecRepository repository;
@@ -68,6 +74,7 @@ final class ApiManagementProcedures {
                 procedure("info", this::info, ID),
                 procedure("openapi", this::exportOpenApi, ID).withOptionalArgs(VERSION),
                 procedure("list", this::list),
+                procedure("status", this::status),
                 procedure("delete", this::delete, ID),
                 procedure("history", this::history, ID),
                 procedure("rollback", this::rollback, ID, REVISION));
@@ -212,7 +219,27 @@ final class ApiManagementProcedures {
         return completedStage(Payload.of(statusEntry(id, requireApi(id))));
     }
 
+    /** Returns the specifications of all APIs, as Bondy does. */
     private CompletionStage<Payload> list(ManagementCall call) {
+        var specs = new ArrayList<Object>();
+        long bytes = 0;
+        for (String id : new TreeSet<>(repository.all().keySet())) {
+            Optional<SpecRevision> stored = repository.get(id);
+            if (stored.isPresent()) {
+                bytes += DecodeBudget.sizeOf(stored.get().spec());
+                if (bytes > MAX_LIST_BYTES) {
+                    throw ManagementError.exception(
+                            ManagementError.INVALID_VALUE,
+                            "the specifications are too large for one result; call bondy.http_gateway.api.status and get them one by one");
+                }
+                specs.add(stored.get().source());
+            }
+        }
+        return completedStage(call.listResult(specs));
+    }
+
+    /** Returns the result of {@link #info} for all APIs. */
+    private CompletionStage<Payload> status(ManagementCall call) {
         var all = new TreeMap<String, Object>();
         for (String id : repository.all().keySet()) {
             repository.get(id).ifPresent(stored -> all.put(id, statusEntry(id, stored)));

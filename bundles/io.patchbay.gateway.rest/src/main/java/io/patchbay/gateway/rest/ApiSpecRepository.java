@@ -70,10 +70,10 @@ final class ApiSpecRepository {
             return summary;
         }
 
-        /** Returns the specification with its load time added as {@code ts}. */
+        /** Returns the specification with its load time as {@code ts}, an integer as in Bondy. */
         Map<String, Object> source() {
             var source = new LinkedHashMap<>(spec);
-            source.put("ts", Instant.ofEpochMilli(loadedAtMillis).toString());
+            source.put("ts", loadedAtMillis);
             return source;
         }
 

@@ -269,7 +269,7 @@ final class AdminOperations {
         String api = apis + "/:api";
         String load = "bondy.http_gateway.api.load";
         return List.of(
-                get(apis, "bondy.http_gateway.api.list", "List the APIs"),
+                get(apis, "bondy.http_gateway.api.list", "List the API specifications"),
                 post(apis, load, "Load an API specification").body("ApiSpec").created(),
                 post("/services/load_api_spec", load, "Load an API specification").body("ApiSpec"),
                 post(
