@@ -924,6 +924,7 @@ class GatewayIT {
                 List.of(
                         "a",
                         "dir/",
+                        "a?",
                         "a//b//",
                         "a%2Fb",
                         "%C3%BC%20+;v=1",

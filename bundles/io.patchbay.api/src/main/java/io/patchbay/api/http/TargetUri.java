@@ -9,10 +9,22 @@ package io.patchbay.api.http;
  * @param port the port, or the scheme's default port if none was given
  * @param path the raw path, which starts with a slash
  * @param query the raw query without the question mark; empty if there is none
+ * @param hasQuery whether the URI has a question mark, which it can have even if the query is empty
  */
-public record TargetUri(String scheme, String host, int port, String path, String query) {
+public record TargetUri(
+        String scheme, String host, int port, String path, String query, boolean hasQuery) {
     private static final int HTTP_PORT = 80;
     private static final int HTTPS_PORT = 443;
+
+    /** Creates a URI that has a question mark only if the query is not empty. */
+    public TargetUri(String scheme, String host, int port, String path, String query) {
+        this(scheme, host, port, path, query, !query.isEmpty());
+    }
+
+    /** Returns the host and any non-default port, for example {@code example.com:8443}. */
+    public String authority() {
+        return port == defaultPort(scheme) ? host : host + ":" + port;
+    }
 
     /** Returns the default port of a scheme. */
     public static int defaultPort(String scheme) {
@@ -24,12 +36,12 @@ public record TargetUri(String scheme, String host, int port, String path, Strin
      * https://example.com:8443}.
      */
     public String origin() {
-        return scheme + "://" + host + (port == defaultPort(scheme) ? "" : ":" + port);
+        return scheme + "://" + authority();
     }
 
     /** Returns the absolute URI. */
     @Override
     public String toString() {
-        return origin() + path + (query.isEmpty() ? "" : "?" + query);
+        return origin() + path + (hasQuery ? "?" + query : "");
     }
 }

@@ -177,7 +177,8 @@ public record RequestHead(
                 client.authority().host(),
                 port == 0 ? TargetUri.defaultPort(scheme) : port,
                 target.rawPath(),
-                target.rawQuery());
+                target.rawQuery(),
+                target.hasQuery());
     }
 
     private Map<String, List<String>> headers(

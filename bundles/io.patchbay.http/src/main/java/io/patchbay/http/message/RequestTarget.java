@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
  * @param authority the authority of an absolute URI; otherwise empty
  * @param rawPath the undecoded path
  * @param rawQuery the undecoded query string
+ * @param hasQuery whether the target has a question mark
  * @param path the decoded path
  * @param query the decoded parameters, in request order
  */
@@ -22,6 +23,7 @@ public record RequestTarget(
         String authority,
         String rawPath,
         String rawQuery,
+        boolean hasQuery,
         String path,
         Map<String, List<String>> query) {
     /** More than fit in the longest request line, so that no parameter is silently dropped. */
@@ -48,7 +50,8 @@ public record RequestTarget(
             Map<String, List<String>> query = rawQuery.isEmpty() ? Map.of() : decodeQuery(rawQuery);
             return isUnambiguous(path)
                             && query.entrySet().stream().allMatch(RequestTarget::isValidUtf8)
-                    ? Optional.of(new RequestTarget(authority, rawPath, rawQuery, path, query))
+                    ? Optional.of(
+                            new RequestTarget(authority, rawPath, rawQuery, end >= 0, path, query))
                     : Optional.empty();
         } catch (IllegalArgumentException malformed) {
             return Optional.empty();

@@ -8,6 +8,7 @@ import io.patchbay.api.gateway.GatewayActionHandler;
 import io.patchbay.api.http.HttpExchange;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.http.TargetUri;
 import io.patchbay.api.session.WampException;
 import io.patchbay.http.client.ClientRequest;
 import io.patchbay.http.client.UpgradedConnection;
@@ -224,6 +225,10 @@ public final class ForwardAction implements GatewayActionHandler {
             if (!allowedHosts.isEmpty() && !UpstreamUri.isAllowed(target, allowedHosts)) {
                 throw new IllegalArgumentException("host is not allowed by forward.hosts");
             }
+            TargetUri inbound = request.http().target();
+            if (inbound.hasQuery() && inbound.query().isEmpty() && target.getRawQuery() == null) {
+                target = URI.create(target + "?"); // significant, see RFC 3986 section 6.2.3
+            }
             boolean isStreamed = isBodyStreamed();
             return new ClientRequest(
                     text("http_method").toUpperCase(Locale.ROOT),
@@ -261,7 +266,8 @@ public final class ForwardAction implements GatewayActionHandler {
                     inbound.connection().address().map(InetAddress::getHostAddress);
             client.ifPresent(address -> headers.put("x-forwarded-for", List.of(address)));
             headers.put("x-forwarded-proto", List.of(inbound.target().scheme()));
-            headers.put("x-forwarded-host", List.of(inbound.target().host()));
+            headers.put("x-forwarded-host", List.of(inbound.target().authority()));
+            headers.put("x-forwarded-port", List.of(Integer.toString(inbound.target().port())));
             propagate(headers, "x-request-id", "_request_id");
             propagate(headers, TraceHeaders.PARENT, TraceHeaders.PARENT_OPTION);
             propagate(headers, TraceHeaders.STATE, TraceHeaders.STATE_OPTION);

@@ -15,6 +15,7 @@ import io.patchbay.wamp.Dict;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.net.InetSocketAddress;
@@ -40,6 +41,7 @@ class ForwardActionTest {
     private final SubmissionPublisher<ByteBuffer> body = new SubmissionPublisher<>();
     private final List<ClientRequest> sent = new ArrayList<>();
     private final AbortableExchange client = new AbortableExchange();
+    private TargetUri target = new TargetUri("http", "localhost", 80, "/", "");
 
     /** An exchange that can simulate a client disconnect. */
     private static final class AbortableExchange implements HttpExchange {
@@ -74,7 +76,7 @@ class ForwardActionTest {
         var http =
                 new HttpRequest(
                         "GET",
-                        new TargetUri("http", "localhost", 80, "/", ""),
+                        target,
                         "/",
                         Map.of(),
                         HEADERS,
@@ -137,6 +139,18 @@ class ForwardActionTest {
                 .containsKeys("accept", "if-match", "range")
                 .doesNotContainKeys("accept-encoding", "if-none-match");
         assertThat(sent.getLast().headers()).containsKeys("accept-encoding", "if-none-match");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"80, localhost", "8080, localhost:8080"})
+    void forwardsThePortThatTheClientAddressed(int port, String host) {
+        target = new TargetUri("http", "localhost", port, "/", "");
+
+        forward(200, false, 60_000);
+
+        assertThat(sent.getFirst().headers())
+                .containsEntry("x-forwarded-host", List.of(host))
+                .containsEntry("x-forwarded-port", List.of(Integer.toString(port)));
     }
 
     @ParameterizedTest
