@@ -6,12 +6,14 @@ import io.patchbay.json.JsonPointer;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Converts OpenAPI security requirements to the {@code security} object of a specification. Rejects
@@ -23,6 +25,14 @@ record SecurityImporter(OpenApiDocument document, Map<?, ?> schemes) {
     private static final String EXPECTED =
             "one credential per requirement (http basic, http bearer, oauth2, openIdConnect, apiKey in a"
                     + " header or mutualTLS), or a security object in an x-wamp-* extension";
+
+    private static final String OPENID = "openid";
+
+    /** Scopes that request a kind of token and never name a permission. */
+    private static final Set<String> PROTOCOL_SCOPES = Set.of(OPENID, "offline_access");
+
+    /** Scopes that request claims (OpenID Connect Core, section 5.4), if OpenID Connect is used. */
+    private static final Set<String> CLAIM_SCOPES = Set.of("profile", "email", "address", "phone");
 
     /**
      * Converts the first alternative that requires credentials and can be enforced, together with
@@ -97,13 +107,13 @@ record SecurityImporter(OpenApiDocument document, Map<?, ?> schemes) {
         var scopes = new LinkedHashSet<Object>();
         for (Map.Entry<?, ?> entry : requirement.entrySet()) {
             Object name = entry.getKey();
-            Map<String, Object> scheme =
-                    convertScheme(document.resolve(schemes.get(name)), schemePointer(name));
+            Map<?, ?> fields = document.resolve(schemes.get(name));
+            Map<String, Object> scheme = convertScheme(fields, schemePointer(name));
             if (scheme.isEmpty() || !(entry.getValue() instanceof List<?> required)) {
                 return Map.of();
             }
             credentials.add(scheme);
-            scopes.addAll(required);
+            scopes.addAll(permissionScopes(required, fields, schemePointer(name)));
         }
         if (credentials.size() != 1) {
             return Map.of();
@@ -115,19 +125,55 @@ record SecurityImporter(OpenApiDocument document, Map<?, ?> schemes) {
         return security;
     }
 
+    /** Returns the scopes that name permissions, and reports those of OpenID Connect itself. */
+    private List<Object> permissionScopes(List<?> required, Map<?, ?> scheme, String pointer) {
+        boolean isOpenId = required.contains(OPENID) || "openIdConnect".equals(scheme.get("type"));
+        var permissions = new ArrayList<Object>();
+        for (Object scope : required) {
+            String name = String.valueOf(scope);
+            if (PROTOCOL_SCOPES.contains(name) || (isOpenId && CLAIM_SCOPES.contains(name))) {
+                document.warn(
+                        pointer,
+                        "the OpenID Connect scope '"
+                                + name
+                                + "' is not checked, because it names no permission");
+            } else {
+                permissions.add(name);
+            }
+        }
+        return permissions;
+    }
+
+    /**
+     * Returns the credential of all schemes that take a bearer token. Both types accept the same
+     * tokens, but only {@code oauth2} serves the endpoints that issue them.
+     */
+    private Map<String, Object> bearerToken() {
+        boolean hasOAuth2 =
+                schemes.values().stream()
+                        .anyMatch(scheme -> "oauth2".equals(document.resolve(scheme).get("type")));
+        return Map.of("type", hasOAuth2 ? "oauth2" : "ticket");
+    }
+
     /** Returns an empty map if the scheme is not supported. */
     private Map<String, Object> convertScheme(Map<?, ?> fields, String pointer) {
         String type = String.valueOf(fields.get("type"));
-        if (type.equals("oauth2") || type.equals("openIdConnect")) {
+        if (type.equals("oauth2")) {
             document.warn(
                     pointer,
-                    "its URLs are not used; the realm must issue the tokens or trust their issuer");
-            return Map.of("type", "ticket");
+                    "its URLs are not used; clients get tokens at /oauth/token and /oauth/authorize below the base path, or from an issuer that the realm trusts");
+            return bearerToken();
+        }
+        if (type.equals("openIdConnect")) {
+            document.warn(
+                    pointer,
+                    "its URL is not used; to accept the provider's tokens, configure it as an issuer of the realm's jwt method");
+            return bearerToken();
         }
         Object variant = fields.get(type.equals("http") ? "scheme" : "in");
         return switch ((type + " " + variant).toLowerCase(Locale.ROOT)) {
             case "http basic" -> Map.of("type", "basic");
-            case "http bearer" -> Map.of("type", "ticket");
+            case "http bearer" -> bearerToken();
             case "apikey header" ->
                     Map.of("type", "api_key", "header_name", String.valueOf(fields.get("name")));
             case "mutualtls null" -> Map.of("type", "tls");

@@ -153,6 +153,52 @@ class OpenApiTest {
                 .contains("[{\"ticket\":[\"admin\"]},{\"ticket\":[\"read\",\"write\"]}]");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "provider | openid | []",
+                "provider | email, admin | [admin]",
+                "tokens | openid, profile, offline_access, read | [read]",
+                "tokens | email | [email]"
+            })
+    void doesNotRequireOpenIdConnectScopesAsGroups(String scheme, String scopes, String expected)
+            throws Exception {
+        String requirement =
+                "[{\"%s\": [\"%s\"]}]".formatted(scheme, scopes.replace(", ", "\", \""));
+
+        CompiledApi api = compileWithSecurity(requirement, true);
+
+        assertThat(put(api).requestPolicy().security().describeScopes()).isEqualTo(expected);
+    }
+
+    @Test
+    void servesTokenEndpointForOAuth2Scheme() {
+        var importer =
+                importer(
+                        """
+        /a:
+          put:
+            x-wamp-procedure: com.example.call
+            security: [{bearer: [admin]}, {oauth: [openid, write]}]
+        """,
+                        """
+        components:
+          securitySchemes:
+            bearer: {type: http, scheme: bearer}
+            oauth: {type: oauth2, flows: {password: {tokenUrl: /login, scopes: {}}}}
+        """);
+
+        CompiledApi api = compiler.compile(importer.specification(), UnknownKeyPolicy.REJECT);
+
+        SecurityScheme security = put(api).requestPolicy().security();
+        assertThat(security.type()).isEqualTo("oauth2");
+        assertThat(security.scopeSets()).containsExactly(List.of("admin"), List.of("write"));
+        assertThat(importer.warnings())
+                .anyMatch(warning -> warning.contains("/oauth/token"))
+                .anyMatch(warning -> warning.contains("'openid' is not checked"));
+    }
+
     @Test
     void importsReferencedSchemas() throws Exception {
         String schemas =
@@ -252,6 +298,10 @@ class OpenApiTest {
     }
 
     private static OpenApiImporter importer(String paths) {
+        return importer(paths, "");
+    }
+
+    private static OpenApiImporter importer(String paths, String otherFields) {
         String yaml =
                 """
         openapi: 3.0.3
@@ -261,7 +311,8 @@ class OpenApiTest {
         paths:
         """;
         return new OpenApiImporter(
-                DocumentParser.parse((yaml + paths.indent(2)).getBytes(StandardCharsets.UTF_8)));
+                DocumentParser.parse(
+                        (yaml + paths.indent(2) + otherFields).getBytes(StandardCharsets.UTF_8)));
     }
 
     @Test
