@@ -57,7 +57,7 @@ final class EpollDeadPeerDetector implements Runnable {
             LOG.debug("Closing {}: the peer has acknowledged nothing for {} ms", socket, silentMs);
             NettyChannels.closeNow(socket);
         } else {
-            timer = schedule(silentMs < timeoutMs ? timeoutMs - silentMs : timeoutMs / 8);
+            timer = schedule(silentMs < timeoutMs ? timeoutMs - silentMs : timeoutMs / 16);
         }
     }
 

@@ -45,9 +45,6 @@ final class HttpWampConnection implements Connection {
     /** The number of bytes that may be queued beyond the message limit while reading is paused. */
     private static final int MAX_BACKLOG_BYTES = 1 << 20;
 
-    /** A client that downloads this much per timeout is still busy with its last response. */
-    private static final int MIN_PROGRESS_BYTES = 32 * 1024;
-
     /** The estimated heap size of an idle connection and its peer. */
     private static final int CONNECTION_BYTES = 4096;
 
@@ -60,12 +57,12 @@ final class HttpWampConnection implements Connection {
     private final TrafficCounters.PerLoop traffic;
     private final Runnable onClosed;
     private final Deadline deadline;
+    private final ReconnectTimeout reconnectTimeout;
     private final SequencedMessageQueue outbox = new SequencedMessageQueue();
     private final Deque<SendRequest> sendRequests = new ArrayDeque<>(2);
     private long queuedBytes;
     private HttpExchange download = HttpExchange.NONE;
     private long earlierDownloadBytes;
-    private long writtenAtCheck;
     private @Nullable ConnectionHandler handler;
     private @Nullable ReceiveRequest receiveRequest;
     private @Nullable CloseReason closeReason;
@@ -100,12 +97,13 @@ final class HttpWampConnection implements Connection {
         this.traffic = traffic.forLoop(loop);
         this.onClosed = onClosed;
         this.deadline = new Deadline(eventLoop, this::onTimeout);
+        this.reconnectTimeout = new ReconnectTimeout(settings.reconnectTimeout());
     }
 
     /** Sets the handler once the router has accepted the connection. */
     void attach(ConnectionHandler newHandler) {
         handler = newHandler;
-        deadline.set(settings.reconnectTimeout());
+        awaitNextReceive();
         if (!trusted) {
             markUnauthenticated();
         }
@@ -235,7 +233,8 @@ final class HttpWampConnection implements Connection {
             return;
         }
         closeReason = reason;
-        writtenAtCheck = writtenBytes();
+        reconnectTimeout.resetProgress(writtenBytes());
+        reconnectTimeout.expireAtNextCheck();
         deadline.set(LINGER);
         deliverLater();
         flushLater();
@@ -337,7 +336,7 @@ final class HttpWampConnection implements Connection {
         }
         receiveRequest = opened.get();
         earlierDownloadBytes = writtenBytes();
-        writtenAtCheck = earlierDownloadBytes;
+        reconnectTimeout.resetProgress(earlierDownloadBytes);
         download = request.exchange();
 
         if (trusted) {
@@ -355,7 +354,7 @@ final class HttpWampConnection implements Connection {
             return;
         }
         if (receiveRequest == aborted) {
-            writtenAtCheck = writtenBytes();
+            reconnectTimeout.resetProgress(writtenBytes());
             awaitNextReceive();
         }
         if (aborted.onAborted(outbox)) {
@@ -366,10 +365,10 @@ final class HttpWampConnection implements Connection {
     }
 
     private void awaitNextReceive() {
-
         receiveRequest = null;
         if (closeReason == null) {
-            deadline.set(settings.reconnectTimeout());
+            reconnectTimeout.restart();
+            deadline.set(reconnectTimeout.checkInterval());
         }
     }
 
@@ -397,16 +396,16 @@ final class HttpWampConnection implements Connection {
     }
 
     private void onTimeout() {
-        long written = writtenBytes();
-        boolean downloading = written - writtenAtCheck >= MIN_PROGRESS_BYTES;
-        writtenAtCheck = written;
         if (closeReason != null || receiveRequest == null) {
-            if (downloading && closeReason != CloseReason.TOO_SLOW) {
-                deadline.set(settings.reconnectTimeout());
+            if (closeReason != CloseReason.TOO_SLOW && reconnectTimeout.check(writtenBytes())) {
+                deadline.set(reconnectTimeout.checkInterval());
             } else {
                 closeNow();
             }
-        } else if (receiveRequest.onIdle()) {
+            return;
+        }
+        reconnectTimeout.resetProgress(writtenBytes());
+        if (receiveRequest.onIdle()) {
             deadline.set(deliveryMode.idleTimeout());
         } else {
             awaitNextReceive();

@@ -68,7 +68,7 @@ public final class SseTransport extends HttpTransport {
                 description =
                         "Time allowed for reconnecting before the session is closed, in"
                                 + " milliseconds.")
-        int reconnect_timeout_ms() default 20_000;
+        int reconnect_timeout_ms() default 15_000;
     }
 
     @Activate
