@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 
 /** Runs the commands of the tutorial in {@code docs/guides/gateway.md}. */
 class GatewayTutorialIT {
-    private static final Path PAGE =
-            Path.of(System.getProperty("patchbay.distribution")).resolve("docs/guides/gateway.md");
+    private static final Path HOME = Path.of(System.getProperty("patchbay.distribution"));
+    private static final Path PAGE = HOME.resolve("docs/guides/gateway.md");
 
     private static final Pattern BLOCK = Pattern.compile("```(sh|text)\n(.*?)```", Pattern.DOTALL);
 
@@ -30,7 +30,8 @@ class GatewayTutorialIT {
             AdminClient admin = AdminClient.of(router);
             RouterProcess.eventually()
                     .until(() -> admin.send("GET", "/api_specs").statusCode() == 200);
-            Matcher blocks = BLOCK.matcher(Files.readString(PAGE));
+            String page = Files.readString(PAGE);
+            Matcher blocks = BLOCK.matcher(page.substring(0, page.indexOf("## Manage APIs")));
             String output = "";
             int compared = 0;
             while (blocks.find()) {
@@ -49,9 +50,12 @@ class GatewayTutorialIT {
             throws IOException, InterruptedException {
         String script =
                 commands.replace("127.0.0.1:18080", "127.0.0.1:" + router.port("http-public"))
-                        .replace("127.0.0.1:18081", "127.0.0.1:" + router.port("http-admin"));
+                        .replace("bin/patchbay", "\"$LAUNCHER\"");
         var builder = new ProcessBuilder("bash", "-euc", script).directory(folder.toFile());
-        builder.environment().put("PATCHBAY_ADMIN_PASSWORD", PASSWORD);
+        builder.environment().put("LAUNCHER", HOME.resolve("bin/patchbay").toString());
+        builder.environment().put("PATCHBAY_BASE", router.base().toString());
+        builder.environment().put("XDG_CONFIG_HOME", folder.toString());
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         Process process = builder.redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as("%s%n%s", commands, output).isZero();
