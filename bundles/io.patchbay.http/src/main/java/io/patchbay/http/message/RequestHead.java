@@ -152,12 +152,7 @@ public record RequestHead(
             HttpExchange exchange) {
         RequestTarget parsedTarget = target.orElseThrow();
         boolean isProxied = forwardedHeaders.isTrusted(peer);
-        ForwardedHeaders.Client client =
-                isProxied
-                        ? forwardedHeaders.resolveClient(
-                                peer, authority.orElseThrow(), head.headers())
-                        : ForwardedHeaders.resolveUntrusted(
-                                peer, authority.orElseThrow(), head.headers());
+        ForwardedHeaders.Client client = resolveClient(peer, forwardedHeaders);
         return new io.patchbay.api.http.HttpRequest(
                 method,
                 uri(client, parsedTarget),
@@ -167,6 +162,19 @@ public record RequestHead(
                 EMPTY,
                 client.connection(),
                 exchange);
+    }
+
+    /** Returns the original client behind any trusted proxies. The head need not be valid. */
+    public ConnectionInfo client(ConnectionInfo peer, ForwardedHeaders forwardedHeaders) {
+        return resolveClient(peer, forwardedHeaders).connection();
+    }
+
+    private ForwardedHeaders.Client resolveClient(
+            ConnectionInfo peer, ForwardedHeaders forwardedHeaders) {
+        UriAuthority host = authority.orElse(UriAuthority.NONE);
+        return forwardedHeaders.isTrusted(peer)
+                ? forwardedHeaders.resolveClient(peer, host, head.headers())
+                : ForwardedHeaders.resolveUntrusted(peer, host, head.headers());
     }
 
     private static TargetUri uri(ForwardedHeaders.Client client, RequestTarget target) {

@@ -339,7 +339,11 @@ final class InboundRequest {
     private void writeAccessLog() {
         if (accessLogEntry != null) {
             ConnectionInfo client =
-                    request == null ? listenerContext.connectionInfo().get() : request.connection();
+                    request == null
+                            ? head.client(
+                                    listenerContext.connectionInfo().get(),
+                                    listenerContext.settings().forwardedHeaders())
+                            : request.connection();
             accessLogEntry.write(head, client, exchange);
             accessLogEntry = null;
         }

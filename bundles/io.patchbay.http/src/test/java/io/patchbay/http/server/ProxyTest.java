@@ -3,6 +3,11 @@ package io.patchbay.http.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 
@@ -11,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -103,6 +109,42 @@ class ProxyTest {
 
         assertThat(address(request)).isEqualTo(client);
         assertThat(request.target()).hasToString(target);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"GET /unrouted, 404", "GET /a/../b, 400", "TRACE /x, 405"})
+    void accessLogHasClientAddressOfRejectedRequest(String requestLine, int status)
+            throws Exception {
+        fixture.close();
+        fixture = new ListenerFixture("proxy.trusted", "127.0.0.1");
+        fixture.mount("/x", request -> CompletableFuture.completedStage(HttpResponse.of(204)));
+        var lines = new LinkedBlockingQueue<String>();
+        var appender =
+                new AppenderBase<ILoggingEvent>() {
+                    @Override
+                    protected void append(ILoggingEvent event) {
+                        String fields = event.getKeyValuePairs().toString();
+                        if (fields.contains("rejected-" + status)) {
+                            lines.add(fields);
+                        }
+                    }
+                };
+        appender.start();
+        var logger = (Logger) LoggerFactory.getLogger("io.patchbay.access");
+        Level previous = logger.getLevel();
+        logger.setLevel(Level.INFO);
+        logger.addAppender(appender);
+        try {
+            String headers = "x-forwarded-for: 1.2.3.4\r\nx-request-id: rejected-" + status;
+
+            assertThat(fixture.exchange(requestLine + REQUEST_SUFFIX + headers + "\r\n\r\n"))
+                    .startsWith("HTTP/1.1 " + status);
+
+            assertThat(lines.take()).contains("address=\"1.2.3.4\"");
+        } finally {
+            logger.detachAppender(appender);
+            logger.setLevel(previous);
+        }
     }
 
     @ParameterizedTest
