@@ -269,6 +269,8 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
             settings = next;
             running.updateSeeds(next.seeds().plus(joinedSeeds));
         } else {
+            LOG.warn(
+                    "Cluster: closing all links to apply the changed configuration; calls to other nodes fail and events between nodes are lost until the links are back");
             running.close();
             membership = null;
             try {

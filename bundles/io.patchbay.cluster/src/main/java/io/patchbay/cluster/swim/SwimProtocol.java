@@ -174,7 +174,12 @@ public final class SwimProtocol implements MembershipProtocol, ClusterMessageHan
         protocols = names;
         if (cluster != null && !isClosed()) {
             cluster.updateMetadata(names)
-                    .subscribe(null, e -> LOG.warn("Cluster: failed to update the metadata", e));
+                    .subscribe(
+                            null,
+                            e ->
+                                    LOG.warn(
+                                            "Cluster: failed to announce this node's protocols; other nodes may not open their channels",
+                                            e));
         }
     }
 

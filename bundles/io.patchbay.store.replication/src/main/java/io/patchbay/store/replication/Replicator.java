@@ -308,7 +308,9 @@ final class Replicator implements AutoCloseable {
             LOG.debug("The replicator thread was interrupted; stopping", e);
         } catch (RuntimeException | Error e) {
             failure = e;
-            LOG.error("Store replication stopped after an unexpected error", e);
+            LOG.error(
+                    "Store replication stopped after an unexpected error; this node must be restarted",
+                    e);
             observer.onFatalError(
                     "store replication failed, so this node would miss revocations: " + e);
         }
