@@ -244,6 +244,18 @@ class DynamicAuthenticationTest {
         assertGenericFailure(client);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"staff", "anonymous"})
+    void rejectsClientIfTheOnlySourceIsForAnotherUser(String role) {
+        kit.realms(REALM.replace("\"usernames\": \"all\"", "\"usernames\": \"tom\""));
+        TestClient client = challenged("joe");
+        authenticate(client, "let me in");
+
+        backend.yield(nextInvocation().request(), role);
+
+        assertGenericFailure(client);
+    }
+
     @Test
     void limitsConcurrentAuthenticatorCalls() {
         kit.authProcedures().setLimits(new AuthProcedureClient.Limits(1, 5000));

@@ -22,6 +22,7 @@ import io.patchbay.wamp.WampError;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +38,9 @@ final class RealmLoginAttempt implements LoginAttempt {
     /** The methods that verify a signed token, which cannot be guessed. */
     private static final Set<String> TOKEN_METHODS = Set.of("ticket", "cookie", "oauth2", "jwt");
 
+    private static final String NO_SOURCE =
+            "no source allows this user and method from this address";
+
     private static final String TICKET = "ticket";
     private static final String CRYPTOSIGN = "cryptosign";
 
@@ -49,6 +53,11 @@ final class RealmLoginAttempt implements LoginAttempt {
     private volatile Optional<Account> account = Optional.empty();
     private volatile @Nullable AccountSnapshot snapshot;
     private volatile @Nullable DynamicLogin dynamicLogin;
+
+    /** The method that the handshake selected. A plug-in's identity may name another one. */
+    private volatile @Nullable String selectedMethod;
+
+    private volatile boolean isDeniedBySource;
 
     private final TokenAuthenticator tokenAuthenticator;
     private final Principal principal;
@@ -183,6 +192,7 @@ final class RealmLoginAttempt implements LoginAttempt {
     @Override
     public CompletionStage<Principal> principal(
             String method, long session, Dict details, boolean isRealmRequested) {
+        selectedMethod = method;
         Supplier<DynamicAuthenticator.Request> request =
                 () ->
                         DynamicLogin.request(
@@ -295,6 +305,7 @@ final class RealmLoginAttempt implements LoginAttempt {
                 recordSuccess(identity);
                 return decision;
             }
+            isDeniedBySource = true;
             decision = JoinDecision.AUTHENTICATION_FAILED;
         }
         if (decision.equals(JoinDecision.AUTHENTICATION_FAILED)) {
@@ -377,16 +388,19 @@ final class RealmLoginAttempt implements LoginAttempt {
 
     /**
      * Checks the sources for the authenticated identity, which may differ from the authid in HELLO.
-     * A user's sources also apply to external identities with the same name.
+     * An external identity needs a source for {@code all}, or for the user with the same name.
      */
     private boolean isSourceAllowed(Identity identity) {
         if (identity.authprovider().equals(Identity.REALM_USER)) {
             return policy.hasSource(identity.authmethod(), identity.authid(), connection);
         }
-        return identity.authrole().equals(PrincipalNames.ANONYMOUS)
-                || security.account(identity.authid())
-                        .map(user -> policy.allowsUser(user.username(), connection))
-                        .orElse(true);
+        String method = Objects.requireNonNullElse(selectedMethod, identity.authmethod());
+        Optional<String> username = security.account(identity.authid()).map(Account::username);
+        if (method.equals(PrincipalNames.ANONYMOUS)) {
+            return identity.authrole().equals(PrincipalNames.ANONYMOUS)
+                    || username.map(name -> policy.allowsUser(name, connection)).orElse(true);
+        }
+        return policy.hasSource(method, username.orElse(PrincipalNames.ALL), connection);
     }
 
     @Override
@@ -404,6 +418,9 @@ final class RealmLoginAttempt implements LoginAttempt {
 
     @Override
     public String failureReason(String method) {
+        if (isDeniedBySource) {
+            return NO_SOURCE;
+        }
         if (dynamicLogin != null) {
             return "rejected by the dynamic authenticator or by a source rule";
         }
@@ -419,6 +436,6 @@ final class RealmLoginAttempt implements LoginAttempt {
         }
         return policy.hasSource(method, user.username(), connection)
                 ? "invalid credentials"
-                : "no source allows this user and method from this address";
+                : NO_SOURCE;
     }
 }

@@ -63,7 +63,7 @@ class ListenerSourceTest {
 
     @Test
     void keepsTheRoleThatAnotherMethodAssigned() {
-        assertThat(roleOf("ticket", "internal", REMOTE)).isEqualTo("anonymous");
+        assertThat(roleOf("ticket", "public", "10.0.0.1")).isEqualTo("anonymous");
     }
 
     @Test

@@ -58,6 +58,8 @@ class RealmLoginAttemptTest {
              {"uri": "com.far", "authmethods": ["password", "jwt"],
               "users": [{"username": "local"}],
               "sources": [
+                {"usernames": "all", "authmethod": "jwt", "cidr": "10.0.0.0/8"},
+                {"usernames": ["local"], "authmethod": "password", "cidr": "192.0.2.0/24"},
                 {"usernames": ["local"], "authmethod": "jwt", "cidr": "127.0.0.0/8"}]},
              {"uri": "com.closed", "allow_connections": false, "authmethods": ["password"],
               "users": [{"username": "joe", "password": "secret"}],
@@ -373,7 +375,19 @@ class RealmLoginAttemptTest {
     void appliesUserSourcesToExternalIdentityWithSameName() {
         assertThat(authorizeExternalJoin("local", "192.0.2.1"))
                 .isEqualTo(JoinDecision.AUTHENTICATION_FAILED);
-        assertThat(authorizeExternalJoin("stranger", "192.0.2.1"))
+        assertThat(authorizeExternalJoin("local", LOOPBACK))
+                .isInstanceOf(JoinDecision.Admitted.class);
+    }
+
+    @Test
+    void requiresSourceForAllOfExternalIdentityWithoutUser() {
+        LoginAttempt login = login("com.far", null, LOOPBACK);
+        var stranger = new Identity("stranger", "guest", "jwt", "elsewhere", Dict.EMPTY);
+
+        assertThat(login.authorizeJoin(stranger, Dict.EMPTY))
+                .isEqualTo(JoinDecision.AUTHENTICATION_FAILED);
+        assertThat(login.failureReason("jwt")).startsWith("no source allows");
+        assertThat(authorizeExternalJoin("stranger", "10.0.0.1"))
                 .isInstanceOf(JoinDecision.Admitted.class);
     }
 
