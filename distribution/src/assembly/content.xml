@@ -34,6 +34,7 @@
         <include>LICENSE</include>
         <include>README.md</include>
         <include>CHANGELOG.md</include>
+        <include>SECURITY.md</include>
       </includes>
     </fileSet>
     <!-- Empty directories -->
