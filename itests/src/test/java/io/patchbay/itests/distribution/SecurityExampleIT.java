@@ -21,22 +21,20 @@ import java.util.regex.Pattern;
 /** Runs the example in {@code docs/concepts/security.md}. */
 class SecurityExampleIT {
     private static final Path PAGE = Path.of("../distribution/docs/concepts/security.md");
-    private static final String ADMIN_PASSWORD = "of the operator";
 
     @TempDir private Path folder;
 
     @Test
     void documentedExampleEnforcesRolePermissions() throws Exception {
-        try (var router =
-                RouterProcess.in(folder).withEnv("PATCHBAY_ADMIN_PASSWORD", ADMIN_PASSWORD)) {
+        try (var router = RouterProcess.in(folder)) {
             Files.writeString(router.etc("realms.json"), block("json"));
             router.start();
             int port = router.port("rawsocket-default");
             try (Client ann = join(port, "ann", "change me soon")) {
-                assertThat(call(ann, 1, "com.example.shop.close"))
+                assertThat(call(ann, 1, "com.example.shop.order.place"))
                         .isEqualTo("wamp.error.no_such_procedure");
 
-                run(block("sh"), router.port("http-admin"));
+                run(block("sh"), router);
 
                 ann.expect(Wamp.GOODBYE);
             }
@@ -63,13 +61,14 @@ class SecurityExampleIT {
         return blocks.getFirst().group(1);
     }
 
-    private void run(String commands, int port) throws IOException, InterruptedException {
+    private void run(String commands, RouterProcess router)
+            throws IOException, InterruptedException {
         Path output = folder.resolve("printed.txt");
         var shell =
-                new ProcessBuilder("bash", "-e", "-c", commands.replace("18081", "" + port))
-                        .redirectErrorStream(true)
+                router.script("")
+                        .command("bash", "-e", "-c", commands)
+                        .directory(Path.of(System.getProperty("patchbay.distribution")).toFile())
                         .redirectOutput(output.toFile());
-        shell.environment().put("PATCHBAY_ADMIN_PASSWORD", ADMIN_PASSWORD);
         Process process = shell.start();
         try {
             assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();

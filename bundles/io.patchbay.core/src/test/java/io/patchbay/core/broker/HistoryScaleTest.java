@@ -19,8 +19,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Measures event history queries. See {@code distribution/docs/reference/event-history.md} for
- * running it at a larger scale.
+ * Measures event history queries. Run it with {@code -Dscale.events=1000000} for a larger history.
  */
 class HistoryScaleTest {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryScaleTest.class);

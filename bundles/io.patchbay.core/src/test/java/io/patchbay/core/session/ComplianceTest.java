@@ -45,15 +45,15 @@ class ComplianceTest {
                     cells[4].strip());
         }
 
-        boolean works() {
-            return state.equals("works");
+        boolean isSupported() {
+            return state.equals("supported");
         }
     }
 
     private static List<Row> rows() throws IOException {
         return Files.readAllLines(PAGE).stream()
                 .filter(line -> line.startsWith("|") && !line.startsWith("|--"))
-                .filter(line -> !line.startsWith("| feature |"))
+                .filter(line -> !line.startsWith("| Feature |"))
                 .map(Row::of)
                 .toList();
     }
@@ -66,7 +66,7 @@ class ComplianceTest {
     void welcomeAnnouncesExactlyDocumentedFeatures() throws IOException {
         Set<String> listed =
                 rows().stream()
-                        .filter(Row::works)
+                        .filter(Row::isSupported)
                         .flatMap(row -> quoted(row.announced))
                         .filter(name -> name.contains(".features."))
                         .collect(Collectors.toCollection(TreeSet::new));
@@ -94,12 +94,12 @@ class ComplianceTest {
                 .hasSizeGreaterThan(40)
                 .allSatisfy(
                         row -> {
-                            assertThat(row.state).as(row.feature).isIn("works", "not described");
+                            assertThat(row.state).as(row.feature).isIn("supported", "unspecified");
                             assertThat(row.section).as(row.feature).isNotEmpty();
                             List<String> listedTests = quoted(row.tests).toList();
                             assertThat(listedTests.isEmpty())
                                     .as(row.feature)
-                                    .isEqualTo(!row.works());
+                                    .isEqualTo(!row.isSupported());
                             assertThat(tests).as(row.feature).containsAll(listedTests);
                         });
     }

@@ -27,8 +27,8 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Measures lookup time and heap usage outside the store with many users. See {@code
- * distribution/docs/guides/realms.md} to run it with more users.
+ * Measures lookup time and heap usage outside the store with many users. Run it with {@code
+ * -Dscale.users=1000000} for more users.
  */
 class UserScaleTest {
     private static final Logger LOG = LoggerFactory.getLogger(UserScaleTest.class);
