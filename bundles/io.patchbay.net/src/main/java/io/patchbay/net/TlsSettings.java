@@ -65,7 +65,10 @@ public record TlsSettings(
         return new TlsSettings(keys, clientCa, clientAuth, protocols, names, provider);
     }
 
-    /** Parses the settings. Returns empty if neither a certificate nor a key is configured. */
+    /**
+     * Parses the settings and resolves relative paths against the parent of {@code etc/}. Returns
+     * empty if neither a certificate nor a key is configured.
+     */
     static Optional<TlsSettings> of(ConfigReader settings) {
         List<Path> certificates = paths(settings, CERTIFICATE);
         List<Path> keys = paths(settings, KEY);
@@ -83,7 +86,7 @@ public record TlsSettings(
                 IntStream.range(0, keys.size())
                         .mapToObj(i -> new CertificateKeyFiles(certificates.get(i), keys.get(i)))
                         .toList();
-        Optional<Path> ca = settings.getPath(CLIENT_CA);
+        Optional<Path> ca = settings.getPath(CLIENT_CA).map(baseDirectory()::resolve);
         String name = settings.getChoice("tls.provider", "auto", "boringssl", "jdk");
         TlsProvider provider = TlsProvider.valueOf(name.toUpperCase(Locale.ROOT));
         var tls =
@@ -106,9 +109,14 @@ public record TlsSettings(
         }
     }
 
+    /** Returns the parent of {@code etc/}, which is not the router's working directory. */
+    private static Path baseDirectory() {
+        return Path.of(System.getProperty("patchbay.base", ""));
+    }
+
     private static List<Path> paths(ConfigReader settings, String key) {
         try {
-            return settings.getStringList(key).stream().map(Path::of).toList();
+            return settings.getStringList(key).stream().map(baseDirectory()::resolve).toList();
         } catch (InvalidPathException e) {
             throw settings.invalid(key, "paths (" + e.getReason() + ")");
         }

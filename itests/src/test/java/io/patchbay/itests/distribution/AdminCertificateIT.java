@@ -56,6 +56,7 @@ class AdminCertificateIT {
         }
         router = RouterProcess.in(folder).withEnv("PATCHBAY_ADMIN_PASSWORD", PASSWORD);
         Files.writeString(router.etc("realms.json"), REALMS);
+        // The paths are relative to the base directory, which is not the working directory.
         Files.writeString(
                 router.etc("io.patchbay.http-admin.cfg"),
                 """
@@ -64,7 +65,10 @@ class AdminCertificateIT {
                 tls.client.ca.file = %s
                 tls.client.auth = want
                 """
-                        .formatted(server.certificate(), server.key(), authorities),
+                        .formatted(
+                                router.base().relativize(server.certificate()),
+                                router.base().relativize(server.key()),
+                                router.base().relativize(authorities)),
                 StandardOpenOption.APPEND);
         router.start();
     }

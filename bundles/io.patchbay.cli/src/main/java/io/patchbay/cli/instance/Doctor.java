@@ -281,16 +281,6 @@ public final class Doctor {
             }
             paths(component, "tls.client.ca.file")
                     .forEach(file -> findings.add(checkCertificate(file, Optional.empty())));
-            if (!certificates.isEmpty()
-                    && !component.pid().equals(CLUSTER)
-                    && !component.get("tls.certificate.file").startsWith("/")) {
-                findings.add(
-                        Finding.warning(
-                                "certificates",
-                                component.name()
-                                        + " has a relative path, which depends on the working directory",
-                                "use absolute paths, or start them with ${patchbay.base}/"));
-            }
         }
         if (findings.size() == before) {
             findings.add(Finding.ok("certificates", "no listener uses TLS"));
