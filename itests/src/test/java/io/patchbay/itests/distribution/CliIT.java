@@ -89,7 +89,7 @@ class CliIT {
 
     @Test
     void createsRealmAndUserAndExplainsDeniedCall() {
-        cli.run("realm create shop");
+        assertThat(cli.run("realm create shop")).contains("user add NAME --realm shop");
         cli.withInput("open sesame\n").run("user add alice -r shop --password-file -");
         Cli alice = cli.withEnv("PATCHBAY_PASSWORD", "open sesame");
         assertThat(alice.expect(4, "call shop.echo -r shop -u alice").err())

@@ -65,6 +65,7 @@ final class AdminRequest {
     private @Nullable String pageKey;
     private @Nullable String question;
     private @Nullable String successMessage;
+    private @Nullable String nextSteps;
     private @Nullable Exchange exchange;
     private @Nullable Renderer renderer;
 
@@ -246,6 +247,15 @@ final class AdminRequest {
         return this;
     }
 
+    /**
+     * Appends text to the message of {@link #done}, unless {@code --file} supplied the object,
+     * which may then be complete.
+     */
+    AdminRequest nextSteps(String text) {
+        nextSteps = text;
+        return this;
+    }
+
     AdminRequest exchange(Exchange custom) {
         exchange = custom;
         return this;
@@ -288,11 +298,15 @@ final class AdminRequest {
             print(invocation, result);
         } else {
             values.put("result", Values.text(result));
+            String message =
+                    nextSteps == null || invocation.has(FILE)
+                            ? successMessage
+                            : successMessage + " " + nextSteps;
             invocation
                     .terminal()
                     .println(
                             fill(
-                                    successMessage,
+                                    message,
                                     key ->
                                             values.getOrDefault(
                                                     key, Values.text(Values.get(result, key)))));

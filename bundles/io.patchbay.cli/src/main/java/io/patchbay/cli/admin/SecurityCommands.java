@@ -85,8 +85,9 @@ public final class SecurityCommands {
                         .field("description", DESCRIPTION)
                         .field("authmethods", AUTH_METHODS)
                         .document()
-                        .done(
-                                "Created realm {uri}. A client needs a user, a source and a grant to use it:\n"
+                        .done("Created realm {uri}.")
+                        .nextSteps(
+                                "A client needs a user, a source and a grant to use it:\n"
                                         + "  patchbay user add NAME --realm {uri}\n"
                                         + "  patchbay source add all --method wampcra --cidr 127.0.0.0/8 --realm {uri}\n"
                                         + "  patchbay grant add NAME call,register com.example. --match prefix --realm {uri}"),
