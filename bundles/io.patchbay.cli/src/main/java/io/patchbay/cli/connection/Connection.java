@@ -62,7 +62,7 @@ public final class Connection {
             Option.of(
                     "--auth-method",
                     "METHOD",
-                    "Offer only this method: wampcra, password, ticket, oauth2, jwt, cryptosign, tls, trust or anonymous.");
+                    "Offer only this method: wampcra, password, ticket, oauth2, jwt, cryptosign, tls, trust, anonymous, or a plug-in's method that takes the password as it is.");
     public static final Option ADMIN_URL =
             Option.of("--admin-url", "URL", "Admin API of a router. Default: the local router.");
     public static final Option ADMIN_USER =

@@ -97,9 +97,14 @@ public record Credentials(Map<String, Object> hello, String secret) {
                 case "wampcra" -> signCra(challenge, extra);
                 case "cryptosign" -> signEd25519(challenge);
                 case "password", "ticket", "oauth2", "jwt" -> secret;
-                default ->
+                default -> {
+                    // A challenge with data expects a computed response, not the secret itself.
+                    if (!Values.object(extra).isEmpty()) {
                         throw CommandException.usage(
                                 "unsupported authentication method: " + method);
+                    }
+                    yield secret;
+                }
             };
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw CommandException.failure(
