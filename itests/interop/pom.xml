@@ -45,6 +45,10 @@
           <systemPropertyVariables>
             <patchbay.distribution>${maven.multiModuleProjectDirectory}/distribution/target/patchbay-${project.version}</patchbay.distribution>
             <patchbay.interop.java>${project.basedir}/../interop-autobahn-java/target</patchbay.interop.java>
+            <!-- TutorialIT downloads Kafka with the same Maven installation and settings. -->
+            <tutorial.maven.home>${maven.home}</tutorial.maven.home>
+            <tutorial.maven.repository>${settings.localRepository}</tutorial.maven.repository>
+            <tutorial.maven.settings>${session.request.userSettingsFile.path}</tutorial.maven.settings>
           </systemPropertyVariables>
         </configuration>
         <executions>

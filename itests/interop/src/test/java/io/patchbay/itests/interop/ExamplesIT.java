@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Runs the example programs of the README. */
+/** Runs the example programs in {@code docs/examples}. */
 @ExtendWith(InteropFixture.Extension.class)
 class ExamplesIT {
     private static final Path EXAMPLES = Path.of("../../distribution/docs/examples");
