@@ -20,6 +20,7 @@ import io.patchbay.testkit.StubSerializer;
 import org.junit.jupiter.api.Test;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -53,13 +54,13 @@ class RelayManagerTest {
         private final ManualLoop loop = new ManualLoop();
         private final RelayManager relays;
         private int connectAttempts;
+        private Serializer serializer = StubSerializer.JSON;
 
         Member(String name) {
             self = new Node(name, 1);
             relays =
                     new RelayManager(
-                            new RealmLink.Context(
-                                    null, this, () -> StubSerializer.JSON, "", Runnable::run));
+                            new RealmLink.Context(null, this, () -> serializer, "", Runnable::run));
             relays.setCluster(this);
             reachableNodes.add(self);
         }
@@ -136,6 +137,18 @@ class RelayManagerTest {
                                 .mapToInt(Member::connectAttempts)
                                 .sum())
                 .isEqualTo(1);
+    }
+
+    @Test
+    void connectsWithoutBackoffWhenSerializerStartsAfterRelay() {
+        var member = new Member("n1");
+        member.serializer = null;
+        assertThat(member.connectAttempts()).isZero();
+
+        member.serializer = StubSerializer.JSON;
+        member.loop.advance(Duration.ofMillis(500));
+
+        assertThat(member.connectAttempts()).isEqualTo(1);
     }
 
     @Test

@@ -22,6 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -39,6 +40,8 @@ import java.util.function.Supplier;
  */
 public final class RealmLink {
     private static final Logger LOG = LoggerFactory.getLogger(RealmLink.class);
+    private static final String NO_SERIALIZER = "no JSON, MessagePack or CBOR serializer is active";
+    private static final Duration SERIALIZER_POLL_INTERVAL = Duration.ofMillis(200);
 
     private final RelaySpec relay;
     private final RealmSpec realm;
@@ -145,10 +148,19 @@ public final class RealmLink {
         state = State.CONNECTING;
         Serializer serializer = context.serializer().get();
         if (serializer == null) {
-            onDisconnected("no serializer is deployed");
+            awaitSerializer();
             return;
         }
         context.worker().execute(() -> connect(serializer));
+    }
+
+    /** Serializers may start after the relay, which does not count as a failed attempt. */
+    private void awaitSerializer() {
+        if (!NO_SERIALIZER.equals(currentError)) {
+            LOG.info("Relay {} is waiting: {}", name, NO_SERIALIZER);
+        }
+        currentError = NO_SERIALIZER;
+        retryTimer = loop.schedule(this::connect, SERIALIZER_POLL_INTERVAL);
     }
 
     private void connect(Serializer serializer) {
