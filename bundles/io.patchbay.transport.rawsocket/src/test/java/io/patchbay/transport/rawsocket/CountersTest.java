@@ -86,6 +86,7 @@ class CountersTest {
         assertThat(List.of(labels).subList(0, 4))
                 .containsExactly("transport", "rawsocket", "listener", "rawsocket-test");
         String name = metric.replace("patchbay_transport_", "");
-        return labels.length == 6 ? name + " " + labels[5] : name;
+        // Prometheus treats a label with an empty value as absent.
+        return labels.length == 6 && !labels[5].isEmpty() ? name + " " + labels[5] : name;
     }
 }
