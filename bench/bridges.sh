@@ -133,6 +133,7 @@ compare() { # LIMIT
     local limit limits=0 sum=0
     for round in $(seq 0 "$rounds"); do
         limit=$("$1")
+        [ "${limit:-0}" -gt 0 ] || die "the baseline measured no throughput; try a larger --seconds"
         echo "round $round: baseline $limit/s$([ "$round" != 0 ] || echo "; warm-up")"
         bridged
         echo "  bridged: $bridged/s, $((bridged * 100 / limit)) % of baseline"
