@@ -32,7 +32,6 @@
       <outputDirectory>.</outputDirectory>
       <includes>
         <include>LICENSE</include>
-        <include>README.md</include>
         <include>CHANGELOG.md</include>
         <include>SECURITY.md</include>
       </includes>
@@ -60,6 +59,13 @@
       </excludes>
     </fileSet>
   </fileSets>
+
+  <files>
+    <!-- Unlike those of the repository's README, its links work in the archive. -->
+    <file>
+      <source>README.md</source>
+    </file>
+  </files>
 
   <dependencySets>
     <dependencySet>
