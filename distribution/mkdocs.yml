@@ -13,6 +13,14 @@ theme:
     - navigation.sections
     - search.highlight
 
+extra_css:
+  - site.css
+
+plugins:
+  # Also finds the parts of keys, URIs and paths.
+  - search:
+      separator: '[\s\-./]+'
+
 markdown_extensions:
   - toc:
       permalink: true
