@@ -187,6 +187,19 @@ class AdminApiIT {
     }
 
     @Test
+    void doesNotAuditReadOnlyProcedures() throws Exception {
+        expect(200, send("GET", ACME + "/quota_usage"));
+        expect(200, send("GET", "/cluster"));
+        expect(200, send("GET", "/cluster/members"));
+        expect(201, send("POST", ACME + "/groups", ADMIN, Map.of("name", "auditors")));
+
+        assertThat(router.base().resolve("log/audit.log"))
+                .content()
+                .contains("auditors")
+                .doesNotContain("bondy.quota.usage", "bondy.cluster.info", "bondy.cluster.members");
+    }
+
+    @Test
     void callsArbitraryProcedure() throws Exception {
         Map<?, ?> result =
                 expectObject(

@@ -32,16 +32,26 @@ final class AuditLog {
     private static final Set<String> READ_ONLY_VERBS =
             Set.of(
                     "authorize",
+                    "check",
+                    "check_spec",
+                    "conflicts",
+                    "connections",
                     "explain",
                     "get",
                     "grants",
+                    "history",
+                    "info",
                     "is_enabled",
                     "list",
                     "match",
+                    "members",
+                    "openapi",
                     "ping",
                     "self",
                     "status",
                     "summary",
+                    "usage",
+                    "validate",
                     "verify");
 
     /** The arguments and fields whose values identify the target and are safe to log. */
