@@ -116,4 +116,27 @@ Import-Package: ${compile-time},*
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId></plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Only a bundle with a bnd.bnd can embed libraries. -->
+      <id>no-embedded-libraries</id>
+      <activation>
+        <file>
+          <missing>${basedir}/bnd.bnd</missing>
+        </file>
+      </activation>
+      <properties>
+        <cyclonedx.skip>true</cyclonedx.skip>
+      </properties>
+    </profile>
+  </profiles>
 </project>

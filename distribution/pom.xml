@@ -12,7 +12,7 @@
   <packaging>pom</packaging>
 
   <name>Patchbay :: Distribution</name>
-  <description>The runnable distribution as a directory, a tar.gz and a zip</description>
+  <description>The runnable distribution as a directory, and the release packages</description>
 
   <dependencies>
     <!-- lib/: the class path of the launcher -->
@@ -187,24 +187,6 @@
       <build>
         <plugins>
           <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-assembly-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>archives</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>single</goal>
-                </goals>
-                <configuration>
-                  <descriptors>
-                    <descriptor>src/assembly/archives.xml</descriptor>
-                  </descriptors>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
             <groupId>org.jacoco</groupId>
             <artifactId>jacoco-maven-plugin</artifactId>
             <executions>
@@ -214,6 +196,155 @@
                 <goals>
                   <goal>report-aggregate</goal>
                 </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <profile>
+      <!-- The release packages in target/release. Each step uses a later phase than its inputs. -->
+      <id>release</id>
+      <properties>
+        <release.directory>${project.build.directory}/release</release.directory>
+        <release.staging>${project.build.directory}/staging</release.staging>
+        <!-- A placeholder; set it when you publish the package. -->
+        <debian.maintainer>Patchbay maintainers &lt;maintainers@patchbay.invalid&gt;</debian.maintainer>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>release</id>
+                <phase>initialize</phase>
+                <goals><goal>clean</goal></goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset><directory>${release.directory}</directory></fileset>
+                    <fileset><directory>${release.staging}</directory></fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-assembly-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- A fresh copy, because the runnable directory contains AOT caches and the data of earlier runs. -->
+                <id>staging</id>
+                <phase>prepare-package</phase>
+                <goals><goal>single</goal></goals>
+                <configuration>
+                  <outputDirectory>${release.staging}</outputDirectory>
+                  <descriptors><descriptor>src/assembly/folder.xml</descriptor></descriptors>
+                </configuration>
+              </execution>
+              <execution>
+                <id>archives</id>
+                <phase>pre-integration-test</phase>
+                <goals><goal>single</goal></goals>
+                <configuration>
+                  <outputDirectory>${release.directory}</outputDirectory>
+                  <descriptors><descriptor>src/assembly/archives.xml</descriptor></descriptors>
+                </configuration>
+              </execution>
+              <execution>
+                <id>debian</id>
+                <phase>pre-integration-test</phase>
+                <goals><goal>single</goal></goals>
+                <configuration>
+                  <outputDirectory>${release.staging}</outputDirectory>
+                  <finalName>debian</finalName>
+                  <descriptors><descriptor>src/assembly/debian.xml</descriptor></descriptors>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>inventory</id>
+                <phase>package</phase>
+                <goals><goal>exec</goal></goals>
+                <configuration>
+                  <executable>${java.executable}</executable>
+                  <arguments>
+                    <argument>-classpath</argument>
+                    <classpath/>
+                    <argument>src/release/Inventory.java</argument>
+                    <argument>${release.staging}/patchbay-${project.version}</argument>
+                    <argument>${settings.localRepository}</argument>
+                    <argument>${release.directory}/patchbay-${project.version}.cdx.json</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+              <execution>
+                <id>gzip</id>
+                <phase>package</phase>
+                <goals><goal>exec</goal></goals>
+                <configuration>
+                  <executable>${java.executable}</executable>
+                  <commandlineArgs>src/release/Gzip.java "${release.staging}" src/debian/changelog src/debian/patchbay.1</commandlineArgs>
+                </configuration>
+              </execution>
+              <execution>
+                <id>checksums</id>
+                <phase>verify</phase>
+                <goals><goal>exec</goal></goals>
+                <configuration>
+                  <executable>${java.executable}</executable>
+                  <arguments>
+                    <argument>src/release/Checksums.java</argument>
+                    <argument>${release.directory}</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.vafer</groupId>
+            <artifactId>jdeb</artifactId>
+            <executions>
+              <execution>
+                <phase>post-integration-test</phase>
+                <goals><goal>jdeb</goal></goals>
+                <configuration>
+                  <deb>${release.directory}/patchbay_[[version]]_all.deb</deb>
+                  <changesOut>${release.staging}/patchbay.changes</changesOut>
+                  <controlDir>${project.basedir}/src/debian/control</controlDir>
+                  <compression>gzip</compression>
+                  <skipPOMs>false</skipPOMs>
+                  <attach>false</attach>
+                  <dataSet>
+                    <data>
+                      <type>archive</type>
+                      <src>${release.staging}/debian.tar</src>
+                      <includes>etc/**</includes>
+                      <conffile>true</conffile>
+                    </data>
+                    <data>
+                      <type>archive</type>
+                      <src>${release.staging}/debian.tar</src>
+                      <excludes>etc/**</excludes>
+                    </data>
+                    <data><type>link</type><linkName>/usr/share/patchbay/docs</linkName><linkTarget>../doc/patchbay/docs</linkTarget></data>
+                    <data><type>link</type><linkName>/var/lib/patchbay/etc</linkName><linkTarget>/etc/patchbay</linkTarget></data>
+                    <data><type>link</type><linkName>/var/lib/patchbay/log</linkName><linkTarget>../../log/patchbay</linkTarget></data>
+                  </dataSet>
+                </configuration>
               </execution>
             </executions>
           </plugin>

@@ -5,8 +5,22 @@
     <format>tar.gz</format>
     <format>zip</format>
   </formats>
-  <baseDirectory>patchbay-${project.version}</baseDirectory>
-  <componentDescriptors>
-    <componentDescriptor>src/assembly/content.xml</componentDescriptor>
-  </componentDescriptors>
+  <includeBaseDirectory>false</includeBaseDirectory>
+  <!-- All modes are explicit, so that the archives do not depend on the umask. -->
+  <fileSets>
+    <fileSet>
+      <directory>${release.staging}</directory>
+      <outputDirectory/>
+      <includes><include>patchbay-*/**</include></includes>
+      <excludes><exclude>*/bin/*</exclude></excludes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>${release.staging}</directory>
+      <outputDirectory/>
+      <includes><include>patchbay-*/bin/*</include></includes>
+      <fileMode>0755</fileMode>
+    </fileSet>
+  </fileSets>
 </assembly>

@@ -1,0 +1,56 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 https://maven.apache.org/xsd/assembly-2.2.0.xsd">
+  <!-- The files of the Debian package. jdeb adds the symbolic links. -->
+  <id>debian</id>
+  <formats>
+    <format>tar</format>
+  </formats>
+  <includeBaseDirectory>false</includeBaseDirectory>
+  <fileSets>
+    <fileSet>
+      <directory>${release.staging}/patchbay-${project.version}</directory>
+      <outputDirectory>usr/share/patchbay</outputDirectory>
+      <excludes>
+        <exclude>bin/*</exclude>
+        <exclude>data/**</exclude>
+        <exclude>deploy/**</exclude>
+        <exclude>docs/**</exclude>
+        <exclude>licenses/**</exclude>
+        <exclude>log/**</exclude>
+        <exclude>*.*</exclude>
+        <exclude>LICENSE</exclude>
+      </excludes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>${release.staging}/patchbay-${project.version}</directory>
+      <outputDirectory>usr/share/doc/patchbay</outputDirectory>
+      <includes>
+        <include>docs/**</include>
+        <include>licenses/**</include>
+        <include>CHANGELOG.md</include>
+        <include>SECURITY.md</include>
+        <include>sbom.cdx.json</include>
+      </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>${release.staging}/patchbay-${project.version}/etc</directory>
+      <outputDirectory>etc/patchbay</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+  </fileSets>
+  <files>
+    <file><source>src/main/bin/patchbay</source><outputDirectory>usr/share/patchbay/bin</outputDirectory><fileMode>0755</fileMode></file>
+    <file><source>src/debian/patchbay</source><outputDirectory>usr/bin</outputDirectory><fileMode>0755</fileMode></file>
+    <file><source>src/debian/patchbay.service</source><outputDirectory>lib/systemd/system</outputDirectory><fileMode>0644</fileMode></file>
+    <file><source>src/debian/patchbay.default</source><outputDirectory>etc/default</outputDirectory><destName>patchbay</destName><fileMode>0644</fileMode></file>
+    <file><source>src/debian/copyright</source><outputDirectory>usr/share/doc/patchbay</outputDirectory><fileMode>0644</fileMode></file>
+    <file><source>src/debian/lintian-overrides</source><outputDirectory>usr/share/lintian/overrides</outputDirectory><destName>patchbay</destName><fileMode>0644</fileMode></file>
+    <file><source>${release.staging}/changelog.gz</source><outputDirectory>usr/share/doc/patchbay</outputDirectory><fileMode>0644</fileMode></file>
+    <file><source>${release.staging}/patchbay.1.gz</source><outputDirectory>usr/share/man/man1</outputDirectory><fileMode>0644</fileMode></file>
+  </files>
+</assembly>
