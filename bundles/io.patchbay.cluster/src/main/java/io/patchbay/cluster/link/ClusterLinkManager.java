@@ -1,6 +1,7 @@
 package io.patchbay.cluster.link;
 
 import io.patchbay.api.cluster.ClusterIdentity.Claim;
+import io.patchbay.api.cluster.ClusterIdentity.State;
 import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.cluster.Node;
 import io.patchbay.api.metrics.MetricSource.Sink;
@@ -202,6 +203,11 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
     /** A member that this node has not contacted yet may hold data. */
     private Optional<String> joinBlocker() {
         return isJoining() ? Optional.of("waiting for the membership table") : Optional.empty();
+    }
+
+    /** Returns whether this node is waiting to initialize a cluster or to join one. */
+    public boolean isBootstrapping() {
+        return bootstrap.claim().state() == State.EMPTY;
     }
 
     boolean isJoining() {
