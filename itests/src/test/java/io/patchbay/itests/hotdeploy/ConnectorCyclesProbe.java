@@ -35,7 +35,8 @@ import java.util.jar.Manifest;
 
 /** Drops working and faulty versions of a {@link ScriptedConnector} bundle into {@code deploy/}. */
 public final class ConnectorCyclesProbe {
-    static final int CYCLES = 50;
+    /** Enough to deploy each faulty version once. */
+    static final int CYCLES = 22;
 
     private static final String NAME = "com.example.connector";
     private static final String NONE = "none";
