@@ -23,12 +23,9 @@ final class ClientMemory {
         return Math.clamp(NodeMemory.SHARED.limit() / 48, MIB, 8 * MIB);
     }
 
-    /**
-     * Returns the default {@code max.poll.records}. A small fetch can decompress to many large
-     * records, so this assumes 1 MiB for each.
-     */
-    static int pollRecords() {
-        return Math.clamp(NodeMemory.SHARED.limit() / 8 / MIB, 8, 500);
+    /** Returns the default {@code max_message_size}. Converting a record takes several copies. */
+    static int recordBytes() {
+        return Math.clamp(NodeMemory.SHARED.limit() / 8, 2 * MIB, 64 * MIB);
     }
 
     long bytes() {

@@ -27,6 +27,7 @@ import java.util.regex.PatternSyntaxException;
  *     {@code null} to use {@code auto.offset.reset}
  * @param skipCorruptRecords whether a corrupt record is dead-lettered instead of blocking its
  *     partition
+ * @param maxRecordBytes the decompressed size of the largest record that is read
  * @param config the Kafka consumer configuration
  */
 record ConsumerSettings(
@@ -35,6 +36,7 @@ record ConsumerSettings(
         @Nullable Pattern pattern,
         @Nullable Long beginMillis,
         boolean skipCorruptRecords,
+        int maxRecordBytes,
         Map<String, Object> config) {
     private static final String TOPICS = "topics";
 
@@ -54,7 +56,7 @@ record ConsumerSettings(
             throw options.invalid(TOPICS, "either one or more topics, or a topic_pattern");
         }
         var config = new HashMap<String, Object>();
-        config.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, ClientMemory.pollRecords());
+
         config.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, ClientMemory.fetchBytes());
         config.put(
                 ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG,
@@ -80,8 +82,10 @@ record ConsumerSettings(
         config.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
         boolean skipCorruptRecords =
                 options.getChoice("damaged", "dead_letter", "wait").equals("dead_letter");
+        int maxRecordBytes =
+                (int) options.getSize("max_message_size", ClientMemory.recordBytes(), 1, 1 << 30);
         return new ConsumerSettings(
-                mapping, topics, pattern, beginMillis, skipCorruptRecords, config);
+                mapping, topics, pattern, beginMillis, skipCorruptRecords, maxRecordBytes, config);
     }
 
     private static @Nullable Pattern readPattern(ConfigReader options) {
@@ -129,7 +133,7 @@ record ConsumerSettings(
         }
     }
 
-    Consumer<byte[], byte[]> open() {
+    KafkaConsumer<byte[], byte[]> open() {
         var bytes = new ByteArrayDeserializer();
         return KafkaClientFactory.create(() -> new KafkaConsumer<>(config, bytes, bytes));
     }

@@ -7,10 +7,10 @@ import io.patchbay.api.bridge.Source;
 import io.patchbay.wamp.Dict;
 
 import org.apache.kafka.clients.consumer.CloseOptions;
-import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.KafkaException;
@@ -51,7 +51,8 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     private static final Duration LAG_TIMEOUT = Duration.ofMillis(500);
 
     private final ConsumerSettings settings;
-    private final Consumer<byte[], byte[]> consumer;
+    private final KafkaConsumer<byte[], byte[]> consumer;
+    private final FetchLimits limits;
     private final RecordHandler handler;
     private final Map<TopicPartition, OffsetTracker> offsetTrackers = new HashMap<>();
     private final Thread thread;
@@ -76,6 +77,11 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     KafkaSource(ConsumerSettings settings, RecordHandler handler) {
         this.settings = settings;
         this.consumer = settings.open();
+        this.limits =
+                new FetchLimits(
+                        settings.maxRecordBytes(),
+                        ClientMemory.fetchBytes(),
+                        settings.skipCorruptRecords());
         this.handler = handler;
         this.thread = Thread.ofPlatform().daemon().name("kafka-" + settings.name()).unstarted(this);
         thread.setContextClassLoader(KafkaSource.class.getClassLoader());
@@ -83,6 +89,7 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
 
     KafkaSource start() {
         try {
+            limits.install(consumer);
             settings.subscribe(consumer, this);
         } catch (RuntimeException e) {
             consumer.close(CloseOptions.timeout(Duration.ZERO));
@@ -131,6 +138,7 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
             }
             seekToBeginTime();
             applyPause();
+            limits.startPoll();
             records = consumer.poll(isPaused ? Duration.ZERO : POLL_TIMEOUT);
             currentError = "";
         } catch (KafkaException e) {
@@ -141,10 +149,7 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
             hasFetched = true;
             blockedPartitions.remove(partition);
             for (ConsumerRecord<byte[], byte[]> record : records.records(partition)) {
-                track(
-                        partition,
-                        record.offset(),
-                        dispatch(toBridgeRecord(record, record.value() == null)));
+                track(partition, record.offset(), dispatch(record));
             }
         }
     }
@@ -317,6 +322,15 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
         return isPauseRequested || handler.isFull();
     }
 
+    private CompletionStage<Void> dispatch(ConsumerRecord<byte[], byte[]> record) {
+        for (Header header : record.headers()) {
+            if (header instanceof BoundedRecordIterator.Rejection rejection) {
+                return handler.deadLetter(toBridgeRecord(record, false), rejection.key());
+            }
+        }
+        return dispatch(toBridgeRecord(record, record.value() == null));
+    }
+
     /** Passes a record to the handler. If the handler throws, the record becomes a dead letter. */
     private CompletionStage<Void> dispatch(BridgeRecord record) {
         try {
@@ -342,6 +356,9 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
         var headers = new ArrayList<RecordHeader>();
         String contentType = null;
         for (Header header : record.headers()) {
+            if (header instanceof BoundedRecordIterator.Rejection) {
+                continue;
+            }
             headers.add(new RecordHeader(header.key(), header.value()));
             if (header.key().equals(ProducerSession.CONTENT_TYPE)) {
                 contentType = headers.getLast().text();

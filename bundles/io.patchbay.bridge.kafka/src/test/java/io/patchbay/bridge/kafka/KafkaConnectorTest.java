@@ -20,6 +20,9 @@ import io.patchbay.itests.brokers.TokenServer;
 import io.patchbay.testkit.RecordingRecordHandler;
 import io.patchbay.wamp.Dict;
 
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -330,6 +333,52 @@ class KafkaConnectorTest {
 
         assertThat(handler.payloads()).containsExactly("one", "three");
         assertThat(handler.deadLetterCauses).singleElement().asString().contains("is invalid");
+    }
+
+    @Test
+    void deadLettersOversizedRecordsAndDeliversTheRestOfTheirBatch() throws Exception {
+        String topic = KafkaFixture.createTopic(1);
+        var crowded = new ProducerRecord<byte[], byte[]>(topic, new byte[1]);
+        for (int i = 0; i <= 4096; i++) {
+            crowded.headers().add("", null);
+        }
+        var bytes = new ByteArraySerializer();
+        Map<String, Object> config =
+                Map.of(
+                        "bootstrap.servers",
+                        KafkaFixture.BROKER.plainEndpoint(),
+                        "compression.type",
+                        "gzip",
+                        "linger.ms",
+                        60_000,
+                        "batch.size",
+                        20 << 20,
+                        "max.request.size",
+                        20 << 20,
+                        "enable.idempotence",
+                        false);
+        try (var producer = new KafkaProducer<>(config, bytes, bytes)) {
+            producer.send(new ProducerRecord<>(topic, new byte[1_100_000]));
+            producer.send(crowded);
+            // These exceed the limit of one poll.
+            for (int i = 0; i < 12; i++) {
+                producer.send(new ProducerRecord<>(topic, new byte[1_000_000]));
+            }
+        }
+        var handler = new RecordingRecordHandler(true);
+        ConfigReader options = options("topics", topic, "max_message_size", "1MiB");
+        try (BrokerConnection connection = KafkaFixture.connect();
+                Source ignored = connection.source("in-" + topic, 0, options, handler)) {
+            handler.awaitRecords(12);
+        }
+
+        assertThat(handler.records)
+                .extracting(record -> record.options().integer("offset", -1))
+                .containsExactly(2L, 3L, 4L, 5L, 6L, 7L, 8L, 9L, 10L, 11L, 12L, 13L);
+        assertThat(handler.deadLetterCauses)
+                .satisfiesExactly(
+                        cause -> assertThat(cause).contains("max_message_size"),
+                        cause -> assertThat(cause).contains("4097 headers"));
     }
 
     @Test

@@ -1,0 +1,155 @@
+package io.patchbay.bridge.kafka;
+
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.internals.ClassicKafkaConsumer;
+import org.apache.kafka.clients.consumer.internals.CompletedFetch;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+
+import java.lang.reflect.Field;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * Limits the decompressed size of one record and of one poll. Confined to the polling thread once
+ * installed.
+ *
+ * <p>The Kafka consumer limits only compressed sizes, and allocates whatever size a record
+ * declares. It has no extension point before that allocation, so this class uses reflection to make
+ * it read batches through a {@link BoundedRecordIterator}. The client is embedded in this bundle,
+ * and the tests fail if an upgrade changes these fields.
+ */
+final class FetchLimits {
+    private final int maxRecordBytes;
+    private final long maxPollBytes;
+    private final boolean skipsOversizedRecords;
+    private long pollBytes;
+
+    /**
+     * Creates the limits.
+     *
+     * @param skipsOversizedRecords whether an oversized record is rejected instead of failing the
+     *     poll
+     */
+    FetchLimits(int maxRecordBytes, long maxPollBytes, boolean skipsOversizedRecords) {
+        this.maxRecordBytes = maxRecordBytes;
+        this.maxPollBytes = maxPollBytes;
+        this.skipsOversizedRecords = skipsOversizedRecords;
+    }
+
+    int maxRecordBytes() {
+        return maxRecordBytes;
+    }
+
+    boolean skipsOversizedRecords() {
+        return skipsOversizedRecords;
+    }
+
+    void startPoll() {
+        pollBytes = 0;
+    }
+
+    void addToPoll(long bytes) {
+        pollBytes += bytes;
+    }
+
+    boolean isPollFull() {
+        return pollBytes >= maxPollBytes;
+    }
+
+    /** Applies the limits to a consumer that has not subscribed yet. */
+    void install(KafkaConsumer<?, ?> consumer) {
+        Object delegate = get(consumer, "delegate");
+        Object owner =
+                delegate instanceof ClassicKafkaConsumer ? get(delegate, "fetcher") : delegate;
+        set(get(owner, "fetchBuffer"), "completedFetches", new FetchQueue());
+    }
+
+    /** Intercepts each fetch response before the consumer reads it. */
+    @SuppressWarnings("serial") // never serialized
+    private final class FetchQueue extends ConcurrentLinkedQueue<CompletedFetch> {
+        @Override
+        public boolean addAll(Collection<? extends CompletedFetch> fetches) {
+            fetches.forEach(this::add);
+            return !fetches.isEmpty();
+        }
+
+        @Override
+        public boolean add(CompletedFetch fetch) {
+            // The fetches of paused partitions are added repeatedly.
+            Iterator<?> batches = (Iterator<?>) get(fetch, "batches");
+            if (!(batches instanceof BatchIterator)) {
+                set(
+                        fetch,
+                        "batches",
+                        new BatchIterator(batches, (Long) get(fetch, "nextFetchOffset")));
+            }
+            return super.add(fetch);
+        }
+    }
+
+    private final class BatchIterator implements Iterator<RecordBatch> {
+        private final Iterator<?> batches;
+        private final long firstOffset;
+
+        BatchIterator(Iterator<?> batches, long firstOffset) {
+            this.batches = batches;
+            this.firstOffset = firstOffset;
+        }
+
+        @Override
+        public boolean hasNext() {
+            return batches.hasNext();
+        }
+
+        @Override
+        public RecordBatch next() {
+            var batch = (RecordBatch) batches.next();
+            return batch.isControlBatch()
+                    ? batch
+                    : MethodOverride.of(
+                            RecordBatch.class,
+                            batch,
+                            "streamingIterator",
+                            arguments -> records(batch, (BufferSupplier) arguments[0]));
+        }
+
+        private Object records(RecordBatch batch, BufferSupplier buffers) {
+            return batch instanceof DefaultRecordBatch current
+                    ? new BoundedRecordIterator(current, buffers, firstOffset, FetchLimits.this)
+                    : batch.streamingIterator(buffers, maxRecordBytes); // written before Kafka 0.11
+        }
+    }
+
+    private static Object get(Object target, String name) {
+        try {
+            return field(target.getClass(), name).get(target);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("unsupported version of the Kafka client", e);
+        }
+    }
+
+    private static void set(Object target, String name, Object value) {
+        try {
+            field(target.getClass(), name).set(target, value);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("unsupported version of the Kafka client", e);
+        }
+    }
+
+    private static Field field(Class<?> type, String name) throws NoSuchFieldException {
+        try {
+            Field field = type.getDeclaredField(name);
+            field.setAccessible(true);
+            return field;
+        } catch (NoSuchFieldException e) {
+            Class<?> parent = type.getSuperclass();
+            if (parent == null) {
+                throw e;
+            }
+            return field(parent, name);
+        }
+    }
+}
