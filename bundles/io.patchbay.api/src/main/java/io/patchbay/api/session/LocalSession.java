@@ -79,7 +79,8 @@ public interface LocalSession extends Session, AutoCloseable {
 
         /**
          * Cancels the call. The result fails with {@code wamp.error.canceled}, and the callee is
-         * notified.
+         * notified. Unlike CANCEL from a network client, this needs no {@code wamp.cancel}
+         * permission.
          */
         void cancel();
     }

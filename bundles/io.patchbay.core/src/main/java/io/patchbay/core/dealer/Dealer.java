@@ -297,6 +297,17 @@ public final class Dealer {
         CallerSide.cancel(call, mode, WampError.CANCELED);
     }
 
+    /**
+     * Cancels a call as the end of the caller's session would, so that neither a permission nor the
+     * call canceling feature is required.
+     */
+    public void abandon(DealerSession state, long request) {
+        PendingCall call = state.calls().get(request);
+        if (call != null) {
+            CallerSide.cancel(call, CancelMode.KILL_NO_WAIT, WampError.CANCELED);
+        }
+    }
+
     /** Fails and cancels the calls that a proxy has forwarded to a node that is unreachable. */
     public void abortInvocations(DealerSession proxy) {
         Dict options = Dict.of("mode", CancelMode.KILL_NO_WAIT.wireName());

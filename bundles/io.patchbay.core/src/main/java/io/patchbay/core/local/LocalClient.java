@@ -82,7 +82,6 @@ final class LocalClient extends InProcessSession implements LocalSession {
      * event loop.
      */
     private final class OngoingCall implements Call {
-        private static final Dict KILL_NO_WAIT = Dict.of("mode", "killnowait");
 
         private final CompletableFuture<Message> response = new CompletableFuture<>();
         private final CompletionStage<Result> result = response.thenApply(OngoingCall::result);
@@ -121,7 +120,7 @@ final class LocalClient extends InProcessSession implements LocalSession {
 
         private void interrupt() {
             if (!response.isDone()) {
-                member.handle(new Message.Cancel(request, KILL_NO_WAIT));
+                member.abandonCall(request);
             }
         }
     }

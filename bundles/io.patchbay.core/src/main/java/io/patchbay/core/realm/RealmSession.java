@@ -126,6 +126,15 @@ public final class RealmSession {
         }
     }
 
+    /** Cancels a call of an in-process client, after any requests that await authorization. */
+    public void abandonCall(long request) {
+        if (authorizationQueue.isWaiting()) {
+            authorizationQueue.add(Long.BYTES, () -> abandonCall(request));
+        } else {
+            realm.dealer().abandon(dealerSession, request);
+        }
+    }
+
     private void authorizeAndProcess(Message message, SessionPermissions permissions) {
         if (permissions instanceof SuspendedSecurity.Permissions suspended
                 && !isResponse(message)) {

@@ -147,8 +147,12 @@ class LocalSessionTest {
         assertThat(result.join().payload().args()).containsExactly("all");
     }
 
-    @Test
-    void interruptsCalleeOnCancel() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void interruptsCalleeOnCancel(boolean hasCancelGrant) {
+        if (!hasCancelGrant) {
+            kit.realms(RouterKit.OPEN_REALM.replace("\"wamp.cancel\",", ""));
+        }
         TestClient callee = kit.join(1);
         callee.register(PROCEDURE.toString());
 
