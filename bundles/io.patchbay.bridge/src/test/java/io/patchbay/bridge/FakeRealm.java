@@ -80,8 +80,7 @@ public final class FakeRealm implements LocalSessions, EventTaps {
                                         switch (method.getName()) {
                                             case "close" -> null;
                                             case "isOpen" -> !isSessionKilled;
-                                            case "publish", "call" ->
-                                                    publish((Payload) arguments[2]);
+                                            case "startCall" -> startCall((Payload) arguments[2]);
                                             case "publishIf" ->
                                                     publishIf(
                                                             (BooleanSupplier) arguments[0],
@@ -118,8 +117,20 @@ public final class FakeRealm implements LocalSessions, EventTaps {
     @Override
     public void markAttached(Identity owner) {}
 
-    private CompletionStage<Long> publish(Payload payload) {
-        return publishIf(() -> true, payload);
+    private LocalSession.Call startCall(Payload payload) {
+        CompletableFuture<Long> response = publishIf(() -> true, payload).toCompletableFuture();
+        return new LocalSession.Call() {
+            @Override
+            public CompletionStage<LocalSession.Result> result() {
+                return response.thenApply(
+                        ignored -> new LocalSession.Result(Dict.EMPTY, Payload.EMPTY));
+            }
+
+            @Override
+            public void cancel() {
+                response.cancel(false);
+            }
+        };
     }
 
     private CompletionStage<Long> publishIf(BooleanSupplier condition, Payload payload) {

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -154,6 +155,14 @@ class AvroConverterTest {
         assertThatThrownBy(() -> converter.decode("t", HEX.parseHex(hex)))
                 .isInstanceOf(InvalidDataException.class)
                 .hasMessageContaining(error);
+    }
+
+    @Test
+    void doesNotRoundLongDecimalToInteger() throws Exception {
+        Converter converter = converter("`long`");
+
+        assertThatThrownBy(() -> converter.encode("t", new BigDecimal("0.99999999999999999999")))
+                .isInstanceOf(InvalidDataException.class);
     }
 
     @Test

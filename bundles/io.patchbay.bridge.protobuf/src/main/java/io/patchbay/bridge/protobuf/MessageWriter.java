@@ -61,10 +61,12 @@ record MessageWriter(Map<String, Descriptor> types) {
         return switch (value) {
             case null -> NULL_KIND;
             case Double number -> NUMBER_KIND;
+            // Up to 17 digits are the usual way to print a double.
+            case BigDecimal number when number.precision() <= 17 -> NUMBER_KIND;
             case Number number -> {
                 BigDecimal exact = new BigDecimal(number.toString());
                 if (new BigDecimal(number.doubleValue()).compareTo(exact) != 0) {
-                    throw new InvalidDataException("the integer does not fit a double");
+                    throw new InvalidDataException("the number does not fit a double");
                 }
                 yield NUMBER_KIND;
             }

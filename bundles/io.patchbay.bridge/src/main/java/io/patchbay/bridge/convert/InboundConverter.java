@@ -3,6 +3,7 @@ package io.patchbay.bridge.convert;
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.session.LocalSession;
+import io.patchbay.api.session.WampException;
 import io.patchbay.bridge.spec.EncodingSpec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ConnectorException;
@@ -16,6 +17,7 @@ import io.patchbay.support.trace.TraceHeaders;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +26,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Converts broker records to WAMP publications or calls according to a mapping. Not thread-safe.
@@ -37,6 +42,9 @@ public final class InboundConverter {
     private static final List<String> CALL_KEYS =
             List.of("type", "realm", "procedure", "args", "kwargs", "options", "authid", "reply");
     private static final String RETAIN = "retain";
+
+    /** The timeout of a call without a {@code timeout} option. */
+    private static final long CALL_TIMEOUT_MILLIS = 60_000;
 
     /** The publish option and event detail of an event that removes the retained event. */
     static final String RETAINED_CLEAR = "_retained_clear";
@@ -67,11 +75,31 @@ public final class InboundConverter {
 
     /** The publication or call produced from a record. */
     public record Request(boolean isCall, Uri target, Dict options, Payload payload) {
-        /** Sends the request. The stage fails if the router returns an error. */
-        public CompletionStage<?> send(LocalSession session) {
-            return isCall
-                    ? session.call(target, options, payload)
-                    : session.publish(target, options, payload);
+        /**
+         * Makes the call, and cancels it after its timeout. The router's own timer is not
+         * sufficient, because it is off by default and a callee may take it over.
+         */
+        public CompletionStage<Void> call(LocalSession session) {
+            long requested =
+                    options.get("timeout") instanceof Number millis ? millis.longValue() : 0;
+            LocalSession.Call call =
+                    session.startCall(target, options, payload, (details, part) -> {});
+            return call.result()
+                    .thenRun(() -> {})
+                    .toCompletableFuture()
+                    .orTimeout(
+                            requested > 0 ? requested : CALL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                    .exceptionallyCompose(
+                            failure -> {
+                                if (!(failure instanceof TimeoutException)) {
+                                    return CompletableFuture.failedFuture(failure);
+                                }
+                                call.cancel();
+                                return CompletableFuture.failedFuture(
+                                        new WampException(
+                                                WampError.TIMEOUT,
+                                                Payload.of("the call timed out")));
+                            });
         }
     }
 

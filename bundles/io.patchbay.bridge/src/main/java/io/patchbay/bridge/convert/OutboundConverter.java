@@ -190,11 +190,12 @@ public final class OutboundConverter {
             ValueReader source = reader(payload.format());
             source.resetToTail(
                     payload.bytes(), payload.offset(), payload.length(), payload.count());
+            var decoder = new LosslessDecoder(payload.format(), source, payload.bytes());
             if (source.hasNext()) {
-                args = source.readList();
+                args = decoder.readList();
             }
             if (source.hasNext()) {
-                kwargs = source.readMap();
+                kwargs = decoder.readMap();
             }
         }
         fields.put("args", args);

@@ -5,11 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.json.Json;
 import io.patchbay.wamp.format.Format;
+import io.patchbay.wamp.format.Utf8;
 import io.patchbay.wamp.format.ValueReader;
 import io.patchbay.wamp.format.ValueWriter;
 
 import org.jspecify.annotations.Nullable;
 
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.Arrays;
@@ -54,13 +57,41 @@ public interface PayloadEncoding {
         return value != null && !"".equals(value) && !"false".equals(value.toString());
     }
 
+    /** Rejects a number that the format would round or replace with null. */
+    private static void requireExactNumbers(String format, @Nullable Object value)
+            throws ConversionException {
+        if ((value instanceof Map<?, ?> map ? map.values() : value)
+                instanceof Collection<?> items) {
+            for (Object item : items) {
+                requireExactNumbers(format, item);
+            }
+        } else if (value instanceof Number number && !canRepresent(format, number)) {
+            throw new ConversionException(
+                    "the " + format + " encoding cannot represent the number " + number);
+        }
+    }
+
+    private static boolean canRepresent(String format, Number number) {
+        return switch (number) {
+            case Double real -> Double.isFinite(real) || !format.equals("json");
+            case BigInteger integer ->
+                    !format.equals("msgpack")
+                            || integer.bitLength() < (integer.signum() > 0 ? 65 : 64);
+            // Up to 17 digits are the usual way to print a double.
+            case BigDecimal decimal -> format.equals("json") || decimal.precision() <= 17;
+            default -> true;
+        };
+    }
+
     /** Encodes a value as one document of a serialization format. */
     final class Document implements PayloadEncoding {
+        private final Format format;
         private final String contentType;
         private final ValueWriter writer;
         private final ValueReader reader;
 
         Document(Format format) {
+            this.format = format;
             this.contentType = "application/" + format.name();
             this.writer = format.newWriter();
             this.reader = format.newReader();
@@ -72,7 +103,8 @@ public interface PayloadEncoding {
         }
 
         @Override
-        public byte[] write(String topic, @Nullable Object value) {
+        public byte[] write(String topic, @Nullable Object value) throws ConversionException {
+            requireExactNumbers(format.name(), value);
             writer.reset();
             writer.write(value);
             byte[] bytes = Arrays.copyOf(writer.buffer(), writer.length());
@@ -86,7 +118,7 @@ public interface PayloadEncoding {
                 return null; // an empty payload is a tombstone
             }
             reader.reset(bytes, 0, bytes.length);
-            Object value = reader.read();
+            Object value = new LosslessDecoder(format, reader, bytes).read();
             reader.end();
             reader.reset(new byte[0], 0, 0); // releases the record
             return value;
@@ -101,7 +133,11 @@ public interface PayloadEncoding {
         }
 
         @Override
-        public byte[] write(String topic, @Nullable Object value) {
+        public byte[] write(String topic, @Nullable Object value) throws ConversionException {
+            if (value instanceof byte[] bytes && Utf8.firstInvalid(bytes, 0, bytes.length) >= 0) {
+                throw new ConversionException(
+                        "the binary value is not valid UTF-8; use the raw encoding");
+            }
             return stringify(value).getBytes(UTF_8);
         }
 

@@ -29,6 +29,10 @@ enum FailureKind {
                     WampError.OPTION_NOT_ALLOWED,
                     WampError.PAYLOAD_SIZE_EXCEEDED);
 
+    /** A record can make its callee fail, hang or crash. */
+    private static final Set<Uri> CALLEE_ERRORS =
+            Set.of(Uri.of("wamp.error.runtime_error"), WampError.TIMEOUT, WampError.CANCELED);
+
     static FailureKind of(Throwable cause) {
         if (cause instanceof CancellationException) {
             return SKIPPED;
@@ -40,8 +44,7 @@ enum FailureKind {
             return PERMANENT;
         }
         boolean isFromRouter =
-                failure.error().isReserved()
-                        && !failure.error().toString().equals("wamp.error.runtime_error");
+                failure.error().isReserved() && !CALLEE_ERRORS.contains(failure.error());
         return isFromRouter ? TRANSIENT : APPLICATION;
     }
 }

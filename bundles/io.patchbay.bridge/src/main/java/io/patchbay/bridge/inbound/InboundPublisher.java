@@ -407,7 +407,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         queue.maxInFlight = request.isCall() ? 1 : queue.maxInFlight;
         CompletionStage<?> result =
                 request.isCall()
-                        ? request.send(session)
+                        ? request.call(session)
                         : session.publishIf(
                                 () -> !queue.isBlocked && !hasEnded,
                                 request.target(),

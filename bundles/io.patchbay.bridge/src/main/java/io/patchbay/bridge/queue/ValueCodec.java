@@ -6,6 +6,7 @@ import io.patchbay.wamp.format.ByteSink;
 
 import org.jspecify.annotations.Nullable;
 
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ final class ValueCodec {
     private static final byte BINARY = 7;
     private static final byte LIST = 8;
     private static final byte MAP = 9;
+    private static final byte BIG_DECIMAL = 10;
 
     private ValueCodec() {}
 
@@ -42,6 +44,8 @@ final class ValueCodec {
             case Long number -> sink.put(LONG, number);
             case Integer number -> sink.put(LONG, number);
             case BigInteger number -> writeBytes(sink, BIG_INTEGER, number.toByteArray());
+            case BigDecimal number ->
+                    writeBytes(sink, BIG_DECIMAL, number.toString().getBytes(UTF_8));
             case Number number -> sink.put(DOUBLE, Double.doubleToLongBits(number.doubleValue()));
             case Collection<?> list -> {
                 sink.put(LIST);
@@ -79,6 +83,7 @@ final class ValueCodec {
             case LONG -> buffer.getLong();
             case DOUBLE -> buffer.getDouble();
             case BIG_INTEGER -> new BigInteger(readBytes(buffer));
+            case BIG_DECIMAL -> new BigDecimal(new String(readBytes(buffer), UTF_8));
             case STRING -> new String(readBytes(buffer), UTF_8);
             case BINARY -> readBytes(buffer);
             case LIST -> readItems(buffer);

@@ -6,6 +6,7 @@ import io.patchbay.wamp.Payload;
 
 import org.jspecify.annotations.Nullable;
 
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
 
@@ -42,6 +43,8 @@ public final class MemorySizes {
             bytes += text.length();
         } else if (value instanceof byte[] binary) {
             bytes += binary.length;
+        } else if (value instanceof BigDecimal decimal) {
+            bytes += ENTRY_BYTES + decimal.precision();
         } else if (value instanceof List<?> list) {
             for (Object item : list) {
                 bytes += ofValue(item);

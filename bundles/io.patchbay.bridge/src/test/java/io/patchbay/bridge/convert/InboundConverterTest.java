@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.math.BigDecimal;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -151,5 +152,40 @@ class InboundConverterTest {
 
         assertThat(converter.convert(record("com.example", "")).payload().args())
                 .isEqualTo(Collections.singletonList(null));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "1e999",
+                "[-1e999]",
+                "1e-999",
+                "1e9999999999",
+                "{\"a\": 1, \"a\": null}",
+                "\"\\ud800\"",
+                "{\"\\ufffd\\udc00\": 1}"
+            })
+    void rejectsJsonThatDecodingWouldChange(String json) throws Exception {
+        InboundConverter converter = converter(Map.of("realm", "realm1"));
+
+        assertThatThrownBy(() -> converter.convert(record("a", json)))
+                .isInstanceOf(ConversionException.class);
+    }
+
+    @Test
+    void keepsDigitsThatADoubleWouldLose() throws Exception {
+        InboundConverter converter =
+                converter(Map.of("realm", "realm1", "args", "{{record.value}}"));
+        String json =
+                "[0.1, 0e-999, 0.30000000000000004, 99999999999999.99 , 3e-324, \"\\ufffd\uFFFD\\\\ufffd\"]";
+
+        assertThat(converter.convert(record("a", json)).payload().args())
+                .containsExactly(
+                        0.1,
+                        0.0,
+                        0.30000000000000004,
+                        new BigDecimal("99999999999999.99"),
+                        new BigDecimal("3e-324"),
+                        "\uFFFD\uFFFD\\ufffd");
     }
 }

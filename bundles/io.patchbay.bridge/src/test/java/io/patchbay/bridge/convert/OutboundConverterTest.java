@@ -9,6 +9,7 @@ import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.queue.QueuedEvent;
+import io.patchbay.bridge.queue.QueuedEventCodec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.expression.InvalidExpressionException;
@@ -17,9 +18,12 @@ import io.patchbay.serializer.json.JsonSerializer;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.ByteSink;
 
 import org.junit.jupiter.api.Test;
 
+import java.math.BigDecimal;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -150,5 +154,40 @@ class OutboundConverterTest {
 
     private static BridgeRecord consumedFrom(String topic) {
         return new BridgeRecord("id", topic, null, List.of(), null, null, 0, Dict.EMPTY);
+    }
+
+    private static QueuedEvent event(Object argument) {
+        return new QueuedEvent("com.example.order.paid", 7, 1000, Dict.EMPTY, Payload.of(argument));
+    }
+
+    @Test
+    void keepsDigitsOfADecimalThroughTheQueue() throws Exception {
+        String digits = "12345678901234567890.12";
+        var codec = new QueuedEventCodec(FORMATS);
+        ByteSink stored = codec.write(event(new BigDecimal(digits)));
+        QueuedEvent loaded =
+                codec.read(Arrays.copyOf(stored.array(), stored.length())).orElseThrow();
+
+        assertThat(
+                        converter(Map.of("value", "{{event.args |> head}}"), null)
+                                .convert("1", loaded)
+                                .payload())
+                .asString(UTF_8)
+                .isEqualTo(digits);
+    }
+
+    @Test
+    void rejectsValueThatTheEncodingWouldChange() throws Exception {
+        String value = "{{event.args |> head}}";
+        OutboundConverter json = converter(Map.of("value", value), null);
+        OutboundConverter text =
+                converter(Map.of("value", value, "options", Map.of("encoding", "string")), null);
+
+        assertThatThrownBy(() -> json.convert("1", event(Map.of("a", List.of(Double.NaN)))))
+                .isInstanceOf(ConversionException.class)
+                .hasMessageContaining("NaN");
+        assertThatThrownBy(() -> text.convert("1", event(new byte[] {-1})))
+                .isInstanceOf(ConversionException.class)
+                .hasMessageContaining("UTF-8");
     }
 }

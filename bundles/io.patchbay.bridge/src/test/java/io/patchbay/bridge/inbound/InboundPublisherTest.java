@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -219,6 +220,31 @@ class InboundPublisherTest {
         assertThat(BridgeRecordCodec.read(deadLetters.list(-1, 1).getFirst().content()).payload())
                 .asString(UTF_8)
                 .isEqualTo("1");
+    }
+
+    @Test
+    void cancelsUnansweredCallAndFinallyDeadLettersItsRecord() throws Exception {
+        var action = new HashMap<>(CALL);
+        action.put("options", Map.of("timeout", 1L));
+        open(action);
+
+        assertThat(accept("1")).succeedsWithin(TIMEOUT);
+
+        assertThat(realm.publications).hasSize(11).allMatch(call -> call.result().isCancelled());
+        assertThat(deadLetters.list(-1, 1).getFirst().cause()).contains("wamp.error.timeout");
+    }
+
+    @Test
+    void deadLettersRecordWhoseCalleeLeavesOnEveryAttempt() throws Exception {
+        open(CALL);
+        CompletableFuture<Void> poison = accept("1");
+
+        for (int i = 0; i < 11; i++) {
+            route(new WampException(WampError.CANCELED, Payload.EMPTY));
+        }
+
+        assertThat(poison).succeedsWithin(TIMEOUT);
+        assertThat(stats.failed.sum()).isEqualTo(1);
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.patchbay.wamp.format.ByteSink;
 import io.patchbay.wamp.format.ValueReader;
 import io.patchbay.wamp.format.ValueWriter;
 
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -189,6 +190,11 @@ final class JsonWriter implements ValueWriter {
 
     @Override
     public void writeBigInteger(BigInteger value) {
+        literal(ascii(value.toString()));
+    }
+
+    @Override
+    public void writeBigDecimal(BigDecimal value) {
         literal(ascii(value.toString()));
     }
 

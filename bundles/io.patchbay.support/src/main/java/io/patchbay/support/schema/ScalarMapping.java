@@ -5,6 +5,7 @@ import io.patchbay.api.config.ConfigReader;
 
 import org.jspecify.annotations.Nullable;
 
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -84,7 +85,10 @@ public record ScalarMapping(boolean isInt64String) {
         return switch (value) {
             case Long number -> BigInteger.valueOf(number);
             case BigInteger number -> number;
-            case Number number when isExactInteger(number.doubleValue()) ->
+            case BigDecimal number when number.stripTrailingZeros().scale() <= 0 ->
+                    number.toBigInteger();
+            case Number number
+                    when !(number instanceof BigDecimal) && isExactInteger(number.doubleValue()) ->
                     BigInteger.valueOf(number.longValue());
             case String text when INTEGER.matcher(text).matches() -> new BigInteger(text);
             case null, default -> throw mismatch("an integer", value);

@@ -2,6 +2,7 @@ package io.patchbay.wamp.format;
 
 import org.jspecify.annotations.Nullable;
 
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -65,6 +66,11 @@ public interface ValueWriter {
     /** Writes an integer, or the nearest {@code double} if the format cannot represent it. */
     void writeBigInteger(BigInteger value);
 
+    /** Writes a decimal, or the nearest {@code double} if the format has no exact decimals. */
+    default void writeBigDecimal(BigDecimal value) {
+        writeDouble(value.doubleValue());
+    }
+
     /**
      * Writes a floating-point number, or null if the format cannot represent it, as with NaN in
      * JSON.
@@ -99,6 +105,7 @@ public interface ValueWriter {
             case Short number -> writeLong(number);
             case Byte number -> writeLong(number);
             case BigInteger number -> writeBigInteger(number);
+            case BigDecimal number -> writeBigDecimal(number);
             case Number number -> writeDouble(number.doubleValue());
             case byte[] binary -> writeBinary(binary);
             case List<?> list -> {
