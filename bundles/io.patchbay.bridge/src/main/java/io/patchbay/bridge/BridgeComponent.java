@@ -344,6 +344,11 @@ public final class BridgeComponent
                 validator.validateOptions(mapping, links.get(mapping.link()));
             }
         }
+        // The candidate replaces the current file, and takes precedence over stored mappings.
+        var mappings = new HashMap<>(specs.mappingRepository().all());
+        file.mappings().forEach(mapping -> mappings.remove(mapping.name()));
+        candidate.mappings().forEach(mapping -> mappings.put(mapping.name(), mapping));
+        validator.validateClientIds(mappings.values(), links, candidate.mappings()::contains);
     }
 
     private synchronized void updateConnectorError() {

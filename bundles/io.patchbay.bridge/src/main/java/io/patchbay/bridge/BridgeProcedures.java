@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -165,7 +166,19 @@ final class BridgeProcedures {
 
     private LinkSpec readLink(Map<String, Object> json) {
         json.remove(ERROR); // read-only field that clients may echo back
-        return links.parse(json, LINK, control.validator()::validateLink);
+        return links.parse(
+                json,
+                LINK,
+                link -> {
+                    control.validator().validateLink(link);
+                    var changed = new HashMap<>(links.all());
+                    changed.put(link.name(), link);
+                    control.validator()
+                            .validateClientIds(
+                                    mappings.all().values(),
+                                    changed,
+                                    mapping -> mapping.link().equals(link.name()));
+                });
     }
 
     private LinkSpec requireLink(ManagementCall call) {
@@ -207,7 +220,17 @@ final class BridgeProcedures {
         return mappings.parse(
                 json,
                 MAPPING,
-                spec -> control.validator().validateMapping(spec, links.all().get(spec.link())));
+                spec -> {
+                    validate(spec);
+                    var changed = new HashMap<>(mappings.all());
+                    changed.put(spec.name(), spec);
+                    control.validator()
+                            .validateClientIds(changed.values(), links.all(), spec::equals);
+                });
+    }
+
+    private void validate(MappingSpec spec) {
+        control.validator().validateMapping(spec, links.all().get(spec.link()));
     }
 
     private MappingSpec requireMappingSpec(ManagementCall call) {
@@ -276,7 +299,7 @@ final class BridgeProcedures {
     private CompletionStage<Payload> check(ManagementCall call) {
         var json = call.dictArg(MAPPING);
         json.putIfAbsent(NAME, "check");
-        MappingSpec spec = readAndValidate(json);
+        MappingSpec spec = mappings.parse(json, MAPPING, this::validate);
         Map<String, Object> sample = call.has("sample") ? call.dictArg("sample") : Map.of();
         try {
             return result(control.preview(spec, sample));

@@ -11,19 +11,25 @@ import io.patchbay.bridge.support.JsonValues;
 import io.patchbay.bridge.support.SecretFilter;
 import io.patchbay.expression.ExpressionCompiler;
 import io.patchbay.expression.InvalidExpressionException;
+import io.patchbay.expression.Template;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Validates the parts of a specification that depend on its connector or converters, before it is
@@ -178,6 +184,88 @@ record SpecValidator(
         options.remove("tombstones");
         // Only the name of an option can be checked if its value is a template.
         options.replaceAll((key, value) -> String.valueOf(value).contains("{{") ? null : value);
+        return mapping.reader("/action/options", options);
+    }
+
+    /**
+     * Rejects a mapping that would connect to a broker with the client ID of another mapping.
+     *
+     * @param mappings all mappings after the change
+     * @param links all links after the change, by name
+     * @param isChanged selects the mappings to check, so that an existing conflict does not block
+     *     other changes
+     */
+    void validateClientIds(
+            Collection<MappingSpec> mappings,
+            Map<String, LinkSpec> links,
+            Predicate<MappingSpec> isChanged) {
+        var owners = new HashMap<List<String>, MappingSpec>();
+        for (MappingSpec mapping :
+                mappings.stream().sorted(Comparator.comparing(isChanged::test)).toList()) {
+            LinkSpec link = links.get(mapping.link());
+            if (link == null) {
+                continue;
+            }
+            for (String id : clientIds(mapping, link)) {
+                MappingSpec owner = owners.putIfAbsent(List.of(link.connector(), id), mapping);
+                if (owner != null && isChanged.test(mapping)) {
+                    throw new ConfigException(
+                            "mapping %s: its client ID is already used by mapping %s on the same broker"
+                                    .formatted(mapping.name(), owner.name()));
+                }
+            }
+        }
+    }
+
+    /** Returns no IDs for an invalid mapping, which cannot connect. */
+    private Set<String> clientIds(MappingSpec mapping, LinkSpec link) {
+        ConfigReader settings = ConfigReader.of(secretResolver.resolveAvailable(link.settings()));
+        Set<String> ids =
+                ConcurrentHashMap.newKeySet(); // an abandoned connector call may still add
+        try {
+            if (mapping.from() == null) {
+                String name = bridges.context().sinkName(mapping.name());
+                ConfigReader options = evaluateConstantOptions(mapping);
+                check(
+                        link,
+                        it -> ids.addAll(it.sinkClientIds(link.name(), settings, name, options)));
+            } else {
+                check(
+                        link,
+                        it -> {
+                            for (int shard = 0; shard < mapping.shards(); shard++) {
+                                ids.addAll(
+                                        it.sourceClientIds(
+                                                link.name(),
+                                                settings,
+                                                mapping.name(),
+                                                shard,
+                                                mapping.sourceOptions()));
+                            }
+                        });
+            }
+            return ids;
+        } catch (ConfigException e) {
+            return Set.of();
+        }
+    }
+
+    private ConfigReader evaluateConstantOptions(MappingSpec mapping) {
+        var compiler =
+                new ExpressionCompiler(
+                        bridges.templateContext(mapping.link()).variables(), Set.of("event"));
+        var options =
+                new LinkedHashMap<String, @Nullable Object>(
+                        JsonValues.toMap(mapping.action().get("options")));
+        options.replaceAll(
+                (key, value) -> {
+                    try {
+                        Template template = compiler.compile(value, "");
+                        return template.isConstant() ? template.evaluate(Map.of()) : null;
+                    } catch (InvalidExpressionException e) {
+                        return null; // the template needs a link that is not open
+                    }
+                });
         return mapping.reader("/action/options", options);
     }
 

@@ -11,6 +11,8 @@ import io.patchbay.api.bridge.RecordHandler;
 import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.bridge.Source;
+import io.patchbay.api.cluster.Cluster;
+import io.patchbay.api.cluster.Node;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.convert.LoopDetector;
 import io.patchbay.bridge.failover.QueueReplicator;
@@ -65,6 +67,8 @@ class LinkAndMappingManagerTest {
     @TempDir Path directory;
 
     private final FakeRealm realm = new FakeRealm();
+    private final ShardAssignment shardAssignment = new ShardAssignment();
+    private final List<String> sinkNames = new CopyOnWriteArrayList<>();
     private final DedicatedEventLoop diskLoop = new DedicatedEventLoop("replicas");
     private final BlockingQueue<String> received = new LinkedBlockingQueue<>();
     private final List<String> paths = new CopyOnWriteArrayList<>();
@@ -91,8 +95,8 @@ class LinkAndMappingManagerTest {
                         NO_FORMATS,
                         directory,
                         () -> origin,
-                        Map.of(),
-                        new ShardAssignment(),
+                        Map.of("node", "patchbay"),
+                        shardAssignment,
                         new QueueReplicator(replicas, NO_FORMATS, Duration.ofSeconds(5), diskLoop),
                         new ConverterRegistry(directory, settings -> settings, () -> timeout));
         bridges = new LinkAndMappingManager(context, settings -> settings, () -> timeout);
@@ -118,6 +122,7 @@ class LinkAndMappingManagerTest {
             return new BrokerConnection() {
                 @Override
                 public Sink sink(String mapping, ConfigReader options) {
+                    sinkNames.add(mapping);
                     return new ListSink();
                 }
 
@@ -206,6 +211,27 @@ class LinkAndMappingManagerTest {
         assertThat(awaitRecords(99))
                 .isEqualTo(IntStream.rangeClosed(2, 100).mapToObj(i -> "new " + i).toList());
         assertThat(received).isEmpty();
+    }
+
+    @Test
+    void usesNodeNameInSinkNameAndTemplatesOnceItIsKnown() throws Exception {
+        apply(ordersMapping("exact", TOPIC, "{{broker.node}} "));
+        realm.publish(TOPIC, 1).join();
+        assertThat(awaitRecords(1)).containsExactly("patchbay 1");
+
+        Map<String, Object> results = Map.of("self", new Node("east", 1));
+        shardAssignment.connect(
+                (Cluster)
+                        Proxy.newProxyInstance(
+                                Cluster.class.getClassLoader(),
+                                new Class<?>[] {Cluster.class},
+                                (self, method, arguments) -> results.get(method.getName())));
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> sinkNames.contains("orders-east"));
+        realm.publish(TOPIC, 2).join();
+
+        assertThat(awaitRecords(1)).containsExactly("east 2");
     }
 
     @Test

@@ -62,6 +62,10 @@ class BridgeManagementIT {
                 Map.of("topic", name, "value", value, "options", Map.of("encoding", "string")));
     }
 
+    private static Map<String, Object> withClientId(String name, String link, String id) {
+        return with(mapping(name, link, ""), "action", Map.of("options", Map.of("client_id", id)));
+    }
+
     private static Map<String, Object> status(Caller admin, String name) throws IOException {
         return Caller.dict(admin.result("bondy.bridge.status", name));
     }
@@ -249,6 +253,37 @@ class BridgeManagementIT {
                     admin, invalid, "link", update, "broker", with(link, "version", "3.1.1"));
             assertRejected(admin, invalid, "link", update, "broker", link("broker"));
             admin.result(update, "broker", with(link, "keep_alive", "10s"));
+
+            // Client IDs must differ on one broker, also across links and after expansion.
+            Map<String, Object> other = with(link, "name", "other");
+            admin.result("bondy.bridge.add", withClientId("first", "broker", "a-{{broker.node}}"));
+            admin.result(
+                    "bondy.bridge.update",
+                    "first",
+                    withClientId("first", "broker", "a-{{broker.node}}"));
+            Map<String, Object> second = withClientId("second", "other", "a-{{broker.node}}");
+            admin.result("bondy.bridge.add", second);
+            assertRejected(
+                    admin,
+                    invalid,
+                    "link",
+                    "bondy.bridge.link.add",
+                    with(other, "endpoint", "mqtt://localhost:1"));
+            admin.result("bondy.bridge.link.add", with(other, "endpoint", "127.0.0.1:2"));
+            assertRejected(admin, invalid, "link", update, "other", other);
+            assertRejected(
+                    admin, invalid, "mapping", "bondy.bridge.add", with(second, "name", "third"));
+            assertRejected(
+                    admin,
+                    invalid,
+                    "mapping",
+                    "bondy.bridge.update",
+                    "second",
+                    with(second, "bridge", "broker"));
+
+            admin.result("bondy.bridge.remove", "first");
+            admin.result("bondy.bridge.remove", "second");
+            admin.result("bondy.bridge.link.remove", "other");
 
             admin.result("bondy.bridge.remove", "expiring");
             admin.result("bondy.bridge.link.remove", "broker");

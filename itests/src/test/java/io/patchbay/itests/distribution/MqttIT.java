@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 
 /**
@@ -52,6 +53,8 @@ class MqttIT {
                   "procedure": "com.example.limited",
                   "reply": {"topic_prefix": "replies/", "max_pending": 1, "timeout": "1m",
                     "value": {"sum": "{{result.args |> head |> add(1)}}"}}}},
+               {"name": "replayed", "bridge": "limited", "from": {"topics": "replayed"},
+                "action": {"type": "wamp_call", "realm": "realm1", "procedure": "com.example.replayed"}},
                {"name": "hasty", "bridge": "limited", "from": {"topics": "hasty"},
                 "action": {"type": "wamp_call", "realm": "realm1", "authid": "devices",
                   "procedure": "com.example.slow",
@@ -134,6 +137,7 @@ class MqttIT {
                                             "any3/in/+/#",
                                             "limited/+",
                                             "hasty",
+                                            "replayed",
                                             "sensors/+/temperature",
                                             "up/#",
                                             "state/#",
@@ -300,6 +304,50 @@ class MqttIT {
                 .satisfiesExactly(
                         cause -> assertThat(cause).contains("topic_prefix"),
                         cause -> assertThat(cause).contains("decode"));
+    }
+
+    @Test
+    void reportsWhetherContentOrEnvironmentFailsAReplay() throws Exception {
+        AdminClient admin = AdminClient.of(router);
+        String deadLetters = "/bridges/replayed/dead_letters";
+        try (Client callee = join();
+                var device = new MqttWireClient(mqtt.port())) {
+            callee.request(Wamp.REGISTER, Map.of(), "com.example.replayed");
+            Object registration = callee.expect(Wamp.REGISTERED).get(2);
+            device.publish(Message.of("replayed", "1e999"));
+            device.publish(Message.of("replayed", "1"));
+            Object invocation = callee.expect(Wamp.INVOCATION).get(1);
+            callee.send(
+                    Wamp.ERROR,
+                    Wamp.INVOCATION,
+                    invocation,
+                    Map.of(),
+                    "wamp.error.invalid_argument");
+            callee.request(Wamp.UNREGISTER, registration);
+            callee.expect(Wamp.UNREGISTERED);
+        }
+        Callable<List<Object>> list =
+                () ->
+                        Caller.list(
+                                AdminClient.expect(
+                                        200,
+                                        admin.send("GET", deadLetters, AdminClient.ADMIN, null)));
+        List<String> replays =
+                eventually().until(list, entries -> entries.size() == 2).stream()
+                        .map(entry -> deadLetters + "?ids=" + Caller.dict(entry).get("id"))
+                        .toList();
+
+        assertThat(
+                        AdminClient.expect(
+                                400, admin.send("POST", replays.get(0), AdminClient.ADMIN, null)))
+                .asString()
+                .contains("bondy.error.invalid_value", "outside the range");
+        assertThat(
+                        AdminClient.expect(
+                                503, admin.send("POST", replays.get(1), AdminClient.ADMIN, null)))
+                .asString()
+                .contains("wamp.error.unavailable", "no_such_procedure");
+        assertThat(list.call()).hasSize(2);
     }
 
     @Test

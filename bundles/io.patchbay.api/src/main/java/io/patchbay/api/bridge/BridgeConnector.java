@@ -125,6 +125,28 @@ public interface BridgeConnector {
             ConfigReader settings, ConfigReader options, int shards, boolean answersRequests) {}
 
     /**
+     * Returns the identities under which a sink connects, if the broker disconnects a client when
+     * another one uses the same identity. The bridge rejects a mapping that shares an identity with
+     * another mapping of this connector, so each string must include the broker's address. Must not
+     * block. The default returns none.
+     *
+     * @param link the link name
+     * @param settings the link settings
+     * @param mapping the name that is passed to {@link BrokerConnection#sink}
+     * @throws ConfigException if a setting or option is invalid
+     */
+    default Set<String> sinkClientIds(
+            String link, ConfigReader settings, String mapping, ConfigReader options) {
+        return Set.of();
+    }
+
+    /** Like {@link #sinkClientIds}, for the arguments of {@link BrokerConnection#source}. */
+    default Set<String> sourceClientIds(
+            String link, ConfigReader settings, String mapping, int shard, ConfigReader options) {
+        return Set.of();
+    }
+
+    /**
      * Checks a constant topic to which a mapping sends records or dead letters. Must not block. The
      * default accepts everything.
      *

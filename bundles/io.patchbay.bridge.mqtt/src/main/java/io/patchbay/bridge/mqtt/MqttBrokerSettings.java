@@ -13,7 +13,10 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 import javax.net.ssl.SSLContext;
 
@@ -61,9 +64,8 @@ record MqttBrokerSettings(
         if (password.length > MqttStringValidator.MAX_BYTES) {
             throw settings.get("password").invalidSecret("at most 65535 bytes");
         }
-        String prefix = MqttStringValidator.read(settings, "client_id");
         return new MqttBrokerSettings(
-                prefix == null ? "patchbay-" + name : prefix,
+                readClientIdPrefix(name, settings),
                 settings.getChoice("version", "5", "3.1.1").equals("5"),
                 new FailoverEndpoints(endpoints),
                 endpoints.stream().anyMatch(MqttEndpoint::isSecure)
@@ -80,6 +82,20 @@ record MqttBrokerSettings(
                                 MAX_PACKET_BYTES),
                 hasMonitor,
                 will);
+    }
+
+    private static String readClientIdPrefix(String link, ConfigReader settings) {
+        return Objects.requireNonNullElse(
+                MqttStringValidator.read(settings, "client_id"), "patchbay-" + link);
+    }
+
+    /** Returns the result of {@link #clientId} combined with each address. Reads no TLS files. */
+    static Set<String> qualifiedClientIds(
+            String link, ConfigReader settings, @Nullable String exact, String name) {
+        String id = exact == null ? readClientIdPrefix(link, settings) + "-" + name : exact;
+        return readEndpoints(settings, false).stream()
+                .map(endpoint -> id + "@" + endpoint.normalizedAddress())
+                .collect(Collectors.toSet());
     }
 
     private static List<MqttEndpoint> readEndpoints(ConfigReader settings, boolean requiresTls) {

@@ -49,6 +49,20 @@ public final class MqttConnector implements BridgeConnector {
                 .requireSupported(options, shards > 1, answersRequests && isMqtt3(settings));
     }
 
+    @Override
+    public Set<String> sinkClientIds(
+            String link, ConfigReader settings, String mapping, ConfigReader options) {
+        return MqttBrokerSettings.qualifiedClientIds(
+                link, settings, MqttStringValidator.readClientId(options), mapping);
+    }
+
+    @Override
+    public Set<String> sourceClientIds(
+            String link, ConfigReader settings, String mapping, int shard, ConfigReader options) {
+        return MqttBrokerSettings.qualifiedClientIds(
+                link, settings, MqttStringValidator.readClientId(options), mapping + "-" + shard);
+    }
+
     /** Does not validate the setting, which may be a reference to an unavailable secret. */
     private static boolean isMqtt3(ConfigReader settings) {
         return "3.1.1".equals(settings.value("version"));

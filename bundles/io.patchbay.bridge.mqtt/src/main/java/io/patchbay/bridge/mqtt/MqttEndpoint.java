@@ -54,6 +54,14 @@ record MqttEndpoint(URI uri) {
         return uri.getPort() == -1 ? DEFAULT_PORTS.getOrDefault(scheme(), 0) : uri.getPort();
     }
 
+    /** Returns the host and port in one spelling, without resolving the host. */
+    String normalizedAddress() {
+        String host = String.valueOf(uri.getHost()).toLowerCase(Locale.ROOT);
+        return (host.equals("127.0.0.1") || host.equals("[::1]") ? "localhost" : host)
+                + ":"
+                + port();
+    }
+
     /** Omits the path and query, which may contain a token. */
     @Override
     public String toString() {

@@ -88,4 +88,18 @@ class MqttSettingsTest {
         assertThatThrownBy(() -> connector.validateTopic(from.get("topics")))
                 .hasMessageContaining("without wildcards");
     }
+
+    @Test
+    void reportsClientIdsOfEveryEndpoint() {
+        var failover = ConfigReader.of(Map.of("endpoint", "A:1, [::1]:1883"));
+        var local = ConfigReader.of(Map.of("endpoint", "mqtt://localhost"));
+        var generated = ConfigReader.of(Map.of("topics", "a"));
+        var exact = ConfigReader.of(Map.of("client_id", "patchbay-link-in-0"));
+
+        assertThat(connector.sourceClientIds("link", failover, "in", 0, generated))
+                .hasSize(2)
+                .containsAll(connector.sinkClientIds("other", local, "out", exact));
+        assertThat(connector.sourceClientIds("link", local, "in", 1, generated))
+                .doesNotContainAnyElementsOf(connector.sinkClientIds("link", local, "out", exact));
+    }
 }

@@ -6,6 +6,7 @@ import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.bridge.queue.FormatLookup;
 
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -30,4 +31,24 @@ public record BridgeContext(
         Map<String, Object> broker,
         ShardAssignment shardAssignment,
         QueueReplicator replicator,
-        ConverterRegistry converters) {}
+        ConverterRegistry converters) {
+    /** Returns the router properties, with the name of this node once it is known. */
+    @Override
+    public Map<String, Object> broker() {
+        var properties = new HashMap<>(broker);
+        String node = shardAssignment.localNodeName();
+        if (!node.isEmpty()) {
+            properties.put("node", node);
+        }
+        return properties;
+    }
+
+    /**
+     * Returns a name for a mapping's sink that is unique per node, because brokers disconnect a
+     * client when another connects with the same ID.
+     */
+    public String sinkName(String mapping) {
+        String node = shardAssignment.localNodeName();
+        return node.isEmpty() ? mapping : mapping + "-" + node;
+    }
+}

@@ -355,13 +355,8 @@ public abstract class RunningMapping implements AutoCloseable {
         return stats.corruptBytes.sum() + deadLetters.corruptBytes();
     }
 
-    /**
-     * Returns a name that is unique per node, because brokers disconnect a client when another
-     * connects with the same ID.
-     */
     protected final String sinkName() {
-        String node = context.shardAssignment().localNodeName();
-        return node.isEmpty() ? spec.name() : spec.name() + "-" + node;
+        return context.sinkName(spec.name());
     }
 
     public static long ageMillis(long timestamp) {

@@ -19,6 +19,7 @@ import io.patchbay.bridge.queue.QueuedEventCodec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.bridge.support.ReplayRejectedException;
 import io.patchbay.json.Json;
 import io.patchbay.wamp.Dict;
 
@@ -226,10 +227,11 @@ public final class OutboundMapping extends RunningMapping {
     protected void processConnection(SupervisedConnection connection) throws Exception {
         awaitFollowerProgress();
         Outbox currentOutbox = Objects.requireNonNull(outbox);
+        String sinkName = sinkName();
         var converter = new OutboundConverter(spec(), conversionContext(connection));
         ConfigReader options =
                 spec().reader("/action/options", converter.constantOptions().asMap());
-        try (SupervisedSink sink = connection.openSink(this, "sink", sinkName(), options)) {
+        try (SupervisedSink sink = connection.openSink(this, "sink", sinkName, options)) {
             spec().unknownKeys().check(options);
             if (converter.hasFixedTopic()) {
                 sink.useFixedTopic();
@@ -240,7 +242,7 @@ public final class OutboundMapping extends RunningMapping {
             var dispatcher =
                     new OutboxDispatcher(currentOutbox, converter, sink, policy, stats, failed);
             clearError();
-            dispatch(dispatcher, sink, currentOutbox);
+            dispatch(dispatcher, sink, currentOutbox, sinkName);
         } catch (IOException e) {
             // reopening an in-memory outbox would lose its events
             hasFailed = spec().delivery().isAtLeastOnce();
@@ -248,14 +250,16 @@ public final class OutboundMapping extends RunningMapping {
         }
     }
 
-    private void dispatch(OutboxDispatcher dispatcher, SupervisedSink sink, Outbox currentOutbox)
+    private void dispatch(
+            OutboxDispatcher dispatcher, SupervisedSink sink, Outbox currentOutbox, String sinkName)
             throws IOException {
         activeDispatcher = dispatcher;
         try {
             dispatcher.run(
                     () -> {
                         overdueResult = sink.checkResults();
-                        return !canUseLink();
+                        // The sink may have opened before the name of the node was known.
+                        return !canUseLink() || !sinkName.equals(sinkName());
                     });
         } finally {
             activeDispatcher = null;
@@ -318,6 +322,10 @@ public final class OutboundMapping extends RunningMapping {
             replayed +=
                     requeue(batch.stream().filter(it -> selectedIds.contains(it.id())).toList());
             batch = deadLetters.list(batch.getLast().id(), REPLAY_BATCH_SIZE);
+        }
+        if (replayed == 0 && deadLetters.ids().stream().anyMatch(selectedIds::contains)) {
+            throw new ReplayRejectedException(
+                    "failed to replay any dead letter: the dead letter has no content");
         }
         return replayed;
     }
