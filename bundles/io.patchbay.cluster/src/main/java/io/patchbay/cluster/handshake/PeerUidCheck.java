@@ -6,6 +6,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -13,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +34,19 @@ final class PeerUidCheck {
     private static final String IPV4_MAPPED_PREFIX = "0000000000000000FFFF0000";
 
     private static final String NO_INODE = "0";
+    private static final String ESTABLISHED = "01";
+
+    /**
+     * A row of a socket table.
+     *
+     * @param isOrphaned whether its process has closed the socket, which makes the UID meaningless
+     */
+    private record Socket(String uid, boolean isEstablished, boolean isOrphaned) {}
+
+    /** Supplies the current rows of the socket tables, in the format of {@code /proc/net/tcp}. */
+    interface SocketTable {
+        Stream<String> lines();
+    }
 
     private PeerUidCheck() {}
 
@@ -39,7 +54,7 @@ final class PeerUidCheck {
      * Verifies the UID of the socket at the remote end of a connection.
      *
      * @throws HandshakeRejectedException if the UID differs from that of this process or cannot be
-     *     determined
+     *     determined. The reason is {@link Reason#NOT_NOW} if the connection is already closed
      */
     static void check(SocketAddress local, SocketAddress remote) throws HandshakeRejectedException {
         if (!Files.isReadable(SOCKET_TABLES.get(0))
@@ -49,38 +64,73 @@ final class PeerUidCheck {
         }
         try {
             String processUid = Files.getAttribute(Path.of("/proc/self"), "unix:uid").toString();
-            for (Path table : SOCKET_TABLES) {
-                try (Stream<String> lines =
-                        Files.isReadable(table) ? Files.lines(table) : Stream.empty()) {
-                    if (findPeerUid(lines, localInet, remoteInet).equals(Optional.of(processUid))) {
-                        return;
-                    }
-                }
-            }
-        } catch (IOException e) {
+            check(PeerUidCheck::readSocketTables, processUid, localInet, remoteInet);
+        } catch (IOException | UncheckedIOException e) {
             LOG.warn(
                     "Failed to determine the OS user of peer {}; rejecting the connection",
                     remote,
                     e);
+            throw unknownUser("the socket table cannot be read");
         }
-        throw Reason.CERTIFICATE.exception(
-                "the peer runs as a different OS user; nodes of different users"
-                        + " require TLS certificates");
+    }
+
+    static void check(
+            SocketTable table, String processUid, InetSocketAddress local, InetSocketAddress remote)
+            throws HandshakeRejectedException {
+        Optional<Socket> peer = find(table, remote, local);
+        if (peer.isPresent() && !peer.get().isOrphaned()) {
+            if (peer.get().uid().equals(processUid)) {
+                return;
+            }
+            throw Reason.CERTIFICATE.exception(
+                    "the peer runs as a different OS user; nodes of different users"
+                            + " require TLS certificates");
+        }
+        // A reset removes the peer's row, so only the local socket shows that the peer has closed.
+        if (peer.isEmpty()
+                && find(table, local, remote).filter(Socket::isEstablished).isPresent()) {
+            throw unknownUser("its socket is not in this node's socket table");
+        }
+        LOG.debug("Peer {} closed the connection before its OS user was checked", remote);
+        throw Reason.NOT_NOW.exception(
+                "the peer closed the connection before its OS user was checked");
+    }
+
+    private static HandshakeRejectedException unknownUser(String cause) {
+        return Reason.CERTIFICATE.exception("the peer's OS user cannot be determined: " + cause);
+    }
+
+    private static Stream<String> readSocketTables() {
+        return SOCKET_TABLES.stream().filter(Files::isReadable).flatMap(PeerUidCheck::lines);
+    }
+
+    @SuppressWarnings("StreamResourceLeak") // flatMap closes the stream
+    private static Stream<String> lines(Path table) {
+        try {
+            return Files.lines(table);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /**
-     * Returns the UID that owns the remote socket, or empty if the socket is missing or orphaned.
-     *
-     * @param table lines in the format of {@code /proc/net/tcp}
+     * Returns the socket with the given addresses. An open socket takes precedence over the orphan
+     * of an earlier connection.
      */
-    static Optional<String> findPeerUid(
-            Stream<String> table, InetSocketAddress local, InetSocketAddress remote) {
-        return table.map(line -> line.trim().split("\\s+"))
-                .filter(fields -> fields.length > 9)
-                .filter(fields -> matches(fields[1], remote) && matches(fields[2], local))
-                .filter(fields -> !fields[9].equals(NO_INODE))
-                .map(fields -> fields[7])
-                .findFirst();
+    private static Optional<Socket> find(
+            SocketTable table, InetSocketAddress source, InetSocketAddress destination) {
+        try (Stream<String> lines = table.lines()) {
+            return lines.map(line -> line.trim().split("\\s+"))
+                    .filter(fields -> fields.length > 9)
+                    .filter(fields -> matches(fields[1], source) && matches(fields[2], destination))
+                    .map(
+                            fields ->
+                                    new Socket(
+                                            fields[7],
+                                            fields[3].equals(ESTABLISHED),
+                                            fields[9].equals(NO_INODE)))
+                    .min(Comparator.comparing(Socket::isOrphaned));
+        }
     }
 
     private static boolean matches(String field, InetSocketAddress address) {
