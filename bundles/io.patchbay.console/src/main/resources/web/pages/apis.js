@@ -29,7 +29,7 @@ function loadDialog(title, value) {
     value,
     text: 'Enter an API specification or an OpenAPI document as JSON.',
     action: async (specification) => {
-      const { id, revision, warnings } = await api.post('/services/load_api_spec', specification);
+      const { id, revision, warnings } = await api.post('/services/load_api_spec', specification, { details: true });
       if (warnings.length > 0) {
         const more = warnings.length > 1 ? ` Run "patchbay api validate" to see all ${warnings.length} warnings.` : '';
         toast(`Warning for ${id}: ${warnings[0]}.${more}`, true);

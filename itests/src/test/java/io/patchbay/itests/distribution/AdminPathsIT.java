@@ -179,10 +179,10 @@ class AdminPathsIT {
         String path = "/api_specs/com.paths.api";
         admin.sendOk("POST", "/services/validate_api_spec", api("first"));
         expect(404, admin.send("GET", path));
-        var created = admin.send("POST", "/api_specs", ADMIN, api("first"));
+        var created = admin.send("POST", "/api_specs?details=true", ADMIN, api("first"));
         expect(201, created);
         assertThat(created.headers().firstValue("location")).hasValue(path);
-        admin.sendOk("POST", "/services/load_api_spec", api("second"));
+        expect(204, admin.send("POST", "/services/load_api_spec", ADMIN, api("second")));
         assertThat(getObject(path).get("name")).isEqualTo("second");
         assertThat(listField("/api_specs", "id")).contains("com.paths.api");
 
@@ -192,8 +192,10 @@ class AdminPathsIT {
         admin.sendOk("PUT", path + "/revision/1");
         assertThat(getObject(path + "/info").get("name")).isEqualTo("first");
         assertThat(getList(path + "/history")).hasSize(3);
-        admin.sendOk("DELETE", path);
+        expect(204, admin.send("POST", "/api_specs", ADMIN, api("third")));
+        expect(204, admin.send("DELETE", path));
         expect(404, admin.send("GET", path));
+        expect(204, admin.send("DELETE", path));
     }
 
     private static Map<String, Object> api(String name) {

@@ -92,7 +92,10 @@ class ApiManagementIT {
     })
     void servesApiFromLoadUntilDelete() throws Exception {
         try (Caller admin = router.admin()) {
-            admin.result(API + "load", spec(ID, "/note", "one"));
+            Caller.Response response = admin.call(API + "load", spec(ID, "/note", "one"));
+            assertThat(response.error()).isNull();
+            assertThat(response.args()).isEmpty();
+            assertThat(response.kwargs()).isEmpty();
             assertThat(get("/note")).isEqualTo("\"one\"");
             admin.result(API + "load", spec(ID, "/note", "two"));
             assertThat(get("/note")).isEqualTo("\"two\"");
@@ -103,7 +106,9 @@ class ApiManagementIT {
                     .containsEntry("author", "admin")
                     .containsEntry("active", true);
             Object loaded = admin.result(API + "get", ID);
-            assertThat(Caller.dict(loaded).get("ts")).isInstanceOf(Long.class);
+            assertThat(Caller.dict(loaded).get("ts"))
+                    .isInstanceOf(Long.class)
+                    .isEqualTo(Caller.dict(admin.result(API + "info", ID)).get("ts"));
             assertThat(Caller.list(admin.result(API + "list"))).contains(loaded);
             assertThat(Caller.list(admin.result(API + "status")))
                     .contains(admin.result(API + "info", ID));
@@ -112,8 +117,9 @@ class ApiManagementIT {
             admin.result(API + "rollback", ID, 1);
             assertThat(get("/note")).isEqualTo("\"one\"");
 
-            admin.result(API + "delete", ID);
+            assertThat(admin.result(API + "delete", ID)).isEqualTo("ok");
             assertThat(get("/note")).isEqualTo("404");
+            assertThat(admin.result(API + "delete", ID)).isEqualTo("ok");
             assertRejected(admin, "bondy.error.not_found", "id", API + "get", ID);
         }
     }
@@ -212,7 +218,8 @@ class ApiManagementIT {
 
             Object document = admin.result(API + "openapi", "com.example.told");
             admin.result(API + "delete", "com.example.told");
-            admin.result(API + "load", document);
+            assertThat(Caller.dict(admin.result(API + "load", document)))
+                    .containsKeys("revision", "warnings");
 
             assertThat(get("/told/7")).isEqualTo("\"/told/7\"");
         }

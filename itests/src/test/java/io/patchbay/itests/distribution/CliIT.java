@@ -254,6 +254,8 @@ class CliIT {
         assertThat(cli.run("api get clock")).contains("first");
         assertThat(cli.run("api history clock").lines()).hasSize(3);
         assertThat(cli.run("api list")).containsPattern("clock\trealm1\t.*\t3\t");
+        assertThat(cli.expect(5, "api delete clok --yes").err()).contains("API 'clok' not found");
+        assertThat(cli.run("api delete clock --yes")).contains("Deleted API clock");
     }
 
     @Test

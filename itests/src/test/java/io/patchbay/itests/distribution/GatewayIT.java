@@ -875,7 +875,7 @@ class GatewayIT {
                                 "paths",
                                 Map.of("/reloaded", Map.of("get", operation)))));
         try {
-            assertThat(admin.send("POST", "/api_specs", ADMIN, spec).statusCode()).isEqualTo(201);
+            assertThat(admin.send("POST", "/api_specs", ADMIN, spec).statusCode()).isEqualTo(204);
         } catch (IOException | InterruptedException e) {
             throw new IllegalStateException(e);
         }

@@ -135,6 +135,26 @@ class ManagementIT {
     }
 
     @Test
+    void anonymousUserHasGrantsOfAnonymousRole() throws IOException {
+        Map<String, Object> grant =
+                Map.of(
+                        "roles",
+                        "anonymous",
+                        "permissions",
+                        List.of("wamp.call"),
+                        "uri",
+                        "com.guest");
+        try (Caller operator = router.operator()) {
+            operator.result("bondy.grant.create", grant);
+
+            assertThat(operator.result("bondy.user.grants", "anonymous").toString())
+                    .contains("com.guest");
+
+            operator.result("bondy.grant.revoke", grant);
+        }
+    }
+
+    @Test
     void selfDisableReturnsResultAndRevokesAccess() throws IOException {
         try (Caller operator = router.operator()) {
             operator.result("bondy.user.add", Map.of("username", "leaver", "groups", OPERATORS));

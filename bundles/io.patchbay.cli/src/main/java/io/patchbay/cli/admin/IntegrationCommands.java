@@ -56,14 +56,16 @@ public final class IntegrationCommands {
                                         "load",
                                         "Load or replace an API.",
                                         "POST /services/load_api_spec",
-                                        "api load shop.json"))
+                                        "api load shop.json"),
+                                "?details=true")
                         .done("Loaded revision {revision} of API {id}."),
                 withSpecification(
                                 new AdminRequest(
                                         "validate",
                                         "Validate an API without loading it.",
                                         "POST /services/validate_api_spec",
-                                        "api validate shop.json"))
+                                        "api validate shop.json"),
+                                "")
                         .done("API {id} is valid."),
                 new AdminRequest(
                         "get",
@@ -92,16 +94,24 @@ public final class IntegrationCommands {
                                 "Delete an API.",
                                 "DELETE" + API,
                                 "api delete com.example.shop")
+                        .exchange(IntegrationCommands::deleteApi)
                         .confirm("Delete API {api}?")
                         .done("Deleted API {api}."));
     }
 
-    private static AdminRequest withSpecification(AdminRequest request) {
-        return request.options(SPECIFICATION).exchange(IntegrationCommands::sendSpecification);
+    /** Looks the API up first, because the router does not report the deletion of an unknown ID. */
+    private static @Nullable Object deleteApi(AdminRequest.Call call) throws IOException {
+        call.client().send("GET", call.path() + "/info", null);
+        return call.client().send("DELETE", call.path(), null);
+    }
+
+    private static AdminRequest withSpecification(AdminRequest request, String query) {
+        return request.options(SPECIFICATION).exchange(call -> sendSpecification(call, query));
     }
 
     /** Sends the file, and prints the router's warnings about it to standard error. */
-    private static @Nullable Object sendSpecification(AdminRequest.Call call) throws IOException {
+    private static @Nullable Object sendSpecification(AdminRequest.Call call, String query)
+            throws IOException {
         Terminal terminal = call.invocation().terminal();
         String file = call.invocation().get(SPECIFICATION);
         byte[] content = terminal.read(file);
@@ -110,7 +120,7 @@ public final class IntegrationCommands {
                 text.isBlank() || text.stripLeading().startsWith("{")
                         ? Values.parseObject(file, content)
                         : new AdminClient.Yaml(text);
-        Object result = call.client().send("POST", call.path(), body);
+        Object result = call.client().send("POST", call.path() + query, body);
         for (Object warning : Values.array(Values.get(result, "warnings"))) {
             terminal.info("Warning: " + warning);
         }

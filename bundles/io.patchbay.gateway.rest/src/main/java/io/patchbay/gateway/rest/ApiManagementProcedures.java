@@ -41,6 +41,7 @@ final class ApiManagementProcedures {
     private static final String SPEC = "spec";
     private static final String REVISION = "revision";
     private static final String VERSION = "version";
+    private static final String DETAILS = "details";
     private static final String WARNINGS = "warnings";
 
     /** Bounds the estimated heap size of the result of {@link #list}. */
@@ -88,28 +89,44 @@ final class ApiManagementProcedures {
                 required);
     }
 
+    /**
+     * Loads an API. Like Bondy, it returns nothing for a specification, unless the caller asks for
+     * details. An OpenAPI document always has a result, so that the import warnings are not lost.
+     */
     private CompletionStage<Payload> load(ManagementCall call) {
+        Map<String, Object> document = document(call);
+        boolean hasResult = call.booleanKwarg(DETAILS) || isOpenApi(document);
         var warnings = new ArrayList<String>();
-        Map<String, Object> spec = specification(call, warnings);
-        return load(spec, UnknownKeyPolicy.REJECT, call.caller().identity().authid(), warnings);
+        Map<String, Object> spec = specification(document, warnings);
+        return load(spec, UnknownKeyPolicy.REJECT, call.caller().identity().authid(), warnings)
+                .thenApply(result -> hasResult ? result : Payload.EMPTY);
     }
 
-    /**
-     * Returns the specification argument, which may be JSON or YAML text. An OpenAPI document is
-     * converted, and the importer's warnings are added to the list.
-     */
-    private static Map<String, Object> specification(ManagementCall call, List<String> warnings) {
+    /** Returns the specification argument, which may be JSON or YAML text. */
+    private static Map<String, Object> document(ManagementCall call) {
         try {
-            Map<String, Object> document =
-                    switch (call.arguments().get(SPEC)) {
-                        case byte[] text -> DocumentParser.parse(text);
-                        case String text when text.contains("\n") || text.startsWith("{") ->
-                                DocumentParser.parse(text.getBytes(StandardCharsets.UTF_8));
-                        case null, default -> call.dictArg(SPEC);
-                    };
-            if (!document.containsKey("openapi") && !document.containsKey("swagger")) {
-                return document;
-            }
+            return switch (call.arguments().get(SPEC)) {
+                case byte[] text -> DocumentParser.parse(text);
+                case String text when text.contains("\n") || text.startsWith("{") ->
+                        DocumentParser.parse(text.getBytes(StandardCharsets.UTF_8));
+                case null, default -> call.dictArg(SPEC);
+            };
+        } catch (ConfigException e) {
+            throw invalidSpec(e);
+        }
+    }
+
+    private static boolean isOpenApi(Map<String, Object> document) {
+        return document.containsKey("openapi") || document.containsKey("swagger");
+    }
+
+    /** Converts an OpenAPI document, and adds the importer's warnings to the list. */
+    private static Map<String, Object> specification(
+            Map<String, Object> document, List<String> warnings) {
+        if (!isOpenApi(document)) {
+            return document;
+        }
+        try {
             var importer = new OpenApiImporter(document);
             Map<String, Object> spec = importer.specification();
             warnings.addAll(importer.warnings());
@@ -178,7 +195,8 @@ final class ApiManagementProcedures {
     private CompletionStage<Payload> validate(ManagementCall call) {
         var warnings = new ArrayList<String>();
         CompiledApi api =
-                compileAndValidate(specification(call, warnings), UnknownKeyPolicy.REJECT);
+                compileAndValidate(
+                        specification(document(call), warnings), UnknownKeyPolicy.REJECT);
         warnings.addAll(warnings(api));
         var paths = new ArrayList<String>();
         for (ApiVersion version : api.versions()) {
@@ -257,10 +275,13 @@ final class ApiManagementProcedures {
         return entry;
     }
 
+    /** Deletes an API. As in Bondy, the result is {@code ok} even if the ID is unknown. */
     private CompletionStage<Payload> delete(ManagementCall call) {
         String id = call.stringArg(ID);
-        requireApi(id);
-        return thenRefresh(repository.remove(id)).thenApply(done -> Payload.EMPTY);
+        Payload result = Payload.of("ok");
+        return repository.get(id).isPresent() || repository.isCorrupt(id)
+                ? thenRefresh(repository.remove(id)).thenApply(done -> result)
+                : completedStage(result);
     }
 
     private CompletionStage<Payload> history(ManagementCall call) {

@@ -13,7 +13,6 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -66,7 +65,7 @@ final class ApiSpecRepository {
             }
             summary.put("revision", revision);
             summary.put("author", author);
-            summary.put("ts", Instant.ofEpochMilli(loadedAtMillis).toString());
+            summary.put("ts", loadedAtMillis);
             return summary;
         }
 

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -150,8 +151,14 @@ public record UserOperations(
             String name = previous.username();
             Map<String, Object> fields = RequestData.withoutFields(data, DERIVED_FIELDS);
             // Sending back a view must not count as a change of credentials.
-            fields.remove(
-                    "authorized_keys", credentialOwner(transaction, previous).authorizedKeys());
+            if (fields.get("authorized_keys") instanceof List<?> keys
+                    && upperCase(keys)
+                            .equals(
+                                    upperCase(
+                                            credentialOwner(transaction, previous)
+                                                    .authorizedKeys()))) {
+                fields.remove("authorized_keys");
+            }
             applyUpdate(transaction, realm, name, fields, hash);
             if (Boolean.FALSE.equals(data.get("enabled"))) {
                 transaction.reassert(RecordId.user(realm, name), "enabled");
@@ -204,7 +211,7 @@ public record UserOperations(
     }
 
     public boolean isEnabled(Uri realm, String username) {
-        return find(executor.records(), realm, username).isEnabled();
+        return findOrAnonymous(executor.records(), realm, username).isEnabled();
     }
 
     /**
@@ -320,9 +327,13 @@ public record UserOperations(
                 });
     }
 
-    /** Returns the public view of a user, which contains no secrets. */
+    /**
+     * Returns the public view of a user, which contains no secrets. As in Bondy, {@code anonymous}
+     * is a built-in user that is not listed and cannot be changed.
+     */
     public Map<String, Object> get(Uri realm, String username) {
-        return view(executor.records(), realm, username);
+        RecordView records = executor.records();
+        return view(records, findOrAnonymous(records, realm, username));
     }
 
     /**
@@ -367,7 +378,7 @@ public record UserOperations(
         view.put("groups", user.groups());
         view.put("aliases", user.aliases());
         view.put("meta", user.meta());
-        view.put("authorized_keys", credentialOwner.authorizedKeys());
+        view.put("authorized_keys", upperCase(credentialOwner.authorizedKeys()));
         view.put("has_password", !credentialOwner.passwordHash().isEmpty());
         view.put("has_authorized_keys", !credentialOwner.authorizedKeys().isEmpty());
         view.put("sso_realm_uri", Objects.toString(user.ssoRealmUri(), null));
@@ -375,6 +386,19 @@ public record UserOperations(
             view.put("sso_enabled", credentialOwner.isEnabled());
         }
         return view;
+    }
+
+    /** Returns hexadecimal keys in the case of Bondy's results. They are stored in lower case. */
+    private static List<String> upperCase(List<?> keys) {
+        return keys.stream().map(key -> String.valueOf(key).toUpperCase(Locale.ROOT)).toList();
+    }
+
+    private static UserRecord findOrAnonymous(RecordView records, Uri realm, String username) {
+        if (!PrincipalNames.normalize(username).equals(PrincipalNames.ANONYMOUS)) {
+            return find(records, realm, username);
+        }
+        requireRealm(records, realm);
+        return UserRecord.ANONYMOUS;
     }
 
     private static UserRecord credentialOwner(RecordView records, Uri realm, String username) {

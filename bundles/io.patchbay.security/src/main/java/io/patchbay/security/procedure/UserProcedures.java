@@ -121,7 +121,8 @@ record UserProcedures(UserOperations users, GrantOperations grants) {
      * username.
      */
     private List<?> listGrants(ManagementCall call) {
-        Object name = users.get(call.realm(), name(call)).get("username");
-        return grants.list(call.realm(), RoleNameFormat.user(String.valueOf(name)));
+        String name = String.valueOf(users.get(call.realm(), name(call)).get("username"));
+        String role = name.equals(PrincipalNames.ANONYMOUS) ? name : RoleNameFormat.user(name);
+        return grants.list(call.realm(), role);
     }
 }

@@ -56,6 +56,19 @@ public record UserRecord(
     static final int MAX_KEYS = 100;
     private static final Pattern KEY_PATTERN = Pattern.compile("[0-9a-f]{64}");
 
+    /** The built-in user that represents anonymous sessions. It is never stored. */
+    public static final UserRecord ANONYMOUS =
+            new UserRecord(
+                    PrincipalNames.ANONYMOUS,
+                    true,
+                    List.of(PrincipalNames.ANONYMOUS),
+                    List.of(),
+                    List.of(),
+                    Map.of(),
+                    null,
+                    Map.of(),
+                    UserRevision.of(""));
+
     public UserRecord {
         groups = List.copyOf(groups);
         aliases = List.copyOf(aliases);

@@ -226,12 +226,30 @@ class OperationExecutorTest {
     }
 
     @Test
+    void anonymousUserIsBuiltInAndReadOnly() {
+        assertThat(users.get(REALM, "Anonymous"))
+                .containsEntry("type", "user")
+                .containsEntry("username", "anonymous")
+                .containsEntry("groups", List.of("anonymous"))
+                .containsEntry("meta", Map.of())
+                .containsEntry("authorized_keys", List.of())
+                .containsEntry("has_password", false)
+                .containsEntry("has_authorized_keys", false);
+        assertThat(users.isEnabled(REALM, "anonymous")).isTrue();
+        assertThat(users.list(REALM, "", 100)).noneMatch(user -> user.containsValue("anonymous"));
+        assertRejected(
+                () -> users.get(Uri.of("com.missing"), "anonymous"), "not_found", "com.missing");
+        assertRejected(() -> join(users.disable(REALM, "anonymous")), "not_found", "anonymous");
+        assertRejected(() -> join(users.remove(REALM, "anonymous")), "not_found", "anonymous");
+    }
+
+    @Test
     void sendingBackUserViewDoesNotChangeCredentials() {
         List<String> keys = List.of("ab".repeat(32));
         Map<String, Object> view =
                 join(users.update(REALM, "joe", Map.of("authorized_keys", keys)));
         assertThat(view)
-                .containsEntry("authorized_keys", keys)
+                .containsEntry("authorized_keys", List.of("AB".repeat(32)))
                 .containsEntry("type", "user")
                 .containsEntry("sso_realm_uri", null);
         events.clear();

@@ -224,7 +224,7 @@ public final class AdminApi implements HttpRoute {
 
     static HttpResponse response(AdminOperation operation, HttpRequest request, Payload result) {
         Object value = result.args().isEmpty() ? null : result.args().get(0);
-        if (value == null) {
+        if (value == null || operation.status() == 204) {
             return HttpResponse.of(204);
         }
         HttpResponse response = JsonResponse.of(operation.status(), value);

@@ -71,7 +71,7 @@ final class AdminOpenApi {
         if (!(type instanceof String name)) {
             return type;
         }
-        Object schema = reference("schemas", name.replace("[]", ""));
+        Object schema = reference("schemas", name.replace("[]", "").replace("?", ""));
         return name.endsWith("[]") ? object("type", "array", "items", schema) : schema;
     }
 
@@ -99,7 +99,7 @@ final class AdminOpenApi {
             paths.computeIfAbsent(operation.path().toOpenApiPath(), path -> object())
                     .put(
                             operation.method().toLowerCase(Locale.ROOT),
-                            describe(operation, resultSchema(results.get(operation.procedure()))));
+                            describe(operation, results.get(operation.procedure())));
         }
         return paths;
     }
@@ -142,7 +142,8 @@ final class AdminOpenApi {
     }
 
     /**
-     * @param result the schema of the procedure's result, or null if it returns nothing
+     * @param result the procedure's entry in {@code results.json}, or null if it has no response
+     *     body
      */
     private static Map<String, Object> describe(AdminOperation operation, @Nullable Object result) {
         var definition =
@@ -170,7 +171,12 @@ final class AdminOpenApi {
             definition.put("requestBody", object("required", true, "content", content));
         }
         definition.put("x-wamp-procedure", operation.procedure());
-        definition.put("responses", operationResponses(String.valueOf(operation.status()), result));
+        Map<String, Object> responses =
+                operationResponses(String.valueOf(operation.status()), resultSchema(result));
+        if (result instanceof String name && name.endsWith("?")) {
+            responses.putAll(operationResponses("204", null));
+        }
+        definition.put("responses", responses);
         return definition;
     }
 
@@ -206,7 +212,7 @@ final class AdminOpenApi {
         return object("required", true, "content", jsonContent(reference("schemas", schema)));
     }
 
-    private static Object operationResponses(String status, @Nullable Object schema) {
+    private static Map<String, Object> operationResponses(String status, @Nullable Object schema) {
         Map<String, Object> responses =
                 schema == null
                         ? object("204", object("description", "Success with no content"))

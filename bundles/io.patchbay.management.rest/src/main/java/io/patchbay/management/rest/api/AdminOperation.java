@@ -23,7 +23,7 @@ import java.util.TreeMap;
  * @param inputs the sources of the positional arguments
  * @param keywords the query parameters passed as keyword arguments, with their JSON types
  * @param schema the name of the body schema, or {@code null} if the operation takes no body
- * @param status the status of a successful response that has a body
+ * @param status the status of a successful response that has a body, or 204 to discard the result
  */
 record AdminOperation(
         String method,
@@ -152,6 +152,11 @@ record AdminOperation(
 
     AdminOperation created() {
         return new AdminOperation(method, path, procedure, summary, inputs, keywords, schema, 201);
+    }
+
+    /** Returns a copy that discards the procedure's result and responds with 204. */
+    AdminOperation noContent() {
+        return new AdminOperation(method, path, procedure, summary, inputs, keywords, schema, 204);
     }
 
     private AdminOperation with(ArgumentSource input) {

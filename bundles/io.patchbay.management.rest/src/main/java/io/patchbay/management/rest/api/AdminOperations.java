@@ -270,8 +270,13 @@ final class AdminOperations {
         String load = "bondy.http_gateway.api.load";
         return List.of(
                 get(apis, "bondy.http_gateway.api.list", "List the API specifications"),
-                post(apis, load, "Load an API specification").body("ApiSpec").created(),
-                post("/services/load_api_spec", load, "Load an API specification").body("ApiSpec"),
+                post(apis, load, "Load an API specification")
+                        .body("ApiSpec")
+                        .keyword("details", "boolean")
+                        .created(),
+                post("/services/load_api_spec", load, "Load an API specification")
+                        .body("ApiSpec")
+                        .keyword("details", "boolean"),
                 post(
                                 "/services/validate_api_spec",
                                 "bondy.http_gateway.api.validate",
@@ -279,7 +284,7 @@ final class AdminOperations {
                         .body("ApiSpec"),
                 get(api, "bondy.http_gateway.api.get", "Get an API specification"),
                 get(api + "/info", "bondy.http_gateway.api.info", "Get the status of an API"),
-                delete(api, "bondy.http_gateway.api.delete", "Delete an API"),
+                delete(api, "bondy.http_gateway.api.delete", "Delete an API").noContent(),
                 get(
                         api + "/openapi",
                         "bondy.http_gateway.api.openapi",
