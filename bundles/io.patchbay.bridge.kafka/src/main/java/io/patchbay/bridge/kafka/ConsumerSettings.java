@@ -88,6 +88,18 @@ record ConsumerSettings(
                 mapping, topics, pattern, beginMillis, skipCorruptRecords, maxRecordBytes, config);
     }
 
+    /**
+     * Rejects link properties that select the KIP-848 group protocol. Its consumer is a separate
+     * implementation, which accepts no session timeout.
+     */
+    static void validateProperties(ConfigReader properties) {
+        String key = ConsumerConfig.GROUP_PROTOCOL_CONFIG;
+        if (!properties.getString(key, "classic").strip().equalsIgnoreCase("classic")) {
+            throw properties.invalid(
+                    key, "classic, the only group protocol that inbound mappings support");
+        }
+    }
+
     private static @Nullable Pattern readPattern(ConfigReader options) {
         try {
             return options.findString(PATTERN).map(Pattern::compile).orElse(null);

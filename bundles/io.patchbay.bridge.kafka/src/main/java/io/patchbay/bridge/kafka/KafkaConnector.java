@@ -74,6 +74,11 @@ public final class KafkaConnector implements BridgeConnector {
         if (answersRequests) {
             throw options.error("cannot receive requests: Kafka does not support replies");
         }
+        String clientId = options.getString("client_id", KafkaClusterClients.DEFAULT_CLIENT_ID);
+        ConfigReader client = clientSettings(settings).get(clientId);
+        if (client != null) {
+            ConsumerSettings.validateProperties(client.getSection("properties"));
+        }
     }
 
     @Override

@@ -10,6 +10,7 @@ import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -61,6 +62,34 @@ class KafkaValidationTest {
         assertThatThrownBy(() -> connector.validateSource(link(Map.of()), options, 1, true))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("does not support replies");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"consumer", "CONSUMER"})
+    void rejectsConsumerGroupProtocolOnlyForInboundMappings(String protocol) {
+        ConfigReader link = link(Map.of("group.protocol", protocol));
+        ConfigReader options = ConfigReader.of(Map.of("topics", "a"));
+
+        connector.validateSettings(link);
+        connector.validateSink(link, ConfigReader.of(Map.of()));
+        assertThatThrownBy(() -> connector.validateSource(link, options, 1, false))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("/properties/group.protocol")
+                .hasMessageContaining("expected classic");
+    }
+
+    @Test
+    void checksGroupProtocolOfSelectedClient() {
+        Map<String, Object> clients =
+                Map.of(
+                        "default", link(Map.of("group.protocol", "CLASSIC")).asMap(),
+                        "other", link(Map.of("group.protocol", "consumer")).asMap());
+        ConfigReader link = ConfigReader.of(Map.of("clients", clients));
+        ConfigReader other = ConfigReader.of(Map.of("topics", "a", "client_id", "other"));
+
+        connector.validateSource(link, ConfigReader.of(Map.of("topics", "a")), 1, false);
+        assertThatThrownBy(() -> connector.validateSource(link, other, 1, false))
+                .hasMessageContaining("/clients/other/properties/group.protocol");
     }
 
     @Test
