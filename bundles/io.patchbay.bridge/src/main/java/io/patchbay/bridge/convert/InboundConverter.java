@@ -42,6 +42,7 @@ public final class InboundConverter {
     private static final List<String> CALL_KEYS =
             List.of("type", "realm", "procedure", "args", "kwargs", "options", "authid", "reply");
     private static final String RETAIN = "retain";
+    private static final String TIMEOUT = "timeout";
 
     /** The timeout of a call without a {@code timeout} option. */
     private static final long CALL_TIMEOUT_MILLIS = 60_000;
@@ -80,8 +81,7 @@ public final class InboundConverter {
          * sufficient, because it is off by default and a callee may take it over.
          */
         public CompletionStage<Void> call(LocalSession session) {
-            long requested =
-                    options.get("timeout") instanceof Number millis ? millis.longValue() : 0;
+            long requested = options.get(TIMEOUT) instanceof Number millis ? millis.longValue() : 0;
             LocalSession.Call call =
                     session.startCall(target, options, payload, (details, part) -> {});
             return call.result()
@@ -141,8 +141,26 @@ public final class InboundConverter {
         if (args.isConstant() && !(args.evaluate(Map.of()) instanceof List)) {
             throw action.invalid("args", "an array");
         }
+        if (isCall) {
+            validateTimeout(action.getSection("options"), expressions);
+        }
         encoding = context.open(EncodingSpec.ofValues(spec));
         keyEncoding = context.openKeyEncoding(spec);
+    }
+
+    /** Rejects a constant timeout for which the router would refuse every call. */
+    private static void validateTimeout(ConfigReader options, ExpressionCompiler expressions)
+            throws InvalidExpressionException {
+        Object value = options.value(TIMEOUT);
+        if (value == null) {
+            return;
+        }
+        Template timeout = expressions.compile(value, "/action/options/" + TIMEOUT);
+        if (timeout.isConstant()
+                && !(timeout.evaluate(Map.of()) instanceof Number millis
+                        && millis.longValue() >= 0)) {
+            throw options.invalid(TIMEOUT, "a number of milliseconds without a unit");
+        }
     }
 
     public PayloadEncoding encoding() {

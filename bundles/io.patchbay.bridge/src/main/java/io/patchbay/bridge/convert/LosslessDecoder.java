@@ -2,6 +2,7 @@ package io.patchbay.bridge.convert;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.Format;
 import io.patchbay.wamp.format.ValueReader;
@@ -10,9 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
@@ -35,16 +38,42 @@ final class LosslessDecoder {
     private final ValueReader reader;
     private final byte[] data;
     private final boolean isJson;
+    private final boolean keepsBase64Text;
     private final DecodeBudget budget = new DecodeBudget();
 
-    /** Creates a decoder for a reader that has been reset to the given array. */
-    LosslessDecoder(Format format, ValueReader reader, byte[] data) {
+    private LosslessDecoder(Format format, ValueReader reader, byte[] data, boolean isFromBroker) {
         this.reader = reader;
         this.data = data;
         this.isJson = format.name().equals("json");
+        this.keepsBase64Text = isJson && isFromBroker;
     }
 
-    @Nullable Object read() {
+    /** Decodes the document of a broker record with a reader of the given format. */
+    static @Nullable Object decode(Format format, ValueReader reader, byte[] document) {
+        reader.reset(document, 0, document.length);
+        Object value = new LosslessDecoder(format, reader, document, true).read();
+        reader.end();
+        return value;
+    }
+
+    /**
+     * Like {@link Payload#decoded}.
+     *
+     * @param readers returns a reader for the payload's format
+     */
+    static Payload decode(Payload payload, Function<Format, ValueReader> readers) {
+        Format format = payload.format();
+        if (format == null) {
+            return payload;
+        }
+        ValueReader reader = readers.apply(format);
+        reader.resetToTail(payload.bytes(), payload.offset(), payload.length(), payload.count());
+        var decoder = new LosslessDecoder(format, reader, payload.bytes(), false);
+        List<Object> args = reader.hasNext() ? decoder.readList() : List.of();
+        return Payload.of(args, reader.hasNext() ? decoder.readMap() : Map.of());
+    }
+
+    private @Nullable Object read() {
         int start = reader.position();
         Object value =
                 switch (reader.peek()) {
@@ -57,7 +86,7 @@ final class LosslessDecoder {
                     case BIG_INTEGER -> reader.readBigInteger();
                     case DECIMAL -> restoreDigits(reader.readDouble(), start);
                     case STRING -> checkSurrogates(reader.readString(), start);
-                    case BINARY -> reader.readBinary();
+                    case BINARY -> keepsBase64Text ? readBinaryOrText() : reader.readBinary();
                     case LIST -> readList();
                     case MAP -> readMap();
                 };
@@ -65,7 +94,18 @@ final class LosslessDecoder {
         return value;
     }
 
-    List<Object> readList() {
+    /**
+     * Reads a JSON string that consists of a NUL character and Base64. It stays text unless the
+     * binary value would be written as the same string, which is not so without padding.
+     */
+    private Object readBinaryOrText() {
+        String text = reader.readString();
+        String base64 = text.substring(1);
+        byte[] binary = Base64.getDecoder().decode(base64);
+        return Base64.getEncoder().encodeToString(binary).equals(base64) ? binary : text;
+    }
+
+    private List<Object> readList() {
         var list = new ArrayList<Object>();
         reader.beginList();
         while (reader.hasNext()) {
@@ -74,7 +114,7 @@ final class LosslessDecoder {
         return list;
     }
 
-    Map<String, Object> readMap() {
+    private Map<String, Object> readMap() {
         var map = new LinkedHashMap<String, Object>();
         reader.beginMap();
         for (int size = 1; reader.hasNext(); size++) {

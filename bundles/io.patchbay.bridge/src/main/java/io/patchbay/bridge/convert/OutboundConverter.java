@@ -175,31 +175,11 @@ public final class OutboundConverter {
         fields.put("topic", event.topic());
         fields.put("publication_id", event.publication());
         fields.put("details", event.details().asMap());
-        decode(event.payload(), fields);
+        Payload payload = LosslessDecoder.decode(event.payload(), this::reader);
+        fields.put("args", payload.args());
+        fields.put("kwargs", payload.kwargs());
         fields.put("ingestion_timestamp", event.timestamp());
         return fields;
-    }
-
-    private void decode(Payload payload, Map<String, Object> fields) {
-        List<Object> args = List.of();
-        Map<String, Object> kwargs = Map.of();
-        if (payload.format() == null) {
-            args = payload.args();
-            kwargs = payload.kwargs();
-        } else {
-            ValueReader source = reader(payload.format());
-            source.resetToTail(
-                    payload.bytes(), payload.offset(), payload.length(), payload.count());
-            var decoder = new LosslessDecoder(payload.format(), source, payload.bytes());
-            if (source.hasNext()) {
-                args = decoder.readList();
-            }
-            if (source.hasNext()) {
-                kwargs = decoder.readMap();
-            }
-        }
-        fields.put("args", args);
-        fields.put("kwargs", kwargs);
     }
 
     private ValueReader reader(Format payloadFormat) {

@@ -117,9 +117,7 @@ public interface PayloadEncoding {
             if (bytes.length == 0) {
                 return null; // an empty payload is a tombstone
             }
-            reader.reset(bytes, 0, bytes.length);
-            Object value = new LosslessDecoder(format, reader, bytes).read();
-            reader.end();
+            Object value = LosslessDecoder.decode(format, reader, bytes);
             reader.reset(new byte[0], 0, 0); // releases the record
             return value;
         }

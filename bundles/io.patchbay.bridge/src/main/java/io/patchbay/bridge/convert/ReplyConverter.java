@@ -12,6 +12,7 @@ import io.patchbay.json.Json;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.Format;
 
 import org.jspecify.annotations.Nullable;
 
@@ -107,8 +108,9 @@ public final class ReplyConverter {
     }
 
     private @Nullable Object valueOf(Payload result) {
-        List<Object> args = result.args();
-        Map<String, Object> kwargs = result.kwargs();
+        Payload decoded = LosslessDecoder.decode(result, Format::newReader);
+        List<Object> args = decoded.args();
+        Map<String, Object> kwargs = decoded.kwargs();
         var fields = new LinkedHashMap<String, Object>();
         fields.put("args", args);
         fields.put("kwargs", kwargs);
@@ -141,8 +143,9 @@ public final class ReplyConverter {
     private static byte[] errorJson(Uri error, Payload details) {
         var json = new LinkedHashMap<String, Object>();
         json.put("error", error.toString());
-        json.put("args", details.args());
-        json.put("kwargs", details.kwargs());
+        Payload decoded = LosslessDecoder.decode(details, Format::newReader);
+        json.put("args", decoded.args());
+        json.put("kwargs", decoded.kwargs());
         return Json.write(json);
     }
 

@@ -12,6 +12,7 @@ import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.serializer.json.JsonSerializer;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.Test;
@@ -187,5 +188,68 @@ class InboundConverterTest {
                         new BigDecimal("99999999999999.99"),
                         new BigDecimal("3e-324"),
                         "\uFFFD\uFFFD\\ufffd");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"abc", "QQ", "QR==", "QQ==", ""})
+    void keepsJsonStringThatBeginsWithNul(String rest) throws Exception {
+        InboundConverter converter = converter(Map.of("realm", "realm1"));
+        String json = "\"\\u0000" + rest + "\"";
+
+        Object value = converter.convert(record("a", json)).payload().args().getFirst();
+
+        assertThat(converter.encoding().write("a", value)).asString(UTF_8).isEqualTo(json);
+    }
+
+    @Test
+    void decodesJsonBinaryValue() throws Exception {
+        InboundConverter converter = converter(Map.of("realm", "realm1"));
+
+        assertThat(converter.convert(record("a", "\"\\u0000QQ==\"")).payload().args())
+                .containsExactly((Object) new byte[] {'A'});
+    }
+
+    @Test
+    void keepsDigitsInReplies() throws Exception {
+        InboundConverter converter =
+                caller(Map.of("authid", "u", "reply", Map.of("topic_prefix", "r/")));
+        ReplyConverter replies = converter.replies().orElseThrow();
+        String number = "0.1234567890123456789012345";
+        Payload payload = jsonPayload("[" + number + "]");
+
+        assertThat(replies.result("r/1", payload, converter.encoding()).payload())
+                .asString(UTF_8)
+                .isEqualTo(number);
+        assertThat(ReplyConverter.error("r/1", Uri.of("a.b"), payload).payload())
+                .asString(UTF_8)
+                .contains(number);
+        assertThatThrownBy(
+                        () -> replies.result("r/1", jsonPayload("[1e-999]"), converter.encoding()))
+                .isInstanceOf(ConversionException.class);
+    }
+
+    @Test
+    void rejectsInvalidConstantTimeout() throws Exception {
+        for (Object timeout : List.of("5s", "5000", -1L)) {
+            assertThatThrownBy(() -> caller(Map.of("options", Map.of("timeout", timeout))))
+                    .isInstanceOf(ConfigException.class)
+                    .hasMessageContaining("/action/options/timeout");
+        }
+        for (Object timeout : List.of(0L, 5000, "{{record.value}}")) {
+            InboundConverter converter = caller(Map.of("options", Map.of("timeout", timeout)));
+            assertThat(converter.convert(record("a", "1")).options().has("timeout")).isTrue();
+        }
+    }
+
+    private static InboundConverter caller(Map<String, Object> keys)
+            throws InvalidExpressionException {
+        var action = new HashMap<>(keys);
+        action.putAll(Map.of("type", "wamp_call", "realm", "realm1", "procedure", "a"));
+        return converter(action);
+    }
+
+    private static Payload jsonPayload(String args) {
+        byte[] bytes = (args + "]").getBytes(UTF_8); // includes the end of the message
+        return Payload.encoded(new JsonSerializer(), bytes, 0, bytes.length, 1);
     }
 }
