@@ -40,7 +40,7 @@ class HttpTargetTest {
     @CsvSource({
         "Example.COM, /a%2Fb?c=%20&d, http://example.com/a%2Fb?c=%20&d",
         "example.com:80, /, http://example.com/",
-        "example.com:8080, /?, http://example.com:8080/",
+        "example.com:8080, /?, http://example.com:8080/?",
         "[::1]:99, /, http://[::1]:99/",
         "ignored, http://other:81/x, http://other:81/x",
         "ignored, http://other?q, http://other/?q",
