@@ -120,7 +120,7 @@ public final class EventHistory {
      *
      * @param codecs the codecs of the calling thread
      * @return a future that completes once the event is persisted, or immediately if it is not
-     *     durable
+     *     durable. It fails if a durable event is too large or cannot be written
      */
     CompletableFuture<Void> add(HistoryEvent event, CodecCache codecs) {
         HistoryLog log = logFor(event.topic());
@@ -134,8 +134,16 @@ public final class EventHistory {
         byte[] record = historyStore.encode(event, codecs);
         CompletableFuture<Void> stored;
         synchronized (writeLock) {
-            boolean isAdded = log.add(event) && log.isDurable();
-            stored = isAdded ? historyStore.put(realm, event.position(), record) : COMPLETED;
+            if (!log.add(event)) {
+                stored =
+                        CompletableFuture.failedFuture(
+                                new IllegalArgumentException(
+                                        "the event is too large for the history"));
+            } else if (log.isDurable()) {
+                stored = historyStore.put(realm, event.position(), record);
+            } else {
+                stored = COMPLETED;
+            }
         }
         deleteEvicted(log);
         return stored;

@@ -102,7 +102,7 @@ final class HistoryLog {
             return false;
         }
         long size = charge(event);
-        while (events.size() > 0 && !memory.hasRoomFor(size)) {
+        while (events.size() > 0 && !memory.hasRoomFor(size) && memory.hasRoomWhenEmptyFor(size)) {
             evict(events.removeFirst());
         }
         if (!memory.tryReserve(size)) {

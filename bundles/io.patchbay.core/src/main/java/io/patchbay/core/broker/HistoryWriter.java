@@ -7,14 +7,18 @@ import io.patchbay.api.store.StoreException;
 import io.patchbay.api.store.StoreException.Reason;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
@@ -27,6 +31,7 @@ final class HistoryWriter {
 
     static final String MAP = "local.history";
 
+    private static final Logger LOG = LoggerFactory.getLogger(HistoryWriter.class);
     private static final int DELETION_BATCH_SIZE = 10_000;
     private static final Executor RETRY =
             CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
@@ -34,6 +39,7 @@ final class HistoryWriter {
     private final Supplier<@Nullable Store> store;
     private final Set<String> pendingPuts = ConcurrentHashMap.newKeySet();
     private final Set<String> pendingDeletions = new LinkedHashSet<>();
+    private final AtomicBoolean hasLoggedRejection = new AtomicBoolean();
     private boolean isDeleting;
     private volatile @Nullable Throwable deletionFailure;
 
@@ -52,7 +58,15 @@ final class HistoryWriter {
         if (failure != null) {
             return CompletableFuture.failedFuture(failure);
         }
-        var committed = current.commit(List.of(Change.put(MAP, key, value)));
+        CompletionStage<Void> committed;
+        try {
+            committed = current.commit(List.of(Change.put(MAP, key, value)));
+        } catch (IllegalArgumentException e) {
+            if (!hasLoggedRejection.getAndSet(true)) {
+                LOG.warn("The store rejected a durable event: {}", e.getMessage());
+            }
+            return CompletableFuture.failedFuture(e);
+        }
         pendingPuts.add(key);
         return committed
                 .whenComplete((done, error) -> pendingPuts.remove(key))

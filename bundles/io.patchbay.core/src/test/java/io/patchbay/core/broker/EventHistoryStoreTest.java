@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.store.Change;
+import io.patchbay.api.store.Store;
 import io.patchbay.core.RouterKit;
 import io.patchbay.testkit.MemoryStore;
 import io.patchbay.testkit.TestClient;
@@ -15,6 +16,8 @@ import io.patchbay.wamp.WampError;
 
 import org.junit.jupiter.api.Test;
 
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
 
@@ -168,6 +171,46 @@ class EventHistoryStoreTest {
         assertThat(client.next(Message.Error.class).error()).isEqualTo(WampError.UNAVAILABLE);
         setHistoryRules(kit, "");
         kit.close();
+    }
+
+    @Test
+    void rejectsEventThatExceedsMemoryBudgetWithoutEvictingOthers() {
+        RouterKit kit = start("");
+        kit.memory().setLimit(6 << 20); // leaves 1 MiB for the rule
+        publish(kit, RouterKit.JSON, Dict.EMPTY, "small");
+        TestClient client = kit.join();
+
+        client.publish(TOPIC, Dict.of("acknowledge", true), Payload.of("x".repeat(600_000)));
+
+        assertThat(recordCount()).isOne();
+        assertThat(client.next(Message.Error.class).error()).isEqualTo(WampError.UNAVAILABLE);
+        assertThat(events(client)).hasSize(1);
+        stop(kit);
+    }
+
+    @Test
+    void keepsPublisherConnectedWhenStoreRejectsRecord() {
+        RouterKit kit = start("");
+        InvocationHandler rejectingCommits =
+                (proxy, method, args) -> {
+                    if (method.getName().equals("commit")) {
+                        throw new IllegalArgumentException("the value is too large");
+                    }
+                    return method.invoke(store, args);
+                };
+        kit.store(
+                (Store)
+                        Proxy.newProxyInstance(
+                                Store.class.getClassLoader(),
+                                new Class<?>[] {Store.class},
+                                rejectingCommits));
+        TestClient client = kit.join();
+
+        client.publish(TOPIC, Dict.of("acknowledge", true), Payload.of("large"));
+
+        assertThat(client.next(Message.Error.class).error()).isEqualTo(WampError.UNAVAILABLE);
+        assertThat(client.subscribe(TOPIC)).isPositive();
+        stop(kit);
     }
 
     @Test
