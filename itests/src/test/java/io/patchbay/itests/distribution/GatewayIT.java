@@ -896,6 +896,9 @@ class GatewayIT {
          "post": {"action": {"type": "forward", "host": "{{variables.host}}"}}},
        "/plain/private/[...]": {"security": {"type": "basic"}, "concurrency": 1,
          "get": {"action": {"type": "forward", "host": "{{variables.host}}"}}},
+       "/search/:id": {"get": {"action": {"type": "forward", "host": "{{variables.host}}",
+         "path": "/find", "query_string":
+           "id={{request.bindings.id}}&q={{request.query_params.q}}&{{request.query_string}}"}}},
        "/shaped/[...]": {"post": {
          "action": {"type": "forward", "host": "{{variables.host}}",
            "path": "/NAME/shaped/{{request.bindings.path}}"},
@@ -915,6 +918,19 @@ class GatewayIT {
         try (Socket socket = ForwardingCheck.send(port, request, headers, body)) {
             ForwardingCheck.Message response = ForwardingCheck.read(socket.getInputStream());
             return Arrays.asList(server.requests.poll(), response);
+        }
+    }
+
+    @Test
+    void encodesRequestValuesInUpstreamQuery() throws Exception {
+        try (var server = new ForwardingCheck()) {
+            loadProxy("query", "realm1", server);
+            String request = "GET /query/search/a&b?q=%2B%26x%3D1";
+
+            var messages = exchange(server, router.port("http-public"), request, List.of(), "");
+
+            assertThat(messages.getFirst().startLine())
+                    .contains("/find?id=a%26b&q=%2B%26x%3D1&q=%2B%26x%3D1");
         }
     }
 

@@ -65,6 +65,7 @@ final class GatewayExchange {
     private final boolean isBodyDeferred;
     private final TraceContext trace;
     private final String language;
+    private final long cacheGeneration;
     private final Map<String, String> bindings;
     private final Map<String, Object> context = new HashMap<>();
 
@@ -105,6 +106,8 @@ final class GatewayExchange {
         this.http = http;
         this.bindings = bindings;
         this.trace = trace;
+        this.cacheGeneration =
+                operation.trafficPolicy().cache().map(cache -> cache.generation(http)).orElse(0L);
         List<String> languages = version.languages();
         this.language =
                 MediaType.negotiate(http.header("accept-language"), languages)
@@ -398,6 +401,14 @@ final class GatewayExchange {
                 evaluate(action.params()) instanceof Map<?, ?> fields
                         ? (Map<String, Object>) fields
                         : Map.of();
+        if (action.query().isPresent()) {
+            Template query = action.query().get();
+            var variables =
+                    RequestVariables.queryContext(
+                            context, http.target().query(), query.referencedPaths(List.of()));
+            params = new HashMap<>(params);
+            params.put("query_string", String.valueOf(evaluate(query, variables)));
+        }
         if (action.path().isEmpty()) {
             return params;
         }
@@ -503,7 +514,8 @@ final class GatewayExchange {
                 .put(
                         http,
                         response,
-                        upstreamHeaders instanceof Map<?, ?> headers ? headers : Map.of());
+                        upstreamHeaders instanceof Map<?, ?> headers ? headers : Map.of(),
+                        cacheGeneration);
     }
 
     private HttpResponse response(ActionResult actionResult) {

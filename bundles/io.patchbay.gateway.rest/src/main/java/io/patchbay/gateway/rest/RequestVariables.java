@@ -112,6 +112,31 @@ final class RequestVariables {
             String rawPath,
             Map<String, String> bindings,
             Set<String> referencedPaths) {
+        var view = encodedContext(context, referencedPaths);
+        Map<String, @Nullable Object> request = view.get("request");
+        if (request != null) {
+            request.replace("path", rawPath);
+            request.replace("bindings", bindings);
+        }
+        return view;
+    }
+
+    /**
+     * Returns the variables for an upstream query template. All values except the request's own
+     * query are percent-encoded, so that they cannot add parameters.
+     */
+    static Map<String, Map<String, @Nullable Object>> queryContext(
+            Map<String, Object> context, String rawQuery, Set<String> referencedPaths) {
+        var view = encodedContext(context, referencedPaths);
+        Map<String, @Nullable Object> request = view.get("request");
+        if (request != null) {
+            request.replace("query_string", rawQuery);
+        }
+        return view;
+    }
+
+    private static Map<String, Map<String, @Nullable Object>> encodedContext(
+            Map<String, Object> context, Set<String> referencedPaths) {
         var view = new HashMap<String, Map<String, @Nullable Object>>();
         for (String reference : referencedPaths) {
             String[] names = reference.split("\\.");
@@ -123,11 +148,6 @@ final class RequestVariables {
                     }
                 }
             }
-        }
-        Map<String, @Nullable Object> request = view.get("request");
-        if (request != null) {
-            request.replace("path", rawPath);
-            request.replace("bindings", bindings);
         }
         return view;
     }

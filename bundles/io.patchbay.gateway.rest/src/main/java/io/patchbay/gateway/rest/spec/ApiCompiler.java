@@ -297,7 +297,20 @@ public final class ApiCompiler {
         return new Action(
                 type,
                 scope.template(fields, node.path()),
-                hasDynamicPath ? Optional.of(path) : Optional.empty());
+                hasDynamicPath ? Optional.of(path) : Optional.empty(),
+                type instanceof ForwardAction
+                        ? queryTemplate(fields, node, scope)
+                        : Optional.empty());
+    }
+
+    /** Returns the upstream query, unless it is constant or only copies the request's query. */
+    private static Optional<Template> queryTemplate(
+            Map<String, Object> fields, ConfigReader node, SpecScope scope) {
+        Template query =
+                scope.template(fields.get("query_string"), node.get("query_string").path());
+        return query.referencedPaths(List.of()).stream().allMatch("request.query_string"::equals)
+                ? Optional.empty()
+                : Optional.of(query);
     }
 
     /** Validates the fields and replaces constant durations by milliseconds. */

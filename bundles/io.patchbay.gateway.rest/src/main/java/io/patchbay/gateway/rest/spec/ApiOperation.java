@@ -67,6 +67,11 @@ public record ApiOperation(
      *
      * @param params the action parameters, evaluated for each request
      * @param path the upstream URL path, if it depends on the request
+     * @param query the upstream query, if it contains request values that need percent-encoding
      */
-    public record Action(GatewayActionHandler type, Template params, Optional<Template> path) {}
+    public record Action(
+            GatewayActionHandler type,
+            Template params,
+            Optional<Template> path,
+            Optional<Template> query) {}
 }

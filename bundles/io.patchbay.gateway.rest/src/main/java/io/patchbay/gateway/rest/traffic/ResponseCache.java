@@ -105,7 +105,9 @@ public final class ResponseCache {
     /** Returns a fresh response that satisfies the request, with its {@code Age} (section 4). */
     public Optional<HttpResponse> get(HttpRequest request) {
         Entry entry =
-                isShared(request) && !maxAge.isZero() ? RESPONSES.getIfPresent(key(request)) : null;
+                isShared(request) && !maxAge.isZero()
+                        ? RESPONSES.getIfPresent(key(request, generation(request)))
+                        : null;
         if (entry == null || !entry.varyDigest.equals(digest(request, entry.vary))) {
             return Optional.empty();
         }
@@ -139,8 +141,11 @@ public final class ResponseCache {
      *
      * @param upstream the headers, by lower-case name, of the upstream response from which a
      *     template rendered this one. They apply even if the template dropped them
+     * @param generation the {@link #generation} from before the action started. If the path has
+     *     been invalidated since, the response is never served from the cache
      */
-    public HttpResponse put(HttpRequest request, HttpResponse response, Map<?, ?> upstream) {
+    public HttpResponse put(
+            HttpRequest request, HttpResponse response, Map<?, ?> upstream, long generation) {
         if (response.status() != 200 || response.stream().isPresent()) {
             return response;
         }
@@ -191,12 +196,17 @@ public final class ResponseCache {
                 && response.body().length <= MAX_BODY_BYTES) {
             long generatedAtNanos = clock.getAsLong() - TimeUnit.SECONDS.toNanos(ageS);
             RESPONSES.put(
-                    key(request),
+                    key(request, generation),
                     new Entry(tagged, vary, digest(request, vary), generatedAtNanos, lifetimeS));
         } else {
-            RESPONSES.invalidate(key(request));
+            RESPONSES.invalidate(key(request, generation));
         }
         return tagged;
+    }
+
+    /** Returns a number that changes whenever the request's path is invalidated. */
+    public long generation(HttpRequest request) {
+        return generations.get(stripe(request));
     }
 
     /** Invalidates the responses for the path of a successful unsafe request (section 4.4). */
@@ -313,11 +323,8 @@ public final class ResponseCache {
                 : response;
     }
 
-    private Key key(HttpRequest request) {
-        return new Key(
-                generations,
-                generations.get(stripe(request)),
-                digest(request, scope.keyHeaders(request)));
+    private Key key(HttpRequest request, long generation) {
+        return new Key(generations, generation, digest(request, scope.keyHeaders(request)));
     }
 
     private static int stripe(HttpRequest request) {

@@ -28,6 +28,11 @@ class ResponseCacheTest {
                 Duration.ofSeconds(60), CacheScope.of(true, List.of(paths), false), () -> now);
     }
 
+    private static HttpResponse put(
+            ResponseCache cache, HttpRequest request, HttpResponse response, Map<?, ?> upstream) {
+        return cache.put(request, response, upstream, cache.generation(request));
+    }
+
     private static HttpRequest request(String... namesAndValues) {
         var headers = new HashMap<String, List<String>>();
         for (int i = 0; i < namesAndValues.length; i += 2) {
@@ -43,7 +48,7 @@ class ResponseCacheTest {
         List<ResponseCache> operations =
                 Stream.generate(this::cacheReading).limit(2 * fitting).toList();
 
-        operations.forEach(operation -> operation.put(request(), large, Map.of()));
+        operations.forEach(operation -> put(operation, request(), large, Map.of()));
 
         assertThat(operations.stream().flatMap(each -> each.get(request()).stream()).count())
                 .isBetween(fitting / 2, fitting);
@@ -61,7 +66,7 @@ class ResponseCacheTest {
                 "expires | Thu, 01 Jan 2026 00:00:30 GMT | 30"
             })
     void servesResponseWhileItIsFresh(String header, String value, long freshS) {
-        cache.put(request(), OK, Map.of(header, value, "date", "Thu, 01 Jan 2026 00:00:00 GMT"));
+        put(cache, request(), OK, Map.of(header, value, "date", "Thu, 01 Jan 2026 00:00:00 GMT"));
 
         now += Duration.ofSeconds(freshS).toNanos() - 1;
         assertThat(cache.get(request()).orElseThrow().headers().get("age"))
@@ -85,9 +90,9 @@ class ResponseCacheTest {
             })
     void doesNotReuseResponseThatTemplateOrUpstreamRestricts(
             String header, String value, String cacheControl) {
-        HttpResponse own = cache.put(request(), OK.withHeader(header, value), Map.of());
+        HttpResponse own = put(cache, request(), OK.withHeader(header, value), Map.of());
         assertThat(cache.get(request())).isEmpty();
-        HttpResponse forwarded = cache.put(request(), OK, Map.of(header, value));
+        HttpResponse forwarded = put(cache, request(), OK, Map.of(header, value));
         assertThat(cache.get(request())).isEmpty();
 
         assertThat(own.headers().get("cache-control")).containsExactly(cacheControl);
@@ -99,11 +104,11 @@ class ResponseCacheTest {
         for (HttpRequest special :
                 List.of(request("authorization", "ann"), request("content-length", "2"))) {
             cache = cacheReading();
-            assertThat(cache.put(special, OK, Map.of()).headers().get("cache-control"))
+            assertThat(put(cache, special, OK, Map.of()).headers().get("cache-control"))
                     .containsExactly("private, max-age=60");
             assertThat(cache.get(request())).isEmpty();
 
-            cache.put(request(), OK, Map.of());
+            put(cache, request(), OK, Map.of());
             assertThat(cache.get(special)).isEmpty();
         }
     }
@@ -117,7 +122,7 @@ class ResponseCacheTest {
     void separatesResponsesByHeadersThatAffectThem(String path, String vary, String scope) {
         cache = cacheReading(path);
         HttpResponse response =
-                cache.put(request("x-tenant", "a"), OK.withHeader("vary", vary), Map.of());
+                put(cache, request("x-tenant", "a"), OK.withHeader("vary", vary), Map.of());
 
         assertThat(cache.get(request("x-tenant", "a", "x-request-id", "1"))).isPresent();
         assertThat(cache.get(request("x-tenant", "b"))).isEmpty();
@@ -131,7 +136,7 @@ class ResponseCacheTest {
     @CsvSource({"request", "request.peername", "security.session"})
     void doesNotShareResponseThatDependsOnClient(String path) {
         cache = cacheReading(path);
-        cache.put(request(), OK, Map.of());
+        put(cache, request(), OK, Map.of());
 
         assertThat(cache.get(request())).isEmpty();
     }
@@ -145,7 +150,7 @@ class ResponseCacheTest {
         "cache-control, min-fresh=55, false"
     })
     void honorsRequestDirectives(String header, String value, boolean isHit) {
-        cache.put(request(), OK, Map.of());
+        put(cache, request(), OK, Map.of());
         now += Duration.ofSeconds(10).toNanos();
 
         assertThat(cache.get(request(header, value)).isPresent()).isEqualTo(isHit);
@@ -153,18 +158,28 @@ class ResponseCacheTest {
 
     @Test
     void doesNotStoreResponseToNoStoreRequest() {
-        cache.put(request("cache-control", "no-store"), OK, Map.of());
+        put(cache, request("cache-control", "no-store"), OK, Map.of());
 
         assertThat(cache.get(request())).isEmpty();
     }
 
     @Test
     void invalidatesAllVariantsOfPath() {
-        cache.put(request("accept", "a/b"), OK, Map.of());
+        put(cache, request("accept", "a/b"), OK, Map.of());
 
         cache.invalidate(request());
 
         assertThat(cache.get(request("accept", "a/b"))).isEmpty();
+    }
+
+    @Test
+    void doesNotServeResponseThatWasRequestedBeforeInvalidation() {
+        long generation = cache.generation(request());
+        cache.invalidate(request());
+
+        cache.put(request(), OK, Map.of(), generation);
+
+        assertThat(cache.get(request())).isEmpty();
     }
 
     @Test
@@ -186,7 +201,7 @@ class ResponseCacheTest {
 
     @Test
     void doesNotStoreResponseWhoseUpstreamSetsSeveralCookies() {
-        cache.put(request(), OK, Map.of("set-cookie", List.of("a=1", "b=2")));
+        put(cache, request(), OK, Map.of("set-cookie", List.of("a=1", "b=2")));
 
         assertThat(cache.get(request())).isEmpty();
     }
