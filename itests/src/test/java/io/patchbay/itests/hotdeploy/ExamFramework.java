@@ -67,7 +67,10 @@ final class ExamFramework implements AutoCloseable {
         builder.addTests(ReadinessProbe.class, tests(ReadinessProbe.class));
         probe = builder.build();
         container = PaxExamRuntime.createContainer(system);
-        container.start();
+        // Concurrent starts would choose the same free port for their RMI registries.
+        synchronized (ExamFramework.class) {
+            container.start();
+        }
         container.installProbe(probe.getStream());
         call("awaitReady");
     }
