@@ -5,6 +5,7 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.session.Identity;
 import io.patchbay.security.authentication.TokenSubject;
 import io.patchbay.security.operation.OperationExecutor;
+import io.patchbay.security.operation.OperationExecutor.Requester;
 import io.patchbay.security.operation.SigningKeyProvider;
 import io.patchbay.security.realm.Account;
 import io.patchbay.security.realm.StoredRealmDirectory;
@@ -154,6 +155,7 @@ public final class OAuthTokenIssuer implements AccessTokens {
                         binding.get().withRoles(roles),
                         clientAccount(realm, grant.client()));
         return executor.execute(
+                        new Requester(realm, stored.username()),
                         (transaction, events) -> {
                             transaction.put(stored.recordId(realm), stored.toJson());
                             evictGrants(transaction, realm, stored);
@@ -321,6 +323,7 @@ public final class OAuthTokenIssuer implements AccessTokens {
         String issuer = options.issuer().isEmpty() ? claims.get().issuer() : options.issuer();
         var effective = new TokenOptions(issuer, options.scopes());
         return executor.submit(
+                        new Requester(realm, claims.get().username()),
                         (transaction, events) -> rotateGrant(transaction, realm, claims.get()))
                 .thenCompose(rotated -> reissueTokens(realm, rotated, effective));
     }
@@ -389,6 +392,7 @@ public final class OAuthTokenIssuer implements AccessTokens {
             return CompletableFuture.allOf();
         }
         return executor.execute(
+                new Requester(realm, claims.orElseThrow().username()),
                 (transaction, events) ->
                         claims.flatMap(found -> findStored(transaction, realm, found))
                                 .ifPresent(stored -> transaction.remove(stored.recordId(realm))));

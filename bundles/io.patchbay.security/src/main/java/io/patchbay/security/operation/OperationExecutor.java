@@ -3,6 +3,7 @@ package io.patchbay.security.operation;
 import static io.patchbay.security.operation.OperationRejectedException.TOO_MANY_REQUESTS;
 
 import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.session.WampException;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.StoreException;
 import io.patchbay.api.store.WriteOrigin;
@@ -11,9 +12,12 @@ import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SecurityRepository;
+import io.patchbay.support.concurrent.FairQueue;
 import io.patchbay.support.log.RateLimitedLog;
+import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Uri;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,34 +25,75 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * A serial executor for security operations, with group commit. Each operation sees the changes of
- * earlier ones. Operations queued during a commit share the next commit. Thread-safe.
+ * earlier ones. Operations queued during a commit share the next commit. Requesters take turns (see
+ * {@link FairQueue}), so only the operations of the same {@link Requester} keep their order.
+ * Thread-safe.
  */
 public final class OperationExecutor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OperationExecutor.class);
     private static final int QUEUE_CAPACITY = 10_000;
     private static final int MAX_BATCH_SIZE = 256;
 
+    /** Ends a batch early, so that a requester's turn is not delayed by many slow operations. */
+    private static final long MAX_BATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private static final Requester ROUTER = new Requester(RealmRecord.MASTER, "the router");
+    private static final ThreadLocal<Uri> CALLER_REALM = new ThreadLocal<>();
+
     private final RateLimitedLog failureLog = new RateLimitedLog(LOG);
     private final SecurityRepository records;
     private final byte[] instanceId =
             UUID.randomUUID().toString().getBytes(StandardCharsets.US_ASCII);
     private final List<SecurityEvent.Listener> listeners = new CopyOnWriteArrayList<>();
-    private final BlockingQueue<Task<?>> queue = new LinkedBlockingQueue<>(QUEUE_CAPACITY);
+    private final FairQueue<Task<?>> queue = new FairQueue<>(QUEUE_CAPACITY);
     private final Thread thread = new Thread(this::run, "patchbay-security-operations");
+
+    /** A task that was dequeued for a batch of another origin. Confined to the thread. */
+    private @Nullable Task<?> postponed;
 
     public OperationExecutor(SecurityRepository records) {
         this.records = records;
         thread.setDaemon(true);
         thread.start();
+    }
+
+    /** The party whose share of the queue an operation uses, such as a user of a realm. */
+    public record Requester(Uri realm, String name) {
+        /**
+         * Returns the administrators of the realm whose management call runs on this thread, or
+         * else those of the given realm.
+         */
+        public static Requester administratorsOf(Uri realm) {
+            return new Requester(Objects.requireNonNullElse(CALLER_REALM.get(), realm), "");
+        }
+
+        private static Requester current() {
+            Uri callerRealm = CALLER_REALM.get();
+            return callerRealm == null ? ROUTER : administratorsOf(callerRealm);
+        }
+    }
+
+    /**
+     * Runs the handler of a management call. Operations that it submits on this thread without a
+     * requester are queued for the caller's realm, whichever realm they change.
+     */
+    public static <T> T onBehalfOf(Uri callerRealm, Supplier<T> handler) {
+        CALLER_REALM.set(callerRealm);
+        try {
+            return handler.get();
+        } finally {
+            CALLER_REALM.remove();
+        }
     }
 
     /** An operation on the security records. */
@@ -89,20 +134,29 @@ public final class OperationExecutor implements AutoCloseable {
      * fails with {@link OperationRejectedException} if the operation is rejected.
      */
     public <T> CompletionStage<T> submit(Operation<T> operation) {
-        return submit(operation, WriteOrigin.USER);
+        return submit(Requester.current(), operation);
+    }
+
+    /**
+     * Like {@link #submit(Operation)}, for work that does not run {@link #onBehalfOf} its
+     * requester.
+     */
+    public <T> CompletionStage<T> submit(Requester requester, Operation<T> operation) {
+        return submit(requester, operation, WriteOrigin.USER);
     }
 
     /** Submits an operation whose changes are {@link WriteOrigin#GENERATED}. */
     <T> CompletionStage<T> submitGenerated(Operation<T> operation) {
-        return submit(operation, WriteOrigin.GENERATED);
+        return submit(Requester.current(), operation, WriteOrigin.GENERATED);
     }
 
-    private <T> CompletionStage<T> submit(Operation<T> operation, WriteOrigin origin) {
+    private <T> CompletionStage<T> submit(
+            Requester requester, Operation<T> operation, WriteOrigin origin) {
         var task = new Task<>(operation, origin, new CompletableFuture<>());
-        if (!queue.offer(task)) {
+        for (Task<?> dropped : queue.add(requester.realm(), requester.name(), 1, task)) {
             String message =
                     "the security operation queue is full (" + QUEUE_CAPACITY + " operations)";
-            task.future.completeExceptionally(
+            dropped.future.completeExceptionally(
                     new OperationRejectedException(TOO_MANY_REQUESTS, message));
         }
         return task.future.minimalCompletionStage();
@@ -116,16 +170,21 @@ public final class OperationExecutor implements AutoCloseable {
     }
 
     public CompletionStage<Void> execute(VoidOperation operation) {
-        return execute(operation, WriteOrigin.USER);
+        return execute(Requester.current(), operation);
     }
 
-    CompletionStage<Void> execute(VoidOperation operation, WriteOrigin origin) {
+    public CompletionStage<Void> execute(Requester requester, VoidOperation operation) {
+        return execute(requester, operation, WriteOrigin.USER);
+    }
+
+    CompletionStage<Void> execute(
+            Requester requester, VoidOperation operation, WriteOrigin origin) {
         Operation<Boolean> withResult =
                 (transaction, events) -> {
                     operation.run(transaction, events);
                     return true;
                 };
-        return submit(withResult, origin).thenAccept(done -> {});
+        return submit(requester, withResult, origin).thenAccept(done -> {});
     }
 
     /**
@@ -154,55 +213,59 @@ public final class OperationExecutor implements AutoCloseable {
         try {
             while (true) {
                 var tasks = new ArrayList<Task<?>>();
-                tasks.add(queue.take());
-                while (tasks.size() < MAX_BATCH_SIZE && nextHasOrigin(tasks.getFirst().origin)) {
-                    tasks.add(queue.remove());
-                }
-                execute(tasks);
+                tasks.add(postponed == null ? queue.take() : postponed);
+                postponed = null;
+                execute(tasks, true);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // closed
         }
     }
 
-    private boolean nextHasOrigin(WriteOrigin origin) {
-        Task<?> next = queue.peek();
-        return next != null && next.origin == origin;
+    /** Adds the next queued task to a batch, unless the batch is complete. */
+    private void extend(List<Task<?>> tasks, long startNanos) {
+        boolean hasRoom =
+                tasks.size() < MAX_BATCH_SIZE && System.nanoTime() - startNanos < MAX_BATCH_NANOS;
+        Task<?> next = hasRoom ? queue.poll() : null;
+        if (next != null && next.origin == tasks.getFirst().origin) {
+            tasks.add(next);
+        } else {
+            postponed = next;
+        }
     }
 
-    private void execute(List<Task<?>> tasks) {
+    private void execute(List<Task<?>> tasks, boolean isExtensible) {
         for (int attempt = 0; attempt < SecurityRepository.MAX_ATTEMPTS; attempt++) {
-            if (tryExecute(tasks)) {
+            if (tryExecute(tasks, isExtensible && attempt == 0)) {
                 return;
             }
         }
         StoreException failure = SecurityRepository.contentionException();
-        LOG.warn("Failed to commit security changes: {}; failing the batch", failure.getMessage());
+        logFailure(failure);
         tasks.forEach(task -> task.future.completeExceptionally(failure));
     }
 
     /**
      * Completes the tasks, or returns {@code false} if they read records that have changed since.
      */
-    private boolean tryExecute(List<Task<?>> tasks) {
+    private boolean tryExecute(List<Task<?>> tasks, boolean isExtensible) {
+        long startNanos = System.nanoTime();
         RecordTransaction transaction = records.begin(tasks.getFirst().origin);
         var events = new ArrayList<SecurityEvent>();
         var completions = new ArrayList<Runnable>();
-        tasks.forEach(task -> completions.add(task.execute(transaction, events)));
+        for (int i = 0; i < tasks.size(); i++) {
+            completions.add(tasks.get(i).execute(transaction, events));
+            if (isExtensible) {
+                extend(tasks, startNanos);
+            }
+        }
         listeners.forEach(listener -> listener.onPendingEvents(events));
         try {
             if (!records.tryCommit(transaction).toCompletableFuture().join()) {
                 return false;
             }
         } catch (RuntimeException e) {
-            if (e.getCause() instanceof StoreException failure) {
-                String cause = String.valueOf(failure.getMessage());
-                failureLog.warn(
-                        "store", cause, "Failed to commit security changes", "cause", cause);
-            } else {
-                LOG.error("Failed to commit security changes; failing the batch", e);
-            }
-            tasks.forEach(task -> task.future.completeExceptionally(e));
+            fail(tasks, e);
             return true;
         } finally {
             listeners.forEach(listener -> listener.onPendingEvents(List.of()));
@@ -212,14 +275,40 @@ public final class OperationExecutor implements AutoCloseable {
         return true;
     }
 
+    private void fail(List<Task<?>> tasks, RuntimeException failure) {
+        boolean isOverQuota =
+                failure.getCause() instanceof StoreException e
+                        && e.reason() == StoreException.Reason.QUOTA_EXCEEDED;
+        if (isOverQuota && tasks.size() > 1) {
+            // One realm's quota must not fail the other operations of the batch.
+            tasks.forEach(task -> execute(List.of(task), false));
+        } else {
+            logFailure(failure);
+            tasks.forEach(task -> task.future.completeExceptionally(failure));
+        }
+    }
+
+    private void logFailure(RuntimeException failure) {
+        if (WampException.unwrap(failure) instanceof StoreException e) {
+            String cause = String.valueOf(e.getMessage());
+            failureLog.warn("store", cause, "Failed to commit security changes", "cause", cause);
+        } else {
+            PluginGuard.logFailure(
+                    LOG, "Failed to commit security changes; failing the batch", null, failure);
+        }
+    }
+
     private void notifyListeners(SecurityEvent event) {
         for (SecurityEvent.Listener listener : listeners) {
             try {
                 listener.onEvent(event);
             } catch (RuntimeException e) {
-                LOG.error(
-                        "Listener failed on security event {}; the change is committed",
-                        event.topic(),
+                PluginGuard.logFailure(
+                        LOG,
+                        "Listener failed on security event "
+                                + event.topic()
+                                + "; the change is committed",
+                        null,
                         e);
             }
         }

@@ -8,6 +8,7 @@ import static io.patchbay.security.operation.OperationRejectedException.NOT_ALLO
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.security.operation.OperationExecutor.Operation;
+import io.patchbay.security.operation.OperationExecutor.Requester;
 import io.patchbay.security.operation.OperationExecutor.VoidOperation;
 import io.patchbay.security.record.BlockingPasswordHasher;
 import io.patchbay.security.record.PrincipalNames;
@@ -104,8 +105,9 @@ public record UserOperations(
 
     /** Adds a user, and also creates it in its SSO realm if it does not exist there. */
     public CompletionStage<Map<String, Object>> add(Uri realm, Map<String, Object> data) {
+        Requester requester = Requester.administratorsOf(realm);
         return hashPassword(realm, data)
-                .thenCompose(hash -> executor.submit(addOperation(realm, data, hash)));
+                .thenCompose(hash -> executor.submit(requester, addOperation(realm, data, hash)));
     }
 
     private Operation<Map<String, Object>> addOperation(
@@ -140,8 +142,12 @@ public record UserOperations(
     /** Updates the given fields and leaves the others unchanged. */
     public CompletionStage<Map<String, Object>> update(
             Uri realm, String username, Map<String, Object> data) {
+        Requester requester = Requester.administratorsOf(realm);
         return hashPassword(realm, data)
-                .thenCompose(hash -> executor.submit(updateOperation(realm, username, data, hash)));
+                .thenCompose(
+                        hash ->
+                                executor.submit(
+                                        requester, updateOperation(realm, username, data, hash)));
     }
 
     private Operation<Map<String, Object>> updateOperation(
@@ -252,7 +258,10 @@ public record UserOperations(
                 .thenAccept(UserOperations::requireOldPassword)
                 .thenCompose(valid -> hashPassword(realm, data))
                 .thenApply(update)
-                .thenCompose(executor::execute);
+                .thenCompose(
+                        operation ->
+                                executor.execute(
+                                        new Requester(realm, verified.username()), operation));
     }
 
     private static void requireOldPassword(boolean matches) {
@@ -308,6 +317,7 @@ public record UserOperations(
             Uri realm, String username, Map<String, Object> previous, Map<String, Object> newHash) {
         RecordId id = RecordId.user(realm, username);
         return executor.execute(
+                new Requester(realm, username),
                 (transaction, events) -> {
                     UserRecord user = transaction.findUser(realm, username).orElse(null);
                     if (user != null && user.passwordHash().equals(previous)) {

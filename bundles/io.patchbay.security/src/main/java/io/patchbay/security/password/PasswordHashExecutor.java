@@ -4,14 +4,15 @@ import io.patchbay.api.auth.CraKey;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.session.WampException;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
+import io.patchbay.support.concurrent.FairQueue;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
-import org.jspecify.annotations.Nullable;
-
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -41,7 +42,7 @@ public final class PasswordHashExecutor implements AutoCloseable {
     private final LongAdder overloaded = new LongAdder();
     private final LongAdder cacheHits = new LongAdder();
     private final VerifiedPasswordCache cache;
-    private final FairQueue<Uri, Task<?>> queue;
+    private final FairQueue<Task<?>> queue;
 
     /** Has one call of {@link #runNext} for each queued task. */
     private final ThreadPoolExecutor workers;
@@ -132,8 +133,7 @@ public final class PasswordHashExecutor implements AutoCloseable {
     /** Runs a task on the pool, or fails if the realm's share of the queue is full. */
     <T> CompletionStage<T> submit(Uri realm, Supplier<T> work) {
         var task = new Task<>(work, new CompletableFuture<T>());
-        Task<?> rejected = enqueue(realm, task);
-        if (rejected != null) {
+        for (Task<?> rejected : enqueue(realm, task)) {
             overloaded.increment();
             rejected.result.completeExceptionally(
                     new WampException(WampError.UNAVAILABLE, Payload.EMPTY));
@@ -141,10 +141,11 @@ public final class PasswordHashExecutor implements AutoCloseable {
         return task.result;
     }
 
-    /** Returns the task that has lost its place in the queue, if any. */
-    private synchronized @Nullable Task<?> enqueue(Uri realm, Task<?> task) {
-        Task<?> rejected = workers.isShutdown() ? task : queue.add(realm, task);
-        if (rejected == null) {
+    /** Returns the tasks that have lost their place in the queue, of which there is at most one. */
+    private synchronized List<Task<?>> enqueue(Uri realm, Task<?> task) {
+        List<Task<?>> rejected =
+                workers.isShutdown() ? List.of(task) : queue.add(realm, "", 1, task);
+        if (rejected.isEmpty()) {
             workers.execute(this::runNext);
         }
         return rejected;
@@ -152,7 +153,7 @@ public final class PasswordHashExecutor implements AutoCloseable {
 
     private void runNext() {
         hashCount.increment();
-        queue.remove().run();
+        Objects.requireNonNull(queue.poll()).run();
     }
 
     /** Returns the number of passwords hashed or verified. */

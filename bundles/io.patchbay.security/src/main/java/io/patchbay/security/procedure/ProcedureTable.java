@@ -6,6 +6,7 @@ import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedure.Handler;
 import io.patchbay.api.management.ManagementProcedure.Scope;
 import io.patchbay.api.session.WampException;
+import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.operation.OperationRejectedException;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -81,7 +82,8 @@ final class ProcedureTable {
 
     private static CompletionStage<Payload> handle(Handler handler, ManagementCall call) {
         try {
-            return handler.handle(call).exceptionallyCompose(ProcedureTable::toWampError);
+            return OperationExecutor.onBehalfOf(call.caller().realm(), () -> handler.handle(call))
+                    .exceptionallyCompose(ProcedureTable::toWampError);
         } catch (OperationRejectedException e) {
             return toWampError(e);
         }

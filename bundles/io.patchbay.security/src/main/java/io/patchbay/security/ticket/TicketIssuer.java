@@ -14,6 +14,7 @@ import io.patchbay.api.store.Change;
 import io.patchbay.security.authentication.TokenSubject;
 import io.patchbay.security.key.SigningKey;
 import io.patchbay.security.operation.OperationExecutor;
+import io.patchbay.security.operation.OperationExecutor.Requester;
 import io.patchbay.security.operation.OperationRejectedException;
 import io.patchbay.security.operation.SigningKeyProvider;
 import io.patchbay.security.realm.Account;
@@ -253,6 +254,7 @@ public final class TicketIssuer implements AutoCloseable {
                         key.kid(),
                         subject.roles());
         return executor.execute(
+                        new Requester(authrealm, ticket.authid()),
                         (transaction, events) -> store(transaction, ticket, subject.binding()))
                 .thenApply(stored -> new IssuedTicket(ticket, Jws.sign(key, ticket.claims())));
     }
@@ -354,6 +356,7 @@ public final class TicketIssuer implements AutoCloseable {
     /** Revokes a ticket. */
     public CompletionStage<Void> revoke(Ticket ticket) {
         return executor.execute(
+                new Requester(ticket.authrealm(), ticket.authid()),
                 (transaction, events) -> {
                     if (transaction.bytes(ticket.recordId()).isPresent()) {
                         transaction.remove(ticket.recordId());

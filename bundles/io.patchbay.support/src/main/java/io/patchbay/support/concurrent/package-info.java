@@ -1,4 +1,4 @@
-/** An event loop for bundles that need a thread of their own. */
+/** Event loops and queues for bundles that need a thread of their own. */
 @NullMarked
 @Export
 @Version("1.0.0")
