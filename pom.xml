@@ -57,7 +57,6 @@
     <felix.framework.version>7.0.5</felix.framework.version>
     <felix.interpolation.version>1.2.8</felix.interpolation.version>
     <felix.scr.version>2.2.18</felix.scr.version>
-    <flatbuffers.version>25.2.10</flatbuffers.version>
     <google-java-format.version>1.28.0</google-java-format.version>
     <h2.version>2.4.240</h2.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -119,8 +118,6 @@
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.serializer.msgpack</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.serializer.cbor</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.serializer.ubjson</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.serializer.flatbuffers</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.serializer.bert</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.auth.anonymous</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.auth.password</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.auth.wampcra</artifactId><version>${project.version}</version></dependency>
@@ -183,7 +180,6 @@
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-cbor</artifactId><version>${jackson.version}</version></dependency>
-      <dependency><groupId>com.google.flatbuffers</groupId><artifactId>flatbuffers-java</artifactId><version>${flatbuffers.version}</version></dependency>
       <dependency><groupId>org.msgpack</groupId><artifactId>msgpack-core</artifactId><version>${msgpack.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus.version}</version></dependency>

@@ -36,8 +36,6 @@
     <module>io.patchbay.serializer.msgpack</module>
     <module>io.patchbay.serializer.cbor</module>
     <module>io.patchbay.serializer.ubjson</module>
-    <module>io.patchbay.serializer.flatbuffers</module>
-    <module>io.patchbay.serializer.bert</module>
     <module>io.patchbay.auth.anonymous</module>
     <module>io.patchbay.auth.password</module>
     <module>io.patchbay.auth.wampcra</module>

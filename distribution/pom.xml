@@ -77,8 +77,6 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.serializer.msgpack</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.serializer.cbor</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.serializer.ubjson</artifactId></dependency>
-    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.serializer.flatbuffers</artifactId></dependency>
-    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.serializer.bert</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.transport.rawsocket</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.transport.websocket</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.transport.longpoll</artifactId></dependency>

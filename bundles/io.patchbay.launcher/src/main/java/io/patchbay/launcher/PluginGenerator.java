@@ -41,7 +41,7 @@ public final class PluginGenerator {
                     "anonymous|cookie|cryptosign|jwt|oauth2|password|scram|ticket|tls|trust"
                             + "|wamp-scram|wampcra",
                     "serializer",
-                    "bert|cbor|erl|flatbuffers|json|msgpack|ubjson");
+                    "cbor|json|msgpack|ubjson");
 
     private PluginGenerator() {}
 

@@ -364,9 +364,15 @@ final class CrossbarTransports {
 
     private WampEndpoint wampEndpoint(ConfigReader service, List<Map<String, Object>> webSockets) {
         if (service.has("serializers")) {
-            List.of("ubjson", "flatbuffers").stream()
-                    .filter(service.getStringList("serializers")::contains)
-                    .forEach(name -> result.feature(name, true));
+            List<String> serializers = service.getStringList("serializers");
+            if (serializers.contains("ubjson")) {
+                result.feature("ubjson", true);
+            }
+            if (serializers.contains("flatbuffers")) {
+                result.report(
+                        service.get("serializers"),
+                        "FlatBuffers is not supported. Use CBOR or MessagePack.");
+            }
             result.report(
                     service.get("serializers"),
                     "Serializers are enabled for all listeners together. Disable unwanted ones in etc/features.properties.");

@@ -284,7 +284,7 @@ public abstract class SerializerContract {
     void readsTailAtMaxDepth() {
         byte[] bytes = write(List.of(70L, 1L, Map.of(), nested(ValueReader.MAX_DEPTH - 1)));
 
-        Payload payload = ((Message.WithPayload) decodeList(bytes)).payload();
+        Payload payload = ((Message.WithPayload) decode(bytes)).payload();
 
         assertThat(DiagnosticNotation.of(payload.args()))
                 .isEqualTo(DiagnosticNotation.of(nested(ValueReader.MAX_DEPTH - 1)));
@@ -415,7 +415,7 @@ public abstract class SerializerContract {
     @Test
     void readsTailAsOpenList() {
         byte[] bytes = write(List.of(70L, 1L, Map.of(), List.of("a", 1L), Map.of("k", List.of())));
-        Payload payload = ((Message.Yield) decodeList(bytes)).payload();
+        Payload payload = ((Message.Yield) decode(bytes)).payload();
         ValueReader reader = serializer.newReader();
 
         reader.resetToTail(payload.bytes(), payload.offset(), payload.length(), payload.count());
@@ -514,9 +514,7 @@ public abstract class SerializerContract {
 
     /** Returns sample documents. All are lists, so no proper prefix is a valid document. */
     private List<byte[]> documents() {
-        var codecs = new CodecCache();
-        boolean usesListCodec = serializer.codec(codecs) == codecs.of(serializer);
-        List<byte[]> documents = new ArrayList<>(usesListCodec ? messages() : List.of());
+        List<byte[]> documents = new ArrayList<>(messages());
         for (Object value : SampleValues.all(40)) {
             documents.add(write(Collections.singletonList(value)));
         }
@@ -638,19 +636,14 @@ public abstract class SerializerContract {
         return Arrays.copyOf(writer.buffer(), writer.length());
     }
 
-    /** Decodes a message with the list codec, even if the serializer has its own codec. */
-    private Message decodeList(byte[] document) {
-        return new CodecCache().of(serializer).decode(document, 0, document.length);
-    }
-
-    /** Decodes a message with the serializer's codec. */
+    /** Decodes a message. */
     protected final Message decode(byte[] bytes) {
-        return serializer.codec(new CodecCache()).decode(bytes, 0, bytes.length);
+        return new CodecCache().of(serializer).decode(bytes, 0, bytes.length);
     }
 
-    /** Encodes a message with the serializer's codec. */
+    /** Encodes a message. */
     protected final byte[] encode(Message message) {
-        MessageCodec codec = serializer.codec(new CodecCache());
+        MessageCodec codec = new CodecCache().of(serializer);
         codec.encode(message);
         return codec.toBytes();
     }

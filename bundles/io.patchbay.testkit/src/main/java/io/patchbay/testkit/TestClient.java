@@ -41,7 +41,7 @@ public final class TestClient {
 
     private TestClient(InMemoryConnection connection, Serializer serializer) {
         this.connection = connection;
-        this.codec = serializer.codec(new CodecCache());
+        this.codec = new CodecCache().of(serializer);
     }
 
     /**

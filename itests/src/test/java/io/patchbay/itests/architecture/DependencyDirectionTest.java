@@ -69,8 +69,6 @@ class DependencyDirectionTest {
                     "io.patchbay.serializer.msgpack",
                     "io.patchbay.serializer.cbor",
                     "io.patchbay.serializer.ubjson",
-                    "io.patchbay.serializer.flatbuffers",
-                    "io.patchbay.serializer.bert",
                     "io.patchbay.auth.anonymous",
                     "io.patchbay.auth.password",
                     "io.patchbay.auth.wampcra",

@@ -34,7 +34,7 @@ final class CodecClient implements AutoCloseable {
 
     private CodecClient(ClientConnection connection, Serializer serializer) {
         this.connection = connection;
-        this.codec = serializer.codec(new CodecCache());
+        this.codec = new CodecCache().of(serializer);
     }
 
     static CodecClient overRawSocket(RouterProcess router, Serializer serializer)

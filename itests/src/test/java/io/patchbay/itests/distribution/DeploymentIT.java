@@ -389,10 +389,12 @@ class DeploymentIT {
     void changesFeaturesAndShowsNodesThatDiffer(@TempDir Path other) throws Exception {
         try (ManagedRouter peer = ManagedRouter.start(other, "PATCHBAY_NODE_NAME", "n2");
                 Caller peerAdmin = peer.admin()) {
-            peerAdmin.result("bondy.feature.uninstall", "cbor");
-            assertThat(peerAdmin.result("bondy.feature.install", "flatbuffers"))
-                    .isEqualTo(Map.of("installed", List.of("cbor", "flatbuffers")));
-            assertRejected(peerAdmin, INVALID_VALUE, "", "bondy.feature.uninstall", "cbor");
+            peerAdmin.result("bondy.feature.uninstall", "webhook");
+            peerAdmin.result("bondy.feature.uninstall", "bridge");
+            assertThat(peerAdmin.result("bondy.feature.install", "webhook"))
+                    .isEqualTo(Map.of("installed", List.of("bridge", "webhook")));
+            peerAdmin.result("bondy.feature.install", "ubjson");
+            assertRejected(peerAdmin, INVALID_VALUE, "", "bondy.feature.uninstall", "bridge");
             assertRejected(peerAdmin, INVALID_VALUE, "", "bondy.feature.uninstall", "core");
             peerAdmin.result("bondy.feature.uninstall", "gateway");
             peer.process().kill();
@@ -410,16 +412,16 @@ class DeploymentIT {
                         .filteredOn(
                                 feature -> !feature.get("installed").equals(feature.get("default")))
                         .extracting(feature -> feature.get("name"))
-                        .containsExactly("flatbuffers", "gateway");
+                        .containsExactly("gateway", "ubjson");
                 eventually()
                         .untilAsserted(
                                 () ->
                                         assertThat(differences(restarted))
                                                 .containsExactly(
                                                         "io.patchbay.gateway.rest",
-                                                        "io.patchbay.serializer.flatbuffers"));
+                                                        "io.patchbay.serializer.ubjson"));
 
-                third.process().withFeature("gateway", false).withFeature("flatbuffers", true);
+                third.process().withFeature("gateway", false).withFeature("ubjson", true);
 
                 eventually().until(() -> differences(restarted).isEmpty());
             }

@@ -3,10 +3,7 @@ package io.patchbay.itests.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.serializer.Serializer;
-import io.patchbay.serializer.bert.BertSerializer;
-import io.patchbay.serializer.bert.ErlSerializer;
 import io.patchbay.serializer.cbor.CborSerializer;
-import io.patchbay.serializer.flatbuffers.FlatBuffersSerializer;
 import io.patchbay.serializer.json.JsonSerializer;
 import io.patchbay.serializer.msgpack.MsgPackSerializer;
 import io.patchbay.serializer.ubjson.UbjsonSerializer;
@@ -77,10 +74,7 @@ class SerializersIT {
 
     @BeforeAll
     static void start() throws IOException {
-        router = RouterProcess.in(folder);
-        for (String feature : List.of("bert", "flatbuffers", "ubjson")) {
-            router.withFeature(feature, true);
-        }
+        router = RouterProcess.in(folder).withFeature("ubjson", true);
         Path file = router.etc("realms.json");
         String shipped = Files.readString(file).strip();
         Files.writeString(file, shipped.substring(0, shipped.length() - 1) + REALMS);
@@ -95,15 +89,11 @@ class SerializersIT {
     }
 
     static List<Serializer> serializers() {
-        var cbor = new CborSerializer();
         return List.of(
                 new JsonSerializer(),
                 new MsgPackSerializer(),
-                cbor,
-                new UbjsonSerializer(),
-                new FlatBuffersSerializer(cbor),
-                new BertSerializer(),
-                new ErlSerializer());
+                new CborSerializer(),
+                new UbjsonSerializer());
     }
 
     @Test
@@ -215,11 +205,6 @@ class SerializersIT {
         return HexFormat.of().formatHex(signature.sign());
     }
 
-    /**
-     * Computes the WAMP-CRA signature.
-     *
-     * @param extra the challenge details, in which some serializers encode numbers as strings
-     */
     private static String craSignature(Dict extra) throws GeneralSecurityException {
         byte[] salt = extra.string("salt", "").getBytes(StandardCharsets.UTF_8);
         int iterations = Integer.parseInt(extra.get("iterations").toString());

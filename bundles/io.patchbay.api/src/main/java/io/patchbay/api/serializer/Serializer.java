@@ -1,7 +1,5 @@
 package io.patchbay.api.serializer;
 
-import io.patchbay.wamp.codec.CodecCache;
-import io.patchbay.wamp.codec.MessageCodec;
 import io.patchbay.wamp.format.Format;
 
 import org.osgi.annotation.versioning.ConsumerType;
@@ -22,15 +20,5 @@ public interface Serializer extends Format {
     /** Returns the WebSocket subprotocol name. */
     default String subprotocol() {
         return "wamp.2." + name();
-    }
-
-    /**
-     * Returns the message codec. By default, messages are encoded as lists of values; a serializer
-     * with its own message layout overrides this method.
-     *
-     * @param codecs the codec cache of the session's thread
-     */
-    default MessageCodec codec(CodecCache codecs) {
-        return codecs.of(this);
     }
 }

@@ -83,7 +83,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
             HandshakeService handshakeService,
             Consumer<WampConnectionHandler> onClose) {
         this.connection = connection;
-        this.codec = serializer.codec(loopState.codecs());
+        this.codec = loopState.codecs().of(serializer);
         this.loopState = loopState;
         this.context = context;
         this.handshakeService = handshakeService;

@@ -4,10 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.core.RouterKit;
-import io.patchbay.serializer.bert.BertSerializer;
-import io.patchbay.serializer.bert.ErlSerializer;
 import io.patchbay.serializer.cbor.CborSerializer;
-import io.patchbay.serializer.flatbuffers.FlatBuffersSerializer;
 import io.patchbay.serializer.ubjson.UbjsonSerializer;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
@@ -61,15 +58,8 @@ class PassthruTest {
     }
 
     private static Stream<Serializer> serializers() {
-        var cbor = new CborSerializer();
         return Stream.of(
-                RouterKit.JSON,
-                RouterKit.MSGPACK,
-                cbor,
-                new UbjsonSerializer(),
-                new FlatBuffersSerializer(cbor),
-                new BertSerializer(),
-                new ErlSerializer());
+                RouterKit.JSON, RouterKit.MSGPACK, new CborSerializer(), new UbjsonSerializer());
     }
 
     @ParameterizedTest

@@ -71,7 +71,7 @@ final class RemoteSession implements ConnectionHandler, RelayClient.MessageSende
             @Nullable CryptosignSigner signer,
             RealmLink link) {
         this.connection = connection;
-        this.codec = serializer.codec(new CodecCache());
+        this.codec = new CodecCache().of(serializer);
         this.signer = signer;
         this.link = link;
     }

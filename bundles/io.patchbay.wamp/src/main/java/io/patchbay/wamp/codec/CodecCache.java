@@ -30,7 +30,7 @@ public final class CodecCache {
                 return codecs.get(i);
             }
         }
-        var codec = new ListCodec(format, this::reader);
+        var codec = new MessageCodec(format, this::reader);
         codecs.add(codec);
         return codec;
     }

@@ -63,14 +63,7 @@ class RawSocketBytesIT {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "1, JSON",
-        "2, MessagePack",
-        "3, CBOR",
-        "4, UBJSON",
-        "5, FlatBuffers",
-        "15, Erlang"
-    })
+    @CsvSource({"1, JSON", "2, MessagePack", "3, CBOR", "4, UBJSON"})
     void negotiatesSerializer(int id) throws IOException {
         connection.send(bytes("7f f%x 0000".formatted(id)));
 

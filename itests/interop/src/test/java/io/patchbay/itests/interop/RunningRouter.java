@@ -91,9 +91,7 @@ final class RunningRouter implements AutoCloseable {
             copy(home.resolve(folder), base.resolve(folder));
         }
         Path etc = base.resolve("etc");
-        Files.writeString(
-                etc.resolve("features.properties"),
-                "bert = true\nflatbuffers = true\nubjson = true\n");
+        Files.writeString(etc.resolve("features.properties"), "ubjson = true\n");
         Files.writeString(etc.resolve("realms.json"), realms(etc.resolve("realms.json")));
         write("io.patchbay.http-tls", "host = 127.0.0.1\nport = 0\n" + certificate.settings());
         Files.delete(etc.resolve("io.patchbay.transport.websocket.cfg"));

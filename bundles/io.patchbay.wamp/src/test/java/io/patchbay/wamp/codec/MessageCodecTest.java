@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Tests the list codec with {@link PlainFormat}, specifying messages as lists of elements. */
-class ListCodecTest {
+class MessageCodecTest {
     private static final Map<String, Object> EMPTY_MAP = Map.of();
     private static final Uri URI = Uri.of("com.example.thing");
     private static final Dict DICT = Dict.of("key", "value");
