@@ -406,6 +406,7 @@
         <module>itests/interop-autobahn-java</module>
         <module>itests/brokers</module>
         <module>itests/interop</module>
+        <module>itests/fuzz</module>
         <module>bench</module>
         <module>itests/summary</module>
       </modules>

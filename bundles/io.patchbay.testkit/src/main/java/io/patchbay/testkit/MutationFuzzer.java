@@ -6,18 +6,22 @@ import java.util.Random;
 
 /**
  * A mutation fuzzer that flips, deletes and duplicates bytes, and splices in fragments of other
- * documents.
+ * documents. Not thread-safe.
  */
-final class MutationFuzzer {
+public final class MutationFuzzer {
     private final Random random;
     private final List<byte[]> corpus;
 
-    MutationFuzzer(Random random, List<byte[]> corpus) {
+    /**
+     * @param corpus the documents from which fragments are taken
+     */
+    public MutationFuzzer(Random random, List<byte[]> corpus) {
         this.random = random;
         this.corpus = corpus;
     }
 
-    byte[] mutate(byte[] document) {
+    /** Returns a copy of the document with one to three mutations. */
+    public byte[] mutate(byte[] document) {
         byte[] bytes = document.clone();
         for (int i = random.nextInt(3); i >= 0; i--) {
             bytes = bytes.length == 0 ? bytes : mutateOnce(bytes);
