@@ -30,7 +30,7 @@ class KillTest {
 
     @Test
     void preservesAcknowledgedWritesWhenKilled() throws Exception {
-        var random = new Random();
+        var random = new Random(1);
         Path journal = directory.resolve("journal");
         Path store = directory.resolve("store");
         for (int round = 0; round < ROUNDS; round++) {

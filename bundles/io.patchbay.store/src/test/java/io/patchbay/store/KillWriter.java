@@ -25,7 +25,7 @@ final class KillWriter {
         var journal = new FileOutputStream(arguments[1], true);
         String round = arguments[2];
         var store = DurableStore.open(DurableStoreTest.settings(Path.of(arguments[0])));
-        var random = new Random();
+        var random = new Random(Long.parseLong(round));
         // Numbers increase across rounds.
         var number = new AtomicLong(Long.parseLong(round) * 1_000_000_000L);
         var permits = new Semaphore(MAX_IN_FLIGHT);

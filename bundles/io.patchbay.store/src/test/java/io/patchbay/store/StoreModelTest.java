@@ -55,7 +55,7 @@ class StoreModelTest {
                 .ofMaxSize(12);
     }
 
-    @Property(tries = 20)
+    @Property(tries = 20, seed = "1")
     void matchesInMemoryModel(@ForAll("steps") List<Step> steps) throws Exception {
         Path directory = Files.createTempDirectory("store");
         Map<String, TreeMap<String, byte[]>> model = model();

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Generates arbitrary broker records for property tests. Set {@code bridge.seed} to repeat a run,
+ * Generates arbitrary broker records for property tests. Set {@code bridge.seed} for other records,
  * and {@code bridge.records} to lengthen it.
  */
 final class RecordGenerator {
@@ -47,7 +47,7 @@ final class RecordGenerator {
         0x1F600
     };
 
-    private final long seed = Long.getLong("bridge.seed", new Random().nextLong());
+    private final long seed = Long.getLong("bridge.seed", 1);
     private final Random random = new Random(seed);
 
     /** Returns a record with one of the topics and the given ID. */

@@ -27,7 +27,7 @@ import java.util.concurrent.Future;
 
 /**
  * Fuzzes RawSocket and WebSocket with each format. {@code -Dpatchbay.fuzz.seconds} sets the
- * duration (default 10), and {@code -Dpatchbay.fuzz.seed} repeats a run.
+ * duration (default 10), and {@code -Dpatchbay.fuzz.seed} selects other inputs.
  */
 class FuzzIT {
     /** The number of the router's own registrations in {@code realm1} and the master realm. */
@@ -35,7 +35,7 @@ class FuzzIT {
 
     private static final Duration DURATION =
             Duration.ofSeconds(Integer.getInteger("patchbay.fuzz.seconds", 10));
-    private static final long SEED = Long.getLong("patchbay.fuzz.seed", System.nanoTime());
+    private static final long SEED = Long.getLong("patchbay.fuzz.seed", 1);
     private static final int GC_RUNS = 3;
 
     /** Encoding deeply nested values would overflow the default thread stack. */

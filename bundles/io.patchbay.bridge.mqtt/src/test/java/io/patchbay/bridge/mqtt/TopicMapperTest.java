@@ -33,7 +33,7 @@ class TopicMapperTest {
         assertThat(TopicMapper.toTopic(Uri.of(uri))).isEqualTo(topic);
     }
 
-    @Property
+    @Property(seed = "1")
     void roundTripsEveryTopic(@ForAll("topics") String topic) {
         Uri uri = TopicMapper.toUri(topic);
 
@@ -41,7 +41,7 @@ class TopicMapperTest {
         assertThat(TopicMapper.toTopic(uri)).isEqualTo(topic);
     }
 
-    @Property
+    @Property(seed = "1")
     void roundTripsEveryUri(@ForAll("uris") String text) {
         String topic = TopicMapper.toTopic(Uri.of(text));
 

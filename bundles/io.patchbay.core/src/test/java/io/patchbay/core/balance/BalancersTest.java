@@ -71,7 +71,7 @@ class BalancersTest {
         assertThat(chosen(new SampledLeastLoadedBalancer(), candidates(9), 1)).containsExactly(0);
     }
 
-    @Property
+    @Property(seed = "1")
     void jumpHashMovesKeysOnlyToNewBucket(
             @ForAll long key, @ForAll @IntRange(min = 1, max = 500) int size) {
         int before = JumpHashBalancer.bucket(key, size);

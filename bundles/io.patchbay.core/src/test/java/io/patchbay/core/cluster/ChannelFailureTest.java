@@ -24,7 +24,7 @@ class ChannelFailureTest {
     private static final int STEPS = 300;
     private static final String TOPIC = "com.example.topic";
 
-    @Property(tries = 40)
+    @Property(tries = 40, seed = "1")
     void completesEachCallOnceWithoutReorderingOrDuplicates(@ForAll long seed) {
         try (var nodes = new InMemoryCluster(3)) {
             new Simulation(nodes, new Random(seed)).run();

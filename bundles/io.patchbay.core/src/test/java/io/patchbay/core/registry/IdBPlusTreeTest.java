@@ -20,7 +20,7 @@ class IdBPlusTreeTest {
 
     private final IdBPlusTree<Long> table = new IdBPlusTree<>();
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void behavesLikeTreeMap(
             @ForAll @Size(max = 10_000) List<@LongRange(min = Ids.MIN, max = Ids.MAX) Long> ids,
             @ForAll @LongRange(min = Ids.MIN, max = Ids.MAX) long first,

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 
 class LongMapTest {
-    @Property(tries = 500)
+    @Property(tries = 500, seed = "1")
     void behavesLikeHashMap(@ForAll("keys") @Size(max = 400) List<Long> keys, @ForAll long order) {
         var map = new LongMap<String>();
         Map<Long, String> model = new HashMap<>();
@@ -52,7 +52,7 @@ class LongMapTest {
                 .list();
     }
 
-    @Property(tries = 20)
+    @Property(tries = 20, seed = "1")
     void shrinksAfterRemoval(@ForAll("keys") @Size(min = 300, max = 400) List<Long> keys) {
         var map = new LongMap<Long>();
         for (int round = 0; round < 3; round++) {

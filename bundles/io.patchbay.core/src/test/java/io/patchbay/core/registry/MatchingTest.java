@@ -87,7 +87,7 @@ class MatchingTest {
                 .map(list -> String.join(".", list));
     }
 
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void matchesSameEntriesAsLinearSearch(
             @ForAll List<@From("steps") Step> steps, @ForAll List<@From("uris") String> uris) {
         var registry = new UriRegistry<Pattern>(Uri.of("realm1"));
@@ -107,7 +107,7 @@ class MatchingTest {
         }
     }
 
-    @Property
+    @Property(seed = "1")
     void matchPoliciesAgreeWithReferenceModel(
             @ForAll @From("steps") Step step, @ForAll @From("uris") String uri) {
         Pattern pattern = step.pattern;

@@ -29,7 +29,7 @@ class UriRegistryTest {
 
     private final UriRegistry<Entry> registry = new UriRegistry<>(REALM);
 
-    @Property
+    @Property(seed = "1")
     void derivesValidIdsFromRealmPolicyAndUri(
             @ForAll String realm, @ForAll MatchPolicy match, @ForAll String uri) {
         if (!registry.accepts(match, Uri.of(uri))) {

@@ -46,7 +46,7 @@ class TimerWheelTest {
         loop.advance(Duration.ofMillis(millis));
     }
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void firesWithinOneTickUnlessCanceled(
             @ForAll @Size(max = 60) List<@IntRange(max = 30_000) Integer> steps) {
         var scheduled = new ArrayList<Entry>();

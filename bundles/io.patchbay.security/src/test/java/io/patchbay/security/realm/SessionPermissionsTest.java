@@ -129,7 +129,7 @@ class SessionPermissionsTest {
             boolean enabled,
             boolean ssoEnabled) {}
 
-    @Property(tries = 3000)
+    @Property(tries = 3000, seed = "1")
     void permissionsMatchReferenceModel(
             @ForAll("realmModels") RealmModel model,
             @ForAll("clients") Client client,

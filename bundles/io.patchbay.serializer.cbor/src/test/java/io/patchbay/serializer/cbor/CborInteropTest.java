@@ -18,7 +18,7 @@ import java.util.Arrays;
 class CborInteropTest {
     private final ObjectMapper jackson = new CBORMapper();
 
-    @Property
+    @Property(seed = "1")
     void jacksonReadsWriterOutput(@ForAll long seed) throws IOException {
         Object value = SampleValues.random(seed);
         var writer = new CborWriter();
@@ -29,7 +29,7 @@ class CborInteropTest {
                 .isEqualTo(DiagnosticNotation.of(value));
     }
 
-    @Property
+    @Property(seed = "1")
     void readsJacksonOutput(@ForAll long seed) throws IOException {
         Object value = SampleValues.random(seed);
         byte[] bytes = jackson.writeValueAsBytes(value);

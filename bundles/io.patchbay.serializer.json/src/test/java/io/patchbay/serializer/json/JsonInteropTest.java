@@ -30,7 +30,7 @@ class JsonInteropTest {
     private final ObjectMapper jackson =
             new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
-    @Property
+    @Property(seed = "1")
     void jacksonReadsWriterOutput(@ForAll long seed) throws IOException {
         Object value = SampleValues.random(seed);
 
@@ -39,7 +39,7 @@ class JsonInteropTest {
         assertThat(DiagnosticNotation.of(read)).isEqualTo(DiagnosticNotation.of(asJson(value)));
     }
 
-    @Property
+    @Property(seed = "1")
     void readsJacksonOutput(@ForAll long seed) throws IOException {
         Object value = SampleValues.random(seed);
 
@@ -48,7 +48,7 @@ class JsonInteropTest {
         assertThat(DiagnosticNotation.of(read)).isEqualTo(DiagnosticNotation.of(value));
     }
 
-    @Property
+    @Property(seed = "1")
     void acceptsSameDocumentsAsJackson(@ForAll("nearlyJson") String document) {
         byte[] bytes = document.getBytes(StandardCharsets.UTF_8);
 

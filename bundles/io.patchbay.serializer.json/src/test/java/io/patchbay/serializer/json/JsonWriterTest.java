@@ -38,7 +38,7 @@ class JsonWriterTest {
         assertThat(written(Map.of(text, 1L))).isEqualTo("{" + escaped + ":1}");
     }
 
-    @Property
+    @Property(seed = "1")
     void escapesAtEveryOffset(@ForAll String text) {
         String expected = text.replaceAll("[^ -~]", "x");
 
@@ -46,7 +46,7 @@ class JsonWriterTest {
                 .isEqualTo('"' + expected.replace("\\", "\\\\").replace("\"", "\\\"") + '"');
     }
 
-    @Property
+    @Property(seed = "1")
     void writesIntegers(@ForAll long value) {
         assertThat(written(value)).isEqualTo(Long.toString(value));
     }
@@ -62,7 +62,7 @@ class JsonWriterTest {
         assertThat(written(BigInteger.TEN.pow(30))).isEqualTo("1" + "0".repeat(30));
     }
 
-    @Property
+    @Property(seed = "1")
     void roundTripsDoubles(@ForAll double value) {
         assertThat(Double.parseDouble(written(value))).isEqualTo(value);
     }

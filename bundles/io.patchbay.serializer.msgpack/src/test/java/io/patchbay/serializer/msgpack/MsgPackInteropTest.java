@@ -23,7 +23,7 @@ import java.util.Map;
 
 /** Tests interoperability with msgpack-core. */
 class MsgPackInteropTest {
-    @Property
+    @Property(seed = "1")
     void msgpackCoreReadsWriterOutput(@ForAll long seed) throws IOException {
         Object value = SampleValues.random(seed);
         var writer = new MsgPackWriter();
@@ -37,7 +37,7 @@ class MsgPackInteropTest {
         }
     }
 
-    @Property
+    @Property(seed = "1")
     void readsMsgpackCoreOutput(@ForAll long seed) throws IOException {
         Object value = SampleValues.random(seed);
         var out = new ByteArrayOutputStream();

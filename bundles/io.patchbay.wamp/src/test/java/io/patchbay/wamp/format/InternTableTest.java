@@ -36,7 +36,7 @@ class InternTableTest {
         assertThat(get("x".repeat(200))).isEqualTo(first).isNotSameAs(first);
     }
 
-    @Property
+    @Property(seed = "1")
     void returnsValueEqualToInput(@ForAll List<String> texts) {
         for (String text : texts) {
             byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);

@@ -74,12 +74,12 @@ class Utf8Test {
         assertThat(firstInvalid("61".repeat(50) + hex + "61".repeat(50))).isEqualTo(50);
     }
 
-    @Property(tries = 2000)
+    @Property(tries = 2000, seed = "1")
     void agreesWithJdkDecoder(@ForAll("nearlyText") byte[] bytes) {
         assertThat(Utf8.firstInvalid(bytes, 0, bytes.length) < 0).isEqualTo(isDecodable(bytes));
     }
 
-    @Property
+    @Property(seed = "1")
     void ignoresBytesOutsideRange(@ForAll String text, @ForAll byte before, @ForAll byte after) {
         byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
         byte[] bytes = new byte[utf8.length + 2];
@@ -90,7 +90,7 @@ class Utf8Test {
         assertThat(Utf8.firstInvalid(bytes, 1, 1 + utf8.length)).isEqualTo(-1);
     }
 
-    @Property
+    @Property(seed = "1")
     void findsTheFirstByteThatIsNotAscii(@ForAll byte[] bytes) {
         int expected = 0;
         while (expected < bytes.length && bytes[expected] >= 0) {

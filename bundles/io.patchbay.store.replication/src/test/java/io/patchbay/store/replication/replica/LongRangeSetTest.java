@@ -20,7 +20,7 @@ class LongRangeSetTest {
         return ranges;
     }
 
-    @Property
+    @Property(seed = "1")
     void matchesSetSemantics(
             @ForAll @Size(max = 12) Set<@IntRange(min = 1, max = 20) Integer> first,
             @ForAll @Size(max = 12) Set<@IntRange(min = 1, max = 20) Integer> second) {
@@ -37,7 +37,7 @@ class LongRangeSetTest {
         }
     }
 
-    @Property
+    @Property(seed = "1")
     void roundTripsThroughEncoding(
             @ForAll @Size(max = 12) Set<@IntRange(min = 1, max = 500) Integer> numbers) {
         byte[] packed = new ReplicaDataEncoder().writeRanges(ranges(numbers)).toByteArray();

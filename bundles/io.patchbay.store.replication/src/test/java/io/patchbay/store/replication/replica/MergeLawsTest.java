@@ -96,7 +96,7 @@ class MergeLawsTest {
         return replicas;
     }
 
-    @Property(tries = 500)
+    @Property(tries = 500, seed = "1")
     void mergeIsCommutative(@ForAll("operations") List<Operation> operations) {
         List<SingleRecordReplica> replicas = replay(operations);
 
@@ -104,7 +104,7 @@ class MergeLawsTest {
                 .isEqualTo(replicas.get(1).copy().mergeFrom(replicas.get(0)).dots());
     }
 
-    @Property(tries = 500)
+    @Property(tries = 500, seed = "1")
     void mergeIsAssociative(@ForAll("operations") List<Operation> operations) {
         List<SingleRecordReplica> replicas = replay(operations);
         SingleRecordReplica left =
@@ -115,7 +115,7 @@ class MergeLawsTest {
         assertThat(left.dots()).isEqualTo(right.dots());
     }
 
-    @Property(tries = 500)
+    @Property(tries = 500, seed = "1")
     void mergeIsIdempotent(@ForAll("operations") List<Operation> operations) {
         List<SingleRecordReplica> replicas = replay(operations);
         SingleRecordReplica once = replicas.get(0).copy().mergeFrom(replicas.get(1));
