@@ -36,6 +36,11 @@
     <!-- Tests are too short to benefit from optimizing JIT compilation. -->
     <test.jvm.short>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.short>
     <test.jvm.options>-Xmx768m</test.jvm.options>
+    <!-- JUnit tags that select the integration tests: "smoke" runs in every build, "soak" only on request. -->
+    <it.groups>smoke</it.groups>
+    <it.excludedGroups>soak</it.excludedGroups>
+    <skipTests>false</skipTests>
+    <skipUnitTests>${skipTests}</skipUnitTests>
     <!-- Tests record missing prerequisites in this file, one per build; itests/summary prints it. -->
     <maven.build.timestamp.format>yyyyMMdd-HHmmss</maven.build.timestamp.format>
     <skip.report>${maven.multiModuleProjectDirectory}/target/skipped-${maven.build.timestamp}.txt</skip.report>
@@ -297,6 +302,7 @@
           <version>3.5.4</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
+            <skipTests>${skipUnitTests}</skipTests>
             <!-- Late evaluation: the coverage agent sets argLine when it is enabled. -->
             <argLine>@{argLine} ${test.jvm.short} ${test.jvm.options}</argLine>
             <systemPropertyVariables>
@@ -311,7 +317,9 @@
           <version>3.5.4</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>-XX:TieredStopAtLevel=1</argLine>
+            <groups>${it.groups}</groups>
+            <excludedGroups>${it.excludedGroups}</excludedGroups>
+            <argLine>${test.jvm.short}</argLine>
             <systemPropertyVariables>
               <patchbay.skip.report>${skip.report}</patchbay.skip.report>
             </systemPropertyVariables>
@@ -410,6 +418,28 @@
         <module>bench</module>
         <module>itests/summary</module>
       </modules>
+    </profile>
+
+    <profile>
+      <!-- Runs all integration tests except the soak tests. -->
+      <id>it</id>
+      <properties>
+        <it.groups/>
+      </properties>
+    </profile>
+
+    <profile>
+      <!-- An integration test that is selected by name runs regardless of its tags. -->
+      <id>named-it</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <it.groups/>
+        <it.excludedGroups/>
+      </properties>
     </profile>
 
     <profile>
@@ -549,6 +579,15 @@
               </execution>
             </executions>
           </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <profile>
+      <!-- Writes a coverage report to each module's target/site/jacoco. -->
+      <id>coverage</id>
+      <build>
+        <plugins>
           <plugin>
             <groupId>org.jacoco</groupId>
             <artifactId>jacoco-maven-plugin</artifactId>

@@ -176,12 +176,7 @@
   <profiles>
     <profile>
       <!-- Aggregate coverage report of all bundles: target/site/jacoco-aggregate. -->
-      <id>checks</id>
-      <activation>
-        <property>
-          <name>!quick</name>
-        </property>
-      </activation>
+      <id>coverage</id>
       <build>
         <plugins>
           <plugin>

@@ -171,8 +171,8 @@
       <!-- Runs ClusterChaosIT with five nodes for ten minutes. -->
       <id>chaos</id>
       <properties>
-        <storm.nodes>5</storm.nodes>
-        <storm.seconds>600</storm.seconds>
+        <chaos.nodes>5</chaos.nodes>
+        <chaos.seconds>600</chaos.seconds>
       </properties>
       <build>
         <plugins>
@@ -181,8 +181,8 @@
             <artifactId>maven-failsafe-plugin</artifactId>
             <configuration>
               <systemPropertyVariables>
-                <storm.nodes>${storm.nodes}</storm.nodes>
-                <storm.seconds>${storm.seconds}</storm.seconds>
+                <chaos.nodes>${chaos.nodes}</chaos.nodes>
+                <chaos.seconds>${chaos.seconds}</chaos.seconds>
               </systemPropertyVariables>
             </configuration>
           </plugin>

@@ -19,6 +19,7 @@ import io.patchbay.testkit.TestCertificate;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -95,6 +96,7 @@ class BrokersIT {
     }
 
     @Test
+    @Tag("smoke")
     void documentedExampleBridgesMqttAndKafka() throws Exception {
         assumeTrue(MqttBroker.checkMosquitto(), "Mosquitto is not installed");
         kafka.createTopic("events", 1);

@@ -15,6 +15,7 @@ import io.patchbay.itests.client.Wamp;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Tests routing and replication in a three-node cluster formed from one seed. */
+@Tag("smoke")
 class ClusterIT {
     private static final String PROCEDURE = "com.example.where";
     private static final String TOPIC = "com.example.news";

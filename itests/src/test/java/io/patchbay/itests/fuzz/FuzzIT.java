@@ -9,6 +9,7 @@ import io.patchbay.itests.client.RawSocketClientConnection;
 import io.patchbay.itests.client.WebSocketClientConnection;
 import io.patchbay.itests.distribution.RouterProcess;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import java.util.concurrent.Future;
  * Fuzzes RawSocket and WebSocket with each format. {@code -Dpatchbay.fuzz.seconds} sets the
  * duration (default 10), and {@code -Dpatchbay.fuzz.seed} selects other inputs.
  */
+@Tag("soak")
 class FuzzIT {
     /** The number of the router's own registrations in {@code realm1} and the master realm. */
     private static final int BUILT_IN_REGISTRATIONS = 6;

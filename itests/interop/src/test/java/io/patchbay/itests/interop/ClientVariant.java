@@ -55,7 +55,29 @@ record ClientVariant(Library library, Transport transport, String serializer) {
                     Library.AUTOBAHN_JAVA,
                     Map.of(WEBSOCKET, ALL, WEBSOCKET_TLS, ALL));
 
+    /** Covers every library, transport and format, but not all of their combinations. */
+    private static final List<ClientVariant> SELECTION =
+            List.of(
+                    new ClientVariant(Library.AUTOBAHN_JS, WEBSOCKET, "msgpack"),
+                    new ClientVariant(Library.AUTOBAHN_JS, WEBSOCKET_TLS, "cbor"),
+                    new ClientVariant(Library.AUTOBAHN_JS, LONG_POLL, "json"),
+                    new ClientVariant(Library.AUTOBAHN_JS, RAW_SOCKET, "json"),
+                    new ClientVariant(Library.WAMPY, WEBSOCKET, "json"),
+                    new ClientVariant(Library.WAMPY, WEBSOCKET, "cbor"),
+                    new ClientVariant(Library.WAMPY, WEBSOCKET_TLS, "msgpack"),
+                    new ClientVariant(Library.AUTOBAHN_PYTHON, WEBSOCKET, "json.batched"),
+                    new ClientVariant(Library.AUTOBAHN_PYTHON, WEBSOCKET, "cbor.batched"),
+                    new ClientVariant(Library.AUTOBAHN_PYTHON, RAW_SOCKET, "ubjson"),
+                    new ClientVariant(Library.AUTOBAHN_PYTHON, RAW_SOCKET_TLS, "msgpack"),
+                    new ClientVariant(Library.AUTOBAHN_PYTHON, RAW_SOCKET_UNIX, "json"),
+                    new ClientVariant(Library.AUTOBAHN_JAVA, WEBSOCKET, "json"),
+                    new ClientVariant(Library.AUTOBAHN_JAVA, WEBSOCKET_TLS, "cbor"));
+
+    /** Returns the variants to test: a selection, or all of them with {@code -Dinterop.matrix}. */
     static Stream<ClientVariant> all() {
+        if (!Boolean.getBoolean("interop.matrix")) {
+            return SELECTION.stream();
+        }
         return Arrays.stream(Library.values())
                 .flatMap(library -> Arrays.stream(Transport.values()).flatMap(t -> of(library, t)));
     }

@@ -20,6 +20,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,7 +36,8 @@ import java.util.Map;
  * Not part of the build; see {@code bench/README.md}.
  */
 @TestMethodOrder(MethodOrderer.MethodName.class)
-class BridgeBenchmark {
+@Tag("soak")
+class BridgeBenchmarkIT {
     private static final int RECORDS = Integer.getInteger("benchmark.records", 500_000);
     private static final int ROUNDS = Integer.getInteger("benchmark.rounds", 3);
     private static final int RECORD_BYTES = 256;

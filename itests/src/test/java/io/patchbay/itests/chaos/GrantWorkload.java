@@ -1,4 +1,4 @@
-package io.patchbay.itests.storm;
+package io.patchbay.itests.chaos;
 
 import io.patchbay.itests.client.Caller;
 import io.patchbay.itests.client.Format;
@@ -50,7 +50,7 @@ final class GrantWorkload implements AutoCloseable {
      * effect.
      */
     private void updateGrant(InetSocketAddress node) {
-        String uri = "com.storm.grant." + ++count;
+        String uri = "com.chaos.grant." + ++count;
         Map<String, Object> grant =
                 Map.of("roles", List.of("boss"), "permissions", List.of("wamp.call"), "uri", uri);
         try (Caller operator = joinAsOperator(node)) {

@@ -1,4 +1,4 @@
-package io.patchbay.itests.storm;
+package io.patchbay.itests.chaos;
 
 import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * After the first event of a publisher, any gap, duplicate or reordering is a violation.
  */
 final class EventStreams implements AutoCloseable {
-    private static final String TOPIC = "com.storm.stream";
+    private static final String TOPIC = "com.chaos.stream";
     private static final int PUBLISH_INTERVAL_MS = 20;
 
     private final Violations violations;

@@ -2,4 +2,4 @@
  * Chaos tests that kill, freeze, partition and throttle cluster nodes on virtual hosts while
  * clients verify the delivery guarantees.
  */
-package io.patchbay.itests.storm;
+package io.patchbay.itests.chaos;

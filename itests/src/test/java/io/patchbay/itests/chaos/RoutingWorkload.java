@@ -1,4 +1,4 @@
-package io.patchbay.itests.storm;
+package io.patchbay.itests.chaos;
 
 import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
@@ -19,9 +19,9 @@ import java.util.concurrent.ThreadLocalRandom;
  * records duplicated, reordered and mismatched messages, and reconnects when its connection fails.
  */
 final class RoutingWorkload implements AutoCloseable {
-    static final String SHARED_PROCEDURE = "com.storm.shared";
+    static final String SHARED_PROCEDURE = "com.chaos.shared";
 
-    private static final String TOPIC = "com.storm.news";
+    private static final String TOPIC = "com.chaos.news";
     private static final int MAX_PENDING_CALLS = 50;
     private static final int SEND_INTERVAL_MS = 50;
     private static final int RECONNECT_DELAY_MS = 300;

@@ -1,4 +1,4 @@
-package io.patchbay.itests.storm;
+package io.patchbay.itests.chaos;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,10 +1,11 @@
-package io.patchbay.itests.storm;
+package io.patchbay.itests.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.patchbay.itests.brokers.Prerequisite;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,23 +22,24 @@ import java.util.stream.IntStream;
 /**
  * Verifies that resets, short cuts and clock steps lose no event. Under more severe faults, no
  * client receives duplicated or reordered messages, every call gets exactly one response, revoked
- * access does not return, and the cluster converges afterwards. The build runs a short version; the
- * Maven profile {@code chaos} runs five nodes for ten minutes.
+ * access does not return, and the cluster converges afterwards. The Maven profile {@code chaos}
+ * runs five nodes for ten minutes.
  */
+@Tag("soak")
 class ClusterChaosIT {
-    private static final int NODES = Integer.getInteger("storm.nodes", 3);
-    private static final Duration DURATION = Duration.ofSeconds(Long.getLong("storm.seconds", 9));
+    private static final int NODES = Integer.getInteger("chaos.nodes", 3);
+    private static final Duration DURATION = Duration.ofSeconds(Long.getLong("chaos.seconds", 9));
 
-    private static final long SEED = Long.getLong("storm.seed", 1986);
+    private static final long SEED = Long.getLong("chaos.seed", 1986);
 
     private static final Path INITIAL_BUILD =
             Path.of(
                     System.getProperty(
-                            "storm.previous", System.getProperty("patchbay.distribution")));
+                            "chaos.previous", System.getProperty("patchbay.distribution")));
 
     /** Generous because the routers share two CPUs with other tests during the build. */
     private static final Duration RECOVERY_TIMEOUT =
-            Duration.ofSeconds(Long.getLong("storm.recovery.seconds", 60));
+            Duration.ofSeconds(Long.getLong("chaos.recovery.seconds", 60));
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
@@ -53,7 +55,7 @@ class ClusterChaosIT {
                 RevocationWorkload revocations =
                         new RevocationWorkload(cluster.addresses(), violations)) {
             List<String> procedures =
-                    IntStream.range(0, 2 * NODES).mapToObj(i -> "com.storm.of" + i).toList();
+                    IntStream.range(0, 2 * NODES).mapToObj(i -> "com.chaos.of" + i).toList();
             List<String> targets = new ArrayList<>(procedures);
             targets.add(RoutingWorkload.SHARED_PROCEDURE);
             for (int i = 0; i < procedures.size(); i++) {

@@ -1,4 +1,4 @@
-package io.patchbay.itests.storm;
+package io.patchbay.itests.chaos;
 
 import io.patchbay.itests.client.Caller;
 import io.patchbay.itests.client.Format;
