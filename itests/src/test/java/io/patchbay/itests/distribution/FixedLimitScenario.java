@@ -286,8 +286,8 @@ enum FixedLimitScenario {
 
     private static void addUsers(Flood flood, FixedLimitFixture fixture) throws Exception {
         fixture.create(flood, "/realms", "tenant?force=true", "{\"uri\": \"tenant\"}");
-        String meta = "\",\"meta\":{\"text\":\"" + "x".repeat(50_000) + "\",\"maps\":";
-        String rest = meta + manyMaps(1000) + "}}";
+        String meta = "\",\"meta\":{\"text\":\"" + "x".repeat(12_000) + "\",\"maps\":";
+        String rest = meta + manyMaps(400) + "}}";
         flood.repeat(
                 4,
                 () -> {

@@ -11,7 +11,6 @@ import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.wamp.Uri;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -93,9 +92,9 @@ public record GroupOperations(OperationExecutor executor) {
     }
 
     static List<String> difference(List<String> current, Collection<String> removed) {
-        var remaining = new ArrayList<>(current);
+        var remaining = new LinkedHashSet<>(current);
         removed.forEach(name -> remaining.remove(PrincipalNames.normalize(name)));
-        return remaining;
+        return List.copyOf(remaining);
     }
 
     /** Deletes a group, its grants, and the memberships of users and other groups in it. */
@@ -125,11 +124,9 @@ public record GroupOperations(OperationExecutor executor) {
 
     private static GroupRecord find(RecordView records, Uri realm, String name) {
         requireRealm(records, realm);
-        GroupRecord group = records.groups(realm).get(PrincipalNames.normalize(name));
-        if (group == null) {
-            throw OperationRejectedException.notFound("group", name);
-        }
-        return group;
+        return records.find(
+                        RecordId.group(realm, PrincipalNames.normalize(name)), GroupRecord::read)
+                .orElseThrow(() -> OperationRejectedException.notFound("group", name));
     }
 
     private static GroupRecord read(RecordView records, Uri realm, ConfigReader data) {

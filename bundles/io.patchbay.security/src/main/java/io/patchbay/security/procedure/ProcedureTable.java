@@ -8,6 +8,7 @@ import io.patchbay.api.management.ManagementProcedure.Scope;
 import io.patchbay.api.session.WampException;
 import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.operation.OperationRejectedException;
+import io.patchbay.security.record.RecordLimits;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
@@ -60,7 +61,7 @@ final class ProcedureTable {
         void handledBy(Handler handler) {
             procedures.add(
                     new ManagementProcedure(
-                            name, scope, required, optional, call -> handle(handler, call)));
+                            name, scope, required, optional, call -> handle(scope, handler, call)));
         }
     }
 
@@ -80,12 +81,24 @@ final class ProcedureTable {
         return List.copyOf(procedures);
     }
 
-    private static CompletionStage<Payload> handle(Handler handler, ManagementCall call) {
+    private static CompletionStage<Payload> handle(
+            Scope scope, Handler handler, ManagementCall call) {
         try {
+            if (scope != Scope.MASTER) {
+                checkSize(call);
+            }
             return OperationExecutor.onBehalfOf(call.caller().realm(), () -> handler.handle(call))
                     .exceptionallyCompose(ProcedureTable::toWampError);
         } catch (OperationRejectedException e) {
             return toWampError(e);
+        }
+    }
+
+    private static void checkSize(ManagementCall call) {
+        if (!RecordLimits.ARGUMENTS.allows(List.of(call.arguments(), call.keywords()))) {
+            throw new OperationRejectedException(
+                    OperationRejectedException.INVALID_DATA,
+                    "the arguments are too large, expected " + RecordLimits.ARGUMENTS);
         }
     }
 

@@ -2,7 +2,6 @@ package io.patchbay.security.realm;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -39,7 +39,10 @@ final class AuthorizedKeyIndex {
     CompletionStage<Optional<String>> owner(String key) {
         return build().thenApply(
                         done -> {
-                            Set<String> owners = ownersByKey.getOrDefault(key, Set.of());
+                            List<String> owners =
+                                    ownersByKey.getOrDefault(key, Set.of()).stream()
+                                            .limit(2)
+                                            .toList();
                             return owners.size() == 1
                                     ? owners.stream().findFirst()
                                     : Optional.empty();
@@ -88,13 +91,14 @@ final class AuthorizedKeyIndex {
         ownersByKey.compute(
                 key,
                 (unused, previous) -> {
-                    var owners = new HashSet<String>(previous == null ? Set.of() : previous);
+                    Set<String> owners =
+                            previous == null ? new ConcurrentSkipListSet<>() : previous;
                     if (isOwner) {
                         owners.add(username);
                     } else {
                         owners.remove(username);
                     }
-                    return owners.isEmpty() ? null : Set.copyOf(owners);
+                    return owners.isEmpty() ? null : owners;
                 });
     }
 }

@@ -7,22 +7,27 @@ import io.patchbay.wamp.Uri;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 
 /**
  * The permissions compiled from all grants that apply to a role set. An action is allowed if a
- * grant allows it and none denies it. Thread-safe and lock-free.
+ * grant allows it and none denies it. Role sets share the indexes of their roles, so an instance
+ * does not grow with the number of grants. Thread-safe and lock-free.
  */
 final class CompiledPermissions {
     /** Permissions that allow nothing. */
     static final CompiledPermissions NONE = new CompiledPermissions(List.of());
 
+    private static final int FALLBACK_CACHE_SIZE = 8;
     private static final int MIN_CACHE_SIZE = 64;
     private static final int MAX_CACHE_SIZE = 4096;
     private static final int MAX_CACHED_URI_LENGTH = 128;
 
-    private final List<CompiledGrant> grants;
-    private final GrantIndex index;
+    private final List<GrantIndex> active;
+    private final List<GrantIndex> inactive;
     private final int globalActions;
     private final TrustLevels trust;
 
@@ -35,17 +40,25 @@ final class CompiledPermissions {
     private record CacheEntry(Uri uri, int actions) {}
 
     CompiledPermissions(List<CompiledGrant> grants) {
-        this(grants, TrustLevels.NONE);
+        this(List.of(new GrantIndex(grants)), List.of(), TrustLevels.NONE, size -> true);
     }
 
-    CompiledPermissions(List<CompiledGrant> grants, TrustLevels trust) {
+    /**
+     * @param active the grants of the active roles
+     * @param inactive the grants of the other roles, of which only denials apply
+     * @param cacheBudget reserves a number of cache entries, or returns {@code false}
+     */
+    CompiledPermissions(
+            List<GrantIndex> active,
+            List<GrantIndex> inactive,
+            TrustLevels trust,
+            IntPredicate cacheBudget) {
         this.trust = trust;
-        this.grants = List.copyOf(grants);
-        this.index = new GrantIndex(grants);
-        this.globalActions =
-                actions(grants, grant -> !grant.denies() && matchesAllUris(grant))
-                        & ~actions(grants, CompiledGrant::denies);
-        this.cache = new CacheEntry[cacheSize(grants.size())];
+        this.active = List.copyOf(active);
+        this.inactive = List.copyOf(inactive);
+        this.globalActions = combine(GrantIndex::globalEffects);
+        int size = cacheSize(active.stream().mapToInt(index -> index.grants().size()).sum());
+        this.cache = new CacheEntry[cacheBudget.test(size) ? size : FALLBACK_CACHE_SIZE];
     }
 
     /**
@@ -57,15 +70,31 @@ final class CompiledPermissions {
         return Integer.highestOneBit(size - 1) << 1;
     }
 
-    private static boolean matchesAllUris(CompiledGrant grant) {
-        return grant.match() == MatchPolicy.PREFIX && grant.uri().toString().isEmpty();
+    /** Returns the actions that the effects of all roles allow. */
+    private int combine(ToIntFunction<GrantIndex> effectsOf) {
+        int effects = 0;
+        for (GrantIndex index : active) {
+            effects |= effectsOf.applyAsInt(index);
+        }
+        for (GrantIndex index : inactive) {
+            effects |= GrantIndex.denials(effectsOf.applyAsInt(index));
+        }
+        return GrantIndex.allowedActions(effects);
     }
 
-    private static int actions(List<CompiledGrant> grants, Predicate<CompiledGrant> condition) {
-        return grants.stream()
-                .filter(condition)
-                .mapToInt(CompiledGrant::actions)
-                .reduce(0, (first, second) -> first | second);
+    /** Returns the applicable grants. */
+    private List<CompiledGrant> grants(Predicate<CompiledGrant> filter) {
+        return Stream.concat(
+                        active.stream().flatMap(index -> index.grants().stream()),
+                        inactive.stream()
+                                .flatMap(index -> index.grants().stream())
+                                .filter(CompiledGrant::denies))
+                .filter(filter)
+                .toList();
+    }
+
+    int roleCount() {
+        return active.size() + inactive.size();
     }
 
     /** Returns whether the action is allowed on every URI that the URI or pattern matches. */
@@ -95,20 +124,16 @@ final class CompiledPermissions {
 
     /** Returns the grants that decide a permission on a URI or pattern, in no particular order. */
     List<CompiledGrant> decidingGrants(String permission, Uri uri, MatchPolicy match) {
-        return grants.stream().filter(grant -> grant.decides(permission, uri, match)).toList();
+        return grants(grant -> grant.decides(permission, uri, match));
     }
 
     private boolean evaluate(Predicate<CompiledGrant> filter, Uri pattern, MatchPolicy match) {
         boolean isGranted = false;
-        for (CompiledGrant grant : grants) {
-            if (filter.test(grant)) {
-                if (grant.denies()) {
-                    if (grant.intersects(pattern, match)) {
-                        return false;
-                    }
-                } else {
-                    isGranted = isGranted || grant.covers(pattern, match);
-                }
+        for (CompiledGrant grant : grants(filter)) {
+            if (!grant.denies()) {
+                isGranted = isGranted || grant.covers(pattern, match);
+            } else if (grant.intersects(pattern, match)) {
+                return false;
             }
         }
         return isGranted;
@@ -130,7 +155,7 @@ final class CompiledPermissions {
         if (earlier != null && earlier.uri.equals(uri)) {
             return earlier.actions;
         }
-        int actions = index.allowedActions(uri);
+        int actions = combine(index -> index.effects(uri));
         if (uri.toString().length() <= MAX_CACHED_URI_LENGTH) {
             cache[slot ^ 1] = recent;
             cache[slot] = new CacheEntry(uri, actions);

@@ -31,6 +31,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -39,9 +41,18 @@ import java.util.stream.Stream;
  * prototype. Replaced whenever either realm changes. Thread-safe.
  */
 public final class EffectiveRealmPolicy {
-    private static final int MAX_CACHED_ROLE_SETS = 1000;
+    /** A role set weighs {@link #ROLE_SET_WEIGHT} plus its roles, so at most 1,000 are cached. */
+    private static final int MAX_CACHED_WEIGHT = 100_000;
+
+    private static final int ROLE_SET_WEIGHT = 100;
+
+    /** The entries that the URI caches of all role sets share, about 4 MiB. */
+    private static final int MAX_CACHED_URIS = 16_384;
+
+    private static final GrantIndex IMPLICIT_GRANTS = new GrantIndex(CompiledGrant.IMPLICIT_GRANTS);
 
     private final RealmSnapshot state;
+    private final List<GrantRecord> prototypeGrants;
     private final InheritableSettings settings;
     private final RealmRules rules;
     private final GroupMembershipGraph groups;
@@ -53,11 +64,15 @@ public final class EffectiveRealmPolicy {
     private final List<SourceRecord> sources = new ArrayList<>();
     private final Map<String, Uri> roleAuthorizers = new TreeMap<>();
     private final Map<RoleSet, CompiledPermissions> permissionsCache = new ConcurrentHashMap<>();
+    private final Map<String, GrantIndex> indexes = new ConcurrentHashMap<>();
+    private final AtomicInteger cachedWeight = new AtomicInteger();
+    private final AtomicLong cachedUris = new AtomicLong();
     private volatile @Nullable KeyRing keys;
     private volatile boolean current = true;
 
     EffectiveRealmPolicy(RealmSnapshot state, @Nullable RealmSnapshot prototype) {
         this.state = state;
+        this.prototypeGrants = prototype == null ? List.of() : prototype.grants();
         InheritableSettings defaults = InheritableSettings.defaults(state.realm().uri());
         InheritableSettings inherited =
                 prototype == null
@@ -71,7 +86,7 @@ public final class EffectiveRealmPolicy {
                         ? own
                         : own.withQuotas(
                                 own.quotas().withFallback(prototype.realm().rules().quotas()));
-        var allGroups = new TreeMap<String, GroupRecord>();
+        var allGroups = new HashMap<String, GroupRecord>();
         sources.addAll(state.sources());
         if (prototype != null) {
             inherit(prototype, allGroups);
@@ -82,7 +97,7 @@ public final class EffectiveRealmPolicy {
         }
         allGroups.putAll(state.groups());
         roleAuthorizers.putAll(state.realm().dynamicAuth().roleAuthorizers());
-        this.groupsForDenials = new GroupMembershipGraph(Map.copyOf(allGroups));
+        this.groupsForDenials = new GroupMembershipGraph(new HashMap<>(allGroups));
         if (prototype != null) {
             allGroups.putAll(GroupMembershipGraph.withoutCycles(prototype.groups()));
         }
@@ -132,7 +147,7 @@ public final class EffectiveRealmPolicy {
     /** Returns the realm that stores a grant of this policy: this realm or its prototype. */
     public Uri definingRealm(GrantRecord grant) {
         RealmRecord realm = state.realm();
-        return state.grants().contains(grant)
+        return !prototypeGrants.contains(grant) || state.grants().contains(grant)
                 ? realm.uri()
                 : Objects.requireNonNullElse(realm.prototypeUri(), realm.uri());
     }
@@ -306,7 +321,17 @@ public final class EffectiveRealmPolicy {
                 grants.containsKey(role)
                         || state.realm().trustRules().stream()
                                 .anyMatch(rule -> rule.roles().contains(role));
-        return permissions(RoleSet.of(isNamed ? username : "", activeGroups, memberGroups));
+        return permissions(
+                RoleSet.of(isNamed ? username : "", known(activeGroups), known(memberGroups)));
+    }
+
+    /** Returns this policy's own strings, so that cached role sets retain no others. */
+    private List<String> known(Collection<String> names) {
+        return names.stream()
+                .map(groups.groups()::get)
+                .filter(Objects::nonNull)
+                .map(GroupRecord::name)
+                .toList();
     }
 
     CompiledPermissions permissions(RoleSet roles) {
@@ -314,32 +339,41 @@ public final class EffectiveRealmPolicy {
         if (cached != null) {
             return cached;
         }
-        if (permissionsCache.size() >= MAX_CACHED_ROLE_SETS) {
+        CompiledPermissions compiled = permissionsCache.computeIfAbsent(roles, this::compile);
+        int roleCount =
+                compiled.roleCount() + roles.activeGroups().size() + roles.memberGroups().size();
+        if (cachedWeight.addAndGet(ROLE_SET_WEIGHT + roleCount) > MAX_CACHED_WEIGHT) {
+            cachedWeight.set(0);
             permissionsCache.clear();
         }
-        return permissionsCache.computeIfAbsent(roles, this::compile);
+        return compiled;
     }
 
     private CompiledPermissions compile(RoleSet roles) {
         if (isMaster() && roles.base().equals(PrincipalNames.ANONYMOUS)) {
             return CompiledPermissions.NONE;
         }
-        var applicable = new ArrayList<>(CompiledGrant.IMPLICIT_GRANTS);
-        collect(roles.base(), applicable);
-        collect(RoleNameFormat.user(roles.user()), applicable);
+        var active = new ArrayList<>(List.of(IMPLICIT_GRANTS));
+        collect(roles.base(), active);
+        collect(RoleNameFormat.user(roles.user()), active);
         Set<String> activeGroups = groups.expand(roles.activeGroups());
-        activeGroups.forEach(name -> collect(RoleNameFormat.group(name), applicable));
-        var memberGrants = new ArrayList<CompiledGrant>();
-        groupsForDenials
-                .expand(roles.memberGroups())
-                .forEach(name -> collect(RoleNameFormat.group(name), memberGrants));
-        memberGrants.stream().filter(CompiledGrant::denies).forEach(applicable::add);
+        activeGroups.forEach(name -> collect(RoleNameFormat.group(name), active));
+        var inactive = new ArrayList<GrantIndex>();
+        groupsForDenials.expand(roles.memberGroups()).stream()
+                .filter(name -> !activeGroups.contains(name))
+                .forEach(name -> collect(RoleNameFormat.group(name), inactive));
         return new CompiledPermissions(
-                applicable, TrustLevels.of(state.realm().trustRules(), roles, activeGroups));
+                active,
+                inactive,
+                TrustLevels.of(state.realm().trustRules(), roles, activeGroups),
+                size -> cachedUris.addAndGet(size) <= MAX_CACHED_URIS);
     }
 
-    private void collect(String role, List<CompiledGrant> target) {
-        target.addAll(grants.getOrDefault(role, List.of()));
+    private void collect(String role, List<GrantIndex> target) {
+        List<CompiledGrant> ofRole = grants.get(role);
+        if (ofRole != null) {
+            target.add(indexes.computeIfAbsent(role, unused -> new GrantIndex(ofRole)));
+        }
     }
 
     boolean isCurrent() {

@@ -11,9 +11,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * An index that finds the actions allowed on a URI without scanning all grants. It uses a hash map
- * for exact grants, binary search for prefixes and a trie for wildcards. Deny overrides allow.
- * Immutable.
+ * An index of the grants of one role, which finds their effect on a URI without scanning them. It
+ * uses a hash map for exact grants, binary search for prefixes and a trie for wildcards. Immutable.
  */
 final class GrantIndex {
     /**
@@ -24,6 +23,8 @@ final class GrantIndex {
 
     private static final int ALLOW_MASK = (1 << DENY_SHIFT) - 1;
 
+    private final List<CompiledGrant> grants;
+    private final int globalEffects;
     private final Map<Uri, Integer> exact = new HashMap<>();
     private final String[] prefixes;
     private final int[] prefixEffects;
@@ -33,8 +34,10 @@ final class GrantIndex {
     GrantIndex(List<CompiledGrant> grants) {
         var byPrefix = new TreeMap<String, Integer>();
         Node root = null;
+        int denials = 0;
         for (CompiledGrant grant : grants) {
             int effect = grant.denies() ? grant.actions() << DENY_SHIFT : grant.actions();
+            denials |= denials(effect);
             switch (grant.match()) {
                 case EXACT -> exact.merge(grant.uri(), effect, GrantIndex::union);
                 case PREFIX -> byPrefix.merge(grant.uri().toString(), effect, GrantIndex::union);
@@ -44,6 +47,8 @@ final class GrantIndex {
                 }
             }
         }
+        this.grants = grants;
+        globalEffects = byPrefix.getOrDefault("", 0) | denials;
         wildcards = root;
         prefixes = byPrefix.keySet().toArray(String[]::new);
         prefixEffects = byPrefix.values().stream().mapToInt(Integer::intValue).toArray();
@@ -58,11 +63,32 @@ final class GrantIndex {
         return first | second;
     }
 
+    List<CompiledGrant> grants() {
+        return grants;
+    }
+
     /**
-     * Returns the allowed actions as a bit mask indexed by {@link
-     * io.patchbay.api.permission.Action#ordinal}.
+     * Returns the effects that allow the actions which are allowed everywhere and denied nowhere.
      */
-    int allowedActions(Uri uri) {
+    int globalEffects() {
+        return globalEffects;
+    }
+
+    /** Returns only the denying part of effects. */
+    static int denials(int effects) {
+        return effects & ~ALLOW_MASK;
+    }
+
+    /**
+     * Returns the actions that combined effects allow, as a bit mask indexed by {@link
+     * io.patchbay.api.permission.Action#ordinal}. Deny overrides allow.
+     */
+    static int allowedActions(int effects) {
+        return effects & ~(effects >>> DENY_SHIFT) & ALLOW_MASK;
+    }
+
+    /** Returns the combined effects of the grants that match a URI. */
+    int effects(Uri uri) {
         int effects = exact.getOrDefault(uri, 0);
         String text = uri.toString();
         if (prefixes.length > 0) {
@@ -73,7 +99,7 @@ final class GrantIndex {
         if (wildcards != null) {
             effects |= wildcards.match(text, 0);
         }
-        return effects & ~(effects >>> DENY_SHIFT) & ALLOW_MASK;
+        return effects;
     }
 
     /**

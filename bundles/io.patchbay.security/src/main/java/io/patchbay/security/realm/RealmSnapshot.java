@@ -6,8 +6,8 @@ import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.SourceRecord;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 record RealmSnapshot(
         RealmRecord realm,
         Map<String, GroupRecord> groups,
-        Set<SourceRecord> sources,
-        Set<GrantRecord> grants) {
+        List<SourceRecord> sources,
+        List<GrantRecord> grants) {
 
     static RealmSnapshot of(
             RealmRecord realm,
@@ -29,7 +29,11 @@ record RealmSnapshot(
             Collection<GrantRecord> grants) {
         Map<String, GroupRecord> byName =
                 groups.stream()
-                        .collect(Collectors.toUnmodifiableMap(GroupRecord::name, group -> group));
-        return new RealmSnapshot(realm, byName, Set.copyOf(sources), Set.copyOf(grants));
+                        .collect(
+                                Collectors.toMap(
+                                        GroupRecord::name,
+                                        group -> group,
+                                        (first, second) -> first));
+        return new RealmSnapshot(realm, byName, List.copyOf(sources), List.copyOf(grants));
     }
 }

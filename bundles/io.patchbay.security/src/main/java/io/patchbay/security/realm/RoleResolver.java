@@ -3,15 +3,19 @@ package io.patchbay.security.realm;
 import io.patchbay.api.realm.JoinDecision;
 import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
+import io.patchbay.json.Json;
 import io.patchbay.security.dynamic.DynamicAuthResult;
 import io.patchbay.security.record.GroupRecord;
 import io.patchbay.security.record.PrincipalNames;
+import io.patchbay.security.record.RecordLimits;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,13 +43,20 @@ record RoleResolver(EffectiveRealmPolicy policy, Identity authenticated, Dict de
         List<String> activeRoles = requested.isEmpty() ? permitted : requested;
         boolean isRestricted =
                 !requested.isEmpty() || !permitted.containsAll(account.user().groups());
+        List<Map<String, Object>> metas = metas(account, policy.expandGroups(activeRoles));
+        if (!RecordLimits.SESSION_META.allows(metas)) {
+            return new JoinDecision.Rejected(
+                    WampError.NOT_AUTHORIZED,
+                    "the meta of the user and its groups is too large, expected "
+                            + RecordLimits.SESSION_META);
+        }
         return new JoinDecision.Admitted(
                 new Identity(
                         account.username(),
                         activeRoles.size() == 1 ? activeRoles.get(0) : DEFAULT_ROLE,
                         authenticated.authmethod(),
                         Identity.REALM_USER,
-                        extra(account, policy.expandGroups(activeRoles), activeRoles),
+                        extra(merge(metas), activeRoles),
                         isRestricted ? activeRoles : List.of(),
                         verified));
     }
@@ -57,11 +68,10 @@ record RoleResolver(EffectiveRealmPolicy policy, Identity authenticated, Dict de
     JoinDecision resolveExternal(Uri realm) {
         List<String> roles = authenticated.activeRoles();
         var requested = new ArrayList<String>();
+        var byName = new HashMap<String, String>();
+        roles.forEach(name -> byName.putIfAbsent(PrincipalNames.normalize(name), name));
         for (String role : requestedRoles()) {
-            Optional<String> assigned =
-                    roles.stream()
-                            .filter(name -> PrincipalNames.normalize(name).equals(role))
-                            .findFirst();
+            Optional<String> assigned = Optional.ofNullable(byName.get(role));
             if (assigned.isEmpty() && !mayOverrideAuthrole()) {
                 return noSuchRole(role);
             }
@@ -115,35 +125,53 @@ record RoleResolver(EffectiveRealmPolicy policy, Identity authenticated, Dict de
         return role.isEmpty() || role.equals(PrincipalNames.ALL) || role.equals(DEFAULT_ROLE);
     }
 
-    private Dict extra(Account account, Set<String> groups, List<String> activeRoles) {
-        Map<String, Object> meta = meta(account, groups);
+    private Dict extra(Map<String, Object> meta, List<String> activeRoles) {
         Dict extra = authenticated.authextra().with("x_authroles", activeRoles);
         return meta.isEmpty() ? extra : extra.with("meta", meta);
     }
 
-    /** Merges the user's and groups' metadata. Conflicting values are collected in a list. */
-    private Map<String, Object> meta(Account account, Set<String> groups) {
-        var merged = new LinkedHashMap<String, Object>(account.meta());
+    /** Returns the metadata of the user, followed by that of the groups. */
+    private List<Map<String, Object>> metas(Account account, Set<String> groups) {
+        var metas = new ArrayList<>(List.of(account.meta()));
         for (String name : groups) {
             GroupRecord group = policy.group(name);
-            if (group != null) {
-                group.meta().forEach((key, value) -> merged.merge(key, value, RoleResolver::union));
+            if (group != null && !group.meta().isEmpty()) {
+                metas.add(group.meta());
             }
         }
+        return metas;
+    }
+
+    /** Merges metadata. Conflicting values are collected in a list. */
+    private static Map<String, Object> merge(List<Map<String, Object>> metas) {
+        var merged = new LinkedHashMap<String, Object>(metas.getFirst());
+        var valuesByKey = new LinkedHashMap<String, List<Object>>();
+        for (Map<String, Object> meta : metas) {
+            meta.forEach(
+                    (key, value) -> {
+                        if (value != null) {
+                            valuesByKey
+                                    .computeIfAbsent(key, unused -> new ArrayList<>())
+                                    .add(value);
+                        }
+                    });
+        }
+        valuesByKey.forEach((key, values) -> merged.put(key, union(values)));
         return merged;
     }
 
-    private static Object union(Object first, Object second) {
-        if (first.equals(second)) {
-            return first;
+    private static Object union(List<Object> values) {
+        if (values.stream().allMatch(values.getFirst()::equals)) {
+            return values.getFirst();
         }
-        var values = new ArrayList<Object>(asCollection(first));
-        for (Object value : asCollection(second)) {
-            if (!values.contains(value)) {
-                values.add(value);
+        // Unlike lists and maps, strings are comparable, so colliding hashes cannot slow this down.
+        var byJson = new LinkedHashMap<String, Object>();
+        for (Object value : values) {
+            for (Object item : asCollection(value)) {
+                byJson.putIfAbsent(new String(Json.canonical(item), StandardCharsets.UTF_8), item);
             }
         }
-        return values;
+        return new ArrayList<>(byJson.values());
     }
 
     private static Collection<?> asCollection(Object value) {

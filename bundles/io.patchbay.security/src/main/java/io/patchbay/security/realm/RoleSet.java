@@ -12,7 +12,7 @@ import java.util.List;
  * @param base {@code all} or {@code anonymous}
  * @param user the username if a grant or trust rule names the user, otherwise empty
  * @param activeGroups the active groups, sorted
- * @param memberGroups all groups of the user, sorted
+ * @param memberGroups the groups of the user, sorted
  */
 record RoleSet(String base, String user, List<String> activeGroups, List<String> memberGroups) {
     static final RoleSet ANONYMOUS =

@@ -420,7 +420,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
         if (account.isEmpty()) {
             return CompiledPermissions.NONE;
         }
-        Set<String> memberGroups = policy.expandGroups(account.get().user().groups());
+        List<String> memberGroups = account.get().user().groups();
         List<String> activeGroups = currentRoles(policy, identity, account.get());
         return policy.permissions(identity.authid(), activeGroups, memberGroups);
     }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
@@ -25,6 +26,9 @@ final class CurrentRecords implements RecordView {
     private final Map<Uri, Incarnation> realms = new HashMap<>();
     private final Map<Uri, Optional<Uri>> prototypes = new HashMap<>();
     private final Map<RecordId, Incarnation> groups = new HashMap<>();
+
+    /** The last user only: there may be millions, and a scan visits their children in order. */
+    private final Map<RecordId, Incarnation> lastUser = new HashMap<>();
 
     CurrentRecords(StoredRecords stored) {
         this.stored = stored;
@@ -95,9 +99,11 @@ final class CurrentRecords implements RecordView {
                     id.realm(),
                     uri -> stored.envelope(id).map(Incarnation::of).orElse(Incarnation.UNKNOWN));
         }
-        return id.map().equals(RecordId.GROUPS)
-                ? groups.computeIfAbsent(id, this::groupIncarnation)
-                : ownIncarnation(id);
+        if (id.map().equals(RecordId.GROUPS)) {
+            return groups.computeIfAbsent(id, this::groupIncarnation);
+        }
+        lastUser.keySet().retainAll(Set.of(id));
+        return lastUser.computeIfAbsent(id, this::ownIncarnation);
     }
 
     private Incarnation ownIncarnation(RecordId id) {

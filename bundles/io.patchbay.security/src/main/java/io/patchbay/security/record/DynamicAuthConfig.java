@@ -6,6 +6,7 @@ import io.patchbay.wamp.UriRule;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +51,7 @@ public record DynamicAuthConfig(
     public DynamicAuthConfig {
         authenticators = Map.copyOf(authenticators);
         sharedAuthenticators = Map.copyOf(sharedAuthenticators);
-        roleAuthorizers = Map.copyOf(roleAuthorizers);
+        roleAuthorizers = Collections.unmodifiableMap(new TreeMap<>(roleAuthorizers));
     }
 
     static DynamicAuthConfig read(ConfigReader realm) {

@@ -8,6 +8,7 @@ import io.patchbay.wamp.UriRule;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,7 @@ public record GrantRecord(
                     "meta");
     static final Set<String> RESOURCE_FIELDS = Set.of("uri", "match");
     private static final int MAX_URI_LENGTH = 400;
+    private static final int MAX_PERMISSIONS = 100;
     private static final List<String> PERMISSIONS =
             Stream.concat(
                             Stream.of(Action.values()).map(Action::permission),
@@ -63,9 +65,9 @@ public record GrantRecord(
     public static List<GrantRecord> read(ConfigReader grant, Function<ConfigReader, String> roles) {
         var grants = new ArrayList<GrantRecord>();
         boolean denies = EnumNames.read(grant.get("effect"), Effect.ALLOW) == Effect.DENY;
+        SortedSet<String> permissions = permissions(grant.get("permissions"));
         for (ConfigReader name : grant.get("roles").oneOrMore()) {
             String role = roles.apply(name);
-            SortedSet<String> permissions = permissions(grant.get("permissions"));
             for (ConfigReader resource : resources(grant)) {
                 Uri uri = uri(resource.get("uri"));
                 MatchPolicy match = match(resource.get("match"), uri);
@@ -73,6 +75,16 @@ public record GrantRecord(
             }
         }
         return grants;
+    }
+
+    /** Returns the number of records that a definition stores, without creating them. */
+    static long countRecords(ConfigReader grant) {
+        int roles = grant.get("roles").oneOrMore().size();
+        int permissions = grant.get("permissions").items("an array of permissions").size();
+        if (permissions > MAX_PERMISSIONS) {
+            throw grant.invalid("permissions", "at most " + MAX_PERMISSIONS + " permissions");
+        }
+        return (long) roles * Math.max(1, permissions) * resources(grant).size();
     }
 
     /** Parses the output of {@link #toJson}. */
@@ -207,7 +219,20 @@ public record GrantRecord(
     }
 
     /** The role, effect and resource that identify a grant. */
-    public record Key(String role, boolean denies, Uri uri, MatchPolicy match) {}
+    public record Key(String role, boolean denies, Uri uri, MatchPolicy match)
+            implements Comparable<Key> {
+        private static final Comparator<Key> ORDER =
+                Comparator.comparing(Key::role)
+                        .thenComparing(Key::denies)
+                        .thenComparing(Key::uri)
+                        .thenComparing(Key::match);
+
+        /** Lets hash maps use a search tree for roles that were chosen to collide. */
+        @Override
+        public int compareTo(Key other) {
+            return ORDER.compare(this, other);
+        }
+    }
 
     public Key key() {
         return new Key(role, denies, uri, match);
@@ -222,7 +247,9 @@ public record GrantRecord(
     public static List<GrantRecord> mergeByKey(List<GrantRecord> grants) {
         var merged = new LinkedHashMap<Key, GrantRecord>();
         for (GrantRecord grant : grants) {
-            merged.merge(grant.key(), grant, GrantRecord::merge);
+            merged.computeIfAbsent(grant.key(), key -> grant.withPermissions(new TreeSet<>()))
+                    .permissions
+                    .addAll(grant.permissions);
         }
         return List.copyOf(merged.values());
     }
@@ -242,12 +269,6 @@ public record GrantRecord(
             }
         }
         return split;
-    }
-
-    private GrantRecord merge(GrantRecord other) {
-        var union = new TreeSet<>(permissions);
-        union.addAll(other.permissions);
-        return withPermissions(union);
     }
 
     public GrantRecord withPermissions(SortedSet<String> newPermissions) {

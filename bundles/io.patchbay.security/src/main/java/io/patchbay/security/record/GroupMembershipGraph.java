@@ -1,14 +1,19 @@
 package io.patchbay.security.record;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 
 /**
  * The membership graph of nested groups.
@@ -18,7 +23,7 @@ import java.util.TreeSet;
 public record GroupMembershipGraph(Map<String, GroupRecord> groups) {
     /** Returns the given groups and their transitive parents, ignoring unknown groups. */
     public Set<String> expand(Collection<String> names) {
-        var visited = new TreeSet<String>();
+        var visited = new HashSet<String>();
         Deque<String> pending = new ArrayDeque<>(names);
         while (!pending.isEmpty()) {
             GroupRecord group = groups.get(pending.pop());
@@ -26,7 +31,7 @@ public record GroupMembershipGraph(Map<String, GroupRecord> groups) {
                 pending.addAll(group.groups());
             }
         }
-        return visited;
+        return new TreeSet<>(visited);
     }
 
     /**
@@ -34,41 +39,64 @@ public record GroupMembershipGraph(Map<String, GroupRecord> groups) {
      * rejected on write, but concurrent changes on several nodes can form one.
      */
     public static Map<String, GroupRecord> withoutCycles(Map<String, GroupRecord> groups) {
-        var graph = new GroupMembershipGraph(groups);
+        BiPredicate<String, String> isInCycle = new GroupMembershipGraph(groups).cycles();
         var result = new TreeMap<>(groups);
-        for (GroupRecord group : graph.groupsAboveCycles()) {
+        for (GroupRecord group : groups.values()) {
             List<String> parents =
                     group.groups().stream()
-                            .filter(parent -> !graph.expand(List.of(parent)).contains(group.name()))
+                            .filter(parent -> !isInCycle.test(group.name(), parent))
                             .toList();
-            result.put(group.name(), new GroupRecord(group.name(), parents, group.meta()));
+            if (parents.size() < group.groups().size()) {
+                result.put(group.name(), new GroupRecord(group.name(), parents, group.meta()));
+            }
         }
         return result;
     }
 
-    /** Returns the groups that a topological sort (Kahn's algorithm) cannot remove. */
-    private List<GroupRecord> groupsAboveCycles() {
-        var memberCounts = new HashMap<String, Integer>();
-        groups.values()
-                .forEach(
-                        group ->
-                                group.groups()
-                                        .forEach(
-                                                parent ->
-                                                        memberCounts.merge(
-                                                                parent, 1, Integer::sum)));
-        Deque<String> removable = new ArrayDeque<>(groups.keySet());
-        removable.removeIf(memberCounts::containsKey);
-        while (!removable.isEmpty()) {
-            GroupRecord group = groups.get(removable.pop());
-            for (String parent : group == null ? List.<String>of() : group.groups()) {
-                if (memberCounts.merge(parent, -1, Integer::sum) == 0) {
-                    removable.add(parent);
+    /**
+     * Returns a test for whether the membership of a group in a parent is part of a cycle, which
+     * means that both are in the same strongly connected component (Kosaraju's algorithm).
+     */
+    BiPredicate<String, String> cycles() {
+        var members = new HashMap<String, List<String>>();
+        for (GroupRecord group : groups.values()) {
+            for (String parent : group.groups()) {
+                members.computeIfAbsent(parent, name -> new ArrayList<>()).add(group.name());
+            }
+        }
+        var components = new HashMap<String, String>();
+        for (String root : postorder().reversed()) {
+            Deque<String> pending = new ArrayDeque<>(List.of(root));
+            while (!pending.isEmpty()) {
+                String name = pending.pop();
+                if (components.putIfAbsent(name, root) == null) {
+                    pending.addAll(members.getOrDefault(name, List.of()));
                 }
             }
         }
-        return groups.values().stream()
-                .filter(group -> memberCounts.getOrDefault(group.name(), 0) > 0)
-                .toList();
+        return (group, parent) -> Objects.equals(components.get(group), components.get(parent));
+    }
+
+    /** Returns the groups in depth-first postorder. Iterative, because chains can be long. */
+    private List<String> postorder() {
+        var order = new ArrayList<String>();
+        var unvisitedParents = new HashMap<String, Iterator<String>>();
+        Deque<String> stack = new ArrayDeque<>(groups.keySet());
+        var finished = new HashSet<String>();
+        while (!stack.isEmpty()) {
+            GroupRecord group = Objects.requireNonNull(groups.get(stack.getFirst()));
+            Iterator<String> parents =
+                    unvisitedParents.computeIfAbsent(
+                            group.name(), name -> group.groups().iterator());
+            if (parents.hasNext()) {
+                String parent = parents.next();
+                if (groups.containsKey(parent) && !unvisitedParents.containsKey(parent)) {
+                    stack.push(parent);
+                }
+            } else if (finished.add(stack.pop())) {
+                order.add(group.name());
+            }
+        }
+        return order;
     }
 }

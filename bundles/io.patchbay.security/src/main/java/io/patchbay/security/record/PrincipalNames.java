@@ -4,7 +4,7 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.session.Identity;
 
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -41,15 +41,13 @@ public final class PrincipalNames {
 
     /** Parses a list of group names, rejecting duplicates. */
     public static List<String> readGroups(ConfigReader list) {
-        var names = new ArrayList<String>();
+        var names = new LinkedHashSet<String>();
         for (ConfigReader item : list.optionalItems("an array of group names")) {
-            String name = readGroup(item);
-            if (names.contains(name)) {
+            if (!names.add(readGroup(item))) {
                 throw item.invalid("a group that is not listed twice");
             }
-            names.add(name);
         }
-        return names;
+        return List.copyOf(names);
     }
 
     private static String readName(ConfigReader reader, int minBytes, String description) {

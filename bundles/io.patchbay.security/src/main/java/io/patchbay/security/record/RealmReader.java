@@ -20,7 +20,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -45,12 +46,22 @@ public final class RealmReader {
     private static final List<String> BONDY_PASSWORD_KEYS =
             List.of("salt_length", "hash_function", "hash_length");
 
+    /** The records that one source or grant definition of a management call may expand to. */
+    private static final long MAX_RECORDS_PER_CALL = 1_000;
+
+    /** The same limit for all sources and grants of whole realms: about a quarter of the heap. */
+    private static final long MAX_RECORDS_PER_DOCUMENT =
+            Runtime.getRuntime().maxMemory() / 4 / 1024;
+
     private final RecordView lookup;
 
     private final Map<Uri, ConfigReader> documents = new LinkedHashMap<>();
     private final Map<Uri, RealmRecord> realms = new HashMap<>();
     private final Map<Uri, Map<String, GroupRecord>> groups = new HashMap<>();
     private final Map<Uri, UserList> users = new HashMap<>();
+
+    private long recordLimit = MAX_RECORDS_PER_CALL;
+    private long recordCount;
 
     public RealmReader(RecordView lookup) {
         this.lookup = lookup;
@@ -61,6 +72,7 @@ public final class RealmReader {
      * those.
      */
     public List<RealmDefinition> read(List<ConfigReader> items) {
+        recordLimit = MAX_RECORDS_PER_DOCUMENT;
         items.forEach(this::readRealm);
         documents.forEach(
                 (uri, item) -> {
@@ -124,6 +136,8 @@ public final class RealmReader {
                 && Boolean.FALSE.equals(realm.inheritable().securityEnabled())) {
             throw item.invalid("security_enabled", "true (required for the master realm)");
         }
+        // The JSON parser is stricter than the writer, for example about the length of keys.
+        RecordJsonCodec.readStored(item.toString(), RecordJsonCodec.write(realm.toJson()));
         warnIfAdminLoginDisabled(item, realm);
         checkKeys(item.get("private_keys"));
         for (ConfigReader method : item.get("authmethods").optionalItems("an array of strings")) {
@@ -220,8 +234,7 @@ public final class RealmReader {
     private void readGroups(Uri realm, ConfigReader list) {
         Map<String, GroupRecord> parsed = new LinkedHashMap<>();
         for (ConfigReader item : list.optionalItems("an array of groups")) {
-            checkEntityFields(item, GroupRecord.FIELDS, List.of());
-            GroupRecord group = GroupRecord.read(item);
+            GroupRecord group = readGroup(realm, item);
             if (parsed.putIfAbsent(group.name(), group) != null) {
                 throw item.invalid("name", "a unique group name");
             }
@@ -229,39 +242,72 @@ public final class RealmReader {
         groups.put(realm, parsed);
     }
 
-    /** Returns the groups of a realm, including those of its prototype. */
-    private Map<String, GroupRecord> allGroups(Uri realm) {
-        Uri prototype = realm(realm).map(RealmRecord::prototypeUri).orElse(null);
-        var allGroups = new TreeMap<String, GroupRecord>();
-        if (prototype != null) {
-            allGroups.putAll(lookup.groups(prototype));
-            allGroups.putAll(groups.getOrDefault(prototype, Map.of()));
-        }
-        allGroups.putAll(lookup.groups(realm));
-        allGroups.putAll(groups.getOrDefault(realm, Map.of()));
-        return allGroups;
+    private GroupRecord readGroup(Uri realm, ConfigReader item) {
+        checkEntityFields(item, GroupRecord.FIELDS, List.of());
+        Optional<GroupRecord> stored =
+                storedGroup(realm, PrincipalNames.readGroup(item.get("name")));
+        RecordLimits.checkMeta(item, stored.map(GroupRecord::meta).orElse(Map.of()));
+        RecordLimits.checkMemberships(item, stored.map(GroupRecord::groups).orElse(List.of()));
+        return GroupRecord.read(item);
     }
 
-    /** Checks the new parents only, because a merge can leave a group in a cycle. */
-    private void checkParents(Uri realm, ConfigReader item, Map<String, GroupRecord> allGroups) {
-        checkGroups(item.get("groups"), allGroups);
-        String name = PrincipalNames.readGroup(item.get("name"));
-        var parents = new ArrayList<>(Objects.requireNonNull(allGroups.get(name)).groups());
-        lookup.find(RecordId.group(realm, name), GroupRecord::read)
-                .ifPresent(stored -> parents.removeAll(stored.groups()));
-        if (new GroupMembershipGraph(allGroups).expand(parents).contains(name)) {
-            throw item.invalid("groups", "groups that do not form a cycle with \"" + name + "\"");
+    private Optional<GroupRecord> storedGroup(Uri realm, String name) {
+        return lookup.find(RecordId.group(realm, name), GroupRecord::read);
+    }
+
+    /** Returns whether a realm or its prototype has a group. */
+    private boolean hasGroup(Uri realm, String name) {
+        Uri prototype = get(realms, realm).prototypeUri();
+        return hasOwnGroup(realm, name) || (prototype != null && hasOwnGroup(prototype, name));
+    }
+
+    private boolean hasOwnGroup(Uri realm, String name) {
+        return groups.getOrDefault(realm, Map.of()).containsKey(name)
+                || lookup.contains(RecordId.group(realm, name));
+    }
+
+    /** Checks the number and the parents of the parsed groups of a realm. */
+    private void checkGroupGraph(Uri realm, List<ConfigReader> items) {
+        if (items.isEmpty()) {
+            return;
+        }
+        Map<String, GroupRecord> stored = lookup.groups(realm);
+        var all = new HashMap<>(stored);
+        all.putAll(get(groups, realm));
+        if (all.size() > Math.max(RecordLimits.MAX_GROUPS_PER_REALM, stored.size())) {
+            throw items.getLast()
+                    .error(
+                            "exceeds the limit of "
+                                    + RecordLimits.MAX_GROUPS_PER_REALM
+                                    + " groups per realm");
+        }
+        Uri prototype = get(realms, realm).prototypeUri();
+        if (prototype != null) {
+            groups.getOrDefault(prototype, Map.of()).forEach(all::putIfAbsent);
+            lookup.groups(prototype).forEach(all::putIfAbsent);
+        }
+        BiPredicate<String, String> isInCycle = new GroupMembershipGraph(all).cycles();
+        for (ConfigReader item : items) {
+            checkGroups(item.get("groups"), all::containsKey);
+            GroupRecord group = GroupRecord.read(item);
+            // Only new parents count, because a merge can leave a group in a cycle.
+            var parents = new HashSet<>(group.groups());
+            stored.getOrDefault(group.name(), new GroupRecord("", List.of(), Map.of()))
+                    .groups()
+                    .forEach(parents::remove);
+            if (parents.stream().anyMatch(parent -> isInCycle.test(group.name(), parent))) {
+                throw item.invalid(
+                        "groups", "groups that do not form a cycle with \"" + group.name() + "\"");
+            }
         }
     }
 
     /** Parses a group for an existing realm. */
     public GroupRecord group(RealmRecord realm, ConfigReader item) {
-        checkEntityFields(item, GroupRecord.FIELDS, List.of());
-        GroupRecord group = GroupRecord.read(item);
-
+        GroupRecord group = readGroup(realm.uri(), item);
         realms.put(realm.uri(), realm);
         groups.put(realm.uri(), Map.of(group.name(), group));
-        checkParents(realm.uri(), item, allGroups(realm.uri()));
+        checkGroupGraph(realm.uri(), List.of(item));
         return group;
     }
 
@@ -270,7 +316,7 @@ public final class RealmReader {
         realms.put(realm.uri(), realm);
         var parsed = new UserList(realm.uri());
 
-        UserDefinition user = parsed.add(item, allGroups(realm.uri()));
+        UserDefinition user = parsed.add(item);
         parsed.checkAliases(item);
         return user;
     }
@@ -278,12 +324,12 @@ public final class RealmReader {
     /** Parses a grant definition for an existing realm into one grant per role and resource. */
     public List<GrantRecord> grants(RealmRecord realm, ConfigReader item) {
         realms.put(realm.uri(), realm);
-        return GrantRecord.mergeByKey(grant(realm.uri(), item, allGroups(realm.uri())));
+        return GrantRecord.mergeByKey(grant(realm.uri(), item));
     }
 
-    private static void checkGroups(ConfigReader list, Map<String, GroupRecord> allGroups) {
+    private static void checkGroups(ConfigReader list, Predicate<String> exists) {
         for (ConfigReader item : list.optionalItems("an array of group names")) {
-            if (!allGroups.containsKey(PrincipalNames.readGroup(item))) {
+            if (!exists.test(PrincipalNames.readGroup(item))) {
                 throw new RecordReferenceException(
                         item, "a group of this realm", Reason.NO_SUCH_GROUPS);
             }
@@ -300,19 +346,22 @@ public final class RealmReader {
             this.realm = realm;
         }
 
-        UserDefinition add(ConfigReader item, Map<String, GroupRecord> allGroups) {
+        UserDefinition add(ConfigReader item) {
             checkEntityFields(item, UserRecord.FIELDS, BONDY_USER_KEYS);
             if (!item.has("enabled") && item.asMap().containsKey("enabled")) {
                 throw item.get("enabled").error("is null, expected true or false");
             }
-            checkGroups(item.get("groups"), allGroups);
+            String name = PrincipalNames.readUsername(item.get("username"));
+            Optional<UserRecord> stored = lookup.findUser(realm, name);
+            RecordLimits.checkMeta(item, stored.map(UserRecord::meta).orElse(Map.of()));
+            RecordLimits.checkMemberships(item, stored.map(UserRecord::groups).orElse(List.of()));
+            checkGroups(item.get("groups"), group -> hasGroup(realm, group));
             UserDefinition user = UserDefinition.read(item);
-            String name = user.username();
             if (byName.putIfAbsent(name, user) != null) {
                 throw item.invalid("username", "a unique username");
             }
             // An existing link stays valid if the realm's SSO realm changes.
-            Uri link = lookup.findUser(realm, name).map(UserRecord::ssoRealmUri).orElse(null);
+            Uri link = stored.map(UserRecord::ssoRealmUri).orElse(null);
             if (!Objects.equals(link, user.user().ssoRealmUri())) {
                 checkSso(item.get("sso_realm_uri"), user.user().ssoRealmUri());
             }
@@ -374,14 +423,11 @@ public final class RealmReader {
     }
 
     private RealmDefinition readDefinition(Uri uri, ConfigReader realm) {
-        Map<String, GroupRecord> allGroups = allGroups(uri);
-        for (ConfigReader item : realm.get("groups").optionalItems("an array of groups")) {
-            checkParents(uri, item, allGroups);
-        }
+        checkGroupGraph(uri, realm.get("groups").optionalItems("an array of groups"));
 
         var parsedUsers = new UserList(uri);
         List<ConfigReader> userItems = realm.get("users").optionalItems("an array of users");
-        userItems.forEach(item -> parsedUsers.add(item, allGroups));
+        userItems.forEach(parsedUsers::add);
         users.put(uri, parsedUsers);
         userItems.forEach(parsedUsers::checkAliases);
 
@@ -391,7 +437,7 @@ public final class RealmReader {
         }
         var grants = new ArrayList<GrantRecord>();
         for (ConfigReader item : realm.get("grants").optionalItems("an array of grants")) {
-            grants.addAll(grant(uri, item, allGroups));
+            grants.addAll(grant(uri, item));
             GrantRecord.rejectUnknownPermissions(item);
         }
         return new RealmDefinition(
@@ -405,21 +451,36 @@ public final class RealmReader {
     /** Parses a source definition for an existing realm into one source per user. */
     public List<SourceRecord> sources(Uri realm, ConfigReader item) {
         checkEntityFields(item, SourceRecord.FIELDS, List.of());
+        RecordLimits.checkMeta(item, Map.of());
+        List<ConfigReader> usernames = SourceRecord.usernames(item);
+        long metaKib = RecordJsonCodec.write(item.get("meta").asMap()).length / 1024;
+        reserve(
+                item,
+                usernames.size() * (1 + metaKib),
+                "one per username, and again per KiB of meta");
         List<SourceRecord> parsed = SourceRecord.read(item);
         AuthMethodNames.warnIfMisspelled(item.get("authmethod"), item.getString("authmethod", ""));
         for (int i = 0; i < parsed.size(); i++) {
             String name = parsed.get(i).username();
             if (!isBuiltInRole(name) && !hasUser(realm, name)) {
-                ConfigReader username = SourceRecord.usernames(item).get(i);
                 throw new RecordReferenceException(
-                        username, "a user of this realm", Reason.NO_SUCH_USERS);
+                        usernames.get(i), "a user of this realm", Reason.NO_SUCH_USERS);
             }
         }
         return parsed;
     }
 
-    private List<GrantRecord> grant(
-            Uri realm, ConfigReader item, Map<String, GroupRecord> allGroups) {
+    /** Counts the records that a definition expands to, before they are created. */
+    private void reserve(ConfigReader item, long records, String rule) {
+        recordCount += records;
+        if (recordCount > recordLimit) {
+            throw item.error(
+                    "exceeds the limit of %d records in one request or file (%s)"
+                            .formatted(recordLimit, rule));
+        }
+    }
+
+    private List<GrantRecord> grant(Uri realm, ConfigReader item) {
         item.rejectUnknownKeys(GrantRecord.FIELDS);
         if (!item.has("effect") && item.asMap().containsKey("effect")) {
             throw item.get("effect").error("is null, expected \"allow\" or \"deny\"");
@@ -432,10 +493,14 @@ public final class RealmReader {
                 resource.rejectUnknownKeys(GrantRecord.RESOURCE_FIELDS);
             }
         }
-        return GrantRecord.read(item, name -> role(realm, name, allGroups));
+        // Roles and permissions are looked up even if there is no resource.
+        long records =
+                Math.max(GrantRecord.countRecords(item), item.get("roles").oneOrMore().size());
+        reserve(item, records, "one per role, permission and resource");
+        return GrantRecord.read(item, name -> role(realm, name));
     }
 
-    private String role(Uri realm, ConfigReader reader, Map<String, GroupRecord> allGroups) {
+    private String role(Uri realm, ConfigReader reader) {
         String name = PrincipalNames.normalize(reader.asString());
         if (isBuiltInRole(name)) {
             return name;
@@ -444,7 +509,7 @@ public final class RealmReader {
         boolean namesGroup = name.startsWith(RoleNameFormat.GROUP_PREFIX);
         String unqualified = namesUser || namesGroup ? name.substring(name.indexOf('/') + 1) : name;
         boolean isUser = !namesGroup && hasUser(realm, unqualified);
-        boolean isGroup = !namesUser && allGroups.containsKey(unqualified);
+        boolean isGroup = !namesUser && hasGroup(realm, unqualified);
         if (isUser && isGroup) {
             throw reader.invalid(
                     "\"user/%s\" or \"group/%s\" (the name is ambiguous)"

@@ -77,18 +77,30 @@ record RecordEnvelope(
         if (!hasHeader(stored)) {
             return of(Lineage.INITIAL, stored);
         }
+        int end = headerEnd(stored);
+        try {
+            Object header =
+                    RecordJsonCodec.readStored("header", Arrays.copyOfRange(stored, 1, end));
+            return read(ConfigReader.of("header", header), payloadOf(stored));
+        } catch (ConfigException e) {
+            return of(Lineage.INITIAL, stored); // reported by the code that parses the payload
+        }
+    }
+
+    /** Returns the payload of a stored value without decoding its header. */
+    static byte[] payloadOf(byte[] stored) {
+        return hasHeader(stored)
+                ? Arrays.copyOfRange(
+                        stored, Math.min(headerEnd(stored) + 1, stored.length), stored.length)
+                : stored;
+    }
+
+    private static int headerEnd(byte[] stored) {
         int end = 1;
         while (end < stored.length && stored[end] != HEADER_END) {
             end++;
         }
-        try {
-            Object header = RecordJsonCodec.read("header", Arrays.copyOfRange(stored, 1, end));
-            byte[] payload =
-                    Arrays.copyOfRange(stored, Math.min(end + 1, stored.length), stored.length);
-            return read(ConfigReader.of("header", header), payload);
-        } catch (ConfigException e) {
-            return of(Lineage.INITIAL, stored); // reported by the code that parses the payload
-        }
+        return end;
     }
 
     private static RecordEnvelope read(ConfigReader header, byte[] payload) {

@@ -2,8 +2,6 @@ package io.patchbay.security.record;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.json.InvalidJsonException;
-import io.patchbay.json.Json;
 
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +52,8 @@ final class RecordFacts {
     static List<Fact> references(RecordId id, RecordEnvelope envelope) {
         var facts = new RecordFacts(id);
         try {
-            if (Json.read(envelope.payload()) instanceof Map<?, ?> json) {
+            if (RecordJsonCodec.readStored(id.map(), envelope.payload())
+                    instanceof Map<?, ?> json) {
                 for (String field : REFERENCE_FIELDS) {
                     Object value = json.get(field);
                     if (value != null) {
@@ -62,7 +61,7 @@ final class RecordFacts {
                     }
                 }
             }
-        } catch (InvalidJsonException e) {
+        } catch (ConfigException e) {
             return List.of(); // reported by the code that uses the record
         }
         facts.addTargets(envelope);

@@ -2,6 +2,7 @@ package io.patchbay.security.record;
 
 import io.patchbay.api.session.Authentication.TokenRecord;
 import io.patchbay.api.store.Change;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
 import java.nio.charset.StandardCharsets;
@@ -12,7 +13,7 @@ import java.util.Optional;
  * The map name and key of a record in the store. A key consists of the realm URI and the components
  * that identify the record within the realm, separated by NUL.
  */
-public record RecordId(String map, String key) {
+public record RecordId(String map, String key) implements Comparable<RecordId> {
     public static final String REALMS = "security.realms";
     public static final String GROUPS = "security.groups";
     public static final String USERS = "security.users";
@@ -38,6 +39,9 @@ public record RecordId(String map, String key) {
     /** The maps that hold a realm's contents, with one key per record. */
     public static final List<String> REALM_CONTENT_MAPS =
             List.of(GROUPS, USERS, ALIASES, SOURCES, GRANTS, TICKETS, TOKENS, CREDENTIAL_CHANGES);
+
+    /** The maps whose records every node keeps decoded. */
+    public static final List<String> CACHED_MAPS = List.of(REALMS, GROUPS, SOURCES, GRANTS);
 
     /** Exists once the master realm and its administrator have been created. */
     public static final RecordId MASTER_CREATED = internal("master");
@@ -148,6 +152,10 @@ public record RecordId(String map, String key) {
         return map.equals(GRANTS) && names.length == 4 && names[2].equals(DENY);
     }
 
+    boolean isWildcardGrant() {
+        return map.equals(GRANTS) && key.contains(join("", MatchPolicy.WILDCARD.wireName(), ""));
+    }
+
     /** Returns whether this identifies a realm or one of its records. */
     boolean isRealmScoped() {
         return map.equals(REALMS) || REALM_CONTENT_MAPS.contains(map);
@@ -191,6 +199,13 @@ public record RecordId(String map, String key) {
                             inRealm(TOKENS, realm(), name(), ""));
             default -> List.of();
         };
+    }
+
+    /** Lets hash maps use a search tree for names that were chosen to collide. */
+    @Override
+    public int compareTo(RecordId other) {
+        int order = map.compareTo(other.map);
+        return order == 0 ? key.compareTo(other.key) : order;
     }
 
     /** Returns a readable form for log messages. */

@@ -32,6 +32,22 @@ public final class RecordJsonCodec {
         }
     }
 
+    /** Reads a stored document, unless decoding it would take too much memory. */
+    static @Nullable Object readStored(String document, byte[] json) {
+        checkSize(document, json);
+        return read(document, json);
+    }
+
+    static void checkSize(String document, byte[] json) {
+        if (RecordLimits.decodedSize(json) > RecordLimits.MAX_DECODED_BYTES) {
+            throw new ConfigException(
+                    document
+                            + " is too large: decoded, it exceeds "
+                            + (RecordLimits.MAX_DECODED_BYTES >> 20)
+                            + " MiB");
+        }
+    }
+
     /** Writes canonical JSON, so that equal values produce equal bytes. */
     public static byte[] write(Object value) {
         return Json.canonical(value);

@@ -3,12 +3,14 @@ package io.patchbay.security.record;
 import io.patchbay.api.realm.RealmDirectory;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.Store;
+import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.support.memory.PressureAction;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -21,7 +23,8 @@ import java.util.stream.Stream;
 
 /**
  * Limits the heap that the stored records of a realm use. Each realm may use half of what the other
- * realms leave of the total. The master realm is exempt. Thread-safe.
+ * realms leave of the total. The master realm is exempt. In a cluster, the total is that of the
+ * node with the smallest heap, because every node holds all records. Thread-safe.
  *
  * <p>The sizes are estimates: local writes are added as they are admitted, and an occasional scan
  * of the store includes those of other nodes.
@@ -29,8 +32,13 @@ import java.util.stream.Stream;
 final class RecordQuota {
     private static final int RECORD_OVERHEAD_BYTES = 200;
 
+    /** The decoded size up to which a record that is not cached costs only its stored bytes. */
+    private static final int TYPICAL_DECODED_BYTES = 4096;
+
+    private static final int TRIE_NODE_BYTES = 240;
+
     /** A revocation adds merge metadata, so small changes may exceed the limit by a quarter. */
-    private static final int SMALL_CHANGE_BYTES = 2048;
+    private static final int SMALL_CHANGE_BYTES = 16 * 1024;
 
     private static final Set<String> MAPS_WITH_REVOCATIONS =
             Set.of(RecordId.GRANTS, RecordId.CREDENTIAL_CHANGES);
@@ -40,17 +48,45 @@ final class RecordQuota {
     private static final Duration MIN_SCAN_INTERVAL = Duration.ofSeconds(1);
 
     private final Store store;
+    private final StoredRecords stored;
     private final InstantSource clock;
-    private final long totalLimit;
+    private final long ownLimit;
     private final Map<String, Long> bytesByRealm = new HashMap<>();
     private long totalBytes;
     private long growthSinceScan;
     private @Nullable Instant lastScan;
 
-    RecordQuota(Store store, InstantSource clock, long totalLimit) {
+    RecordQuota(Store store, InstantSource clock, long ownLimit) {
         this.store = store;
+        this.stored = StoredRecords.of(store);
         this.clock = clock;
-        this.totalLimit = totalLimit;
+        this.ownLimit = ownLimit;
+    }
+
+    /** Tells the other nodes this node's limit, unless they know it. */
+    void publishLimit() {
+        RecordId id = limitId(store.nodeName());
+        if (!store.peerNames().isEmpty() && publishedLimit(id) != ownLimit) {
+            byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(ownLimit).array();
+            store.commit(List.of(id.put(value)), WriteOrigin.GENERATED); // the next call retries
+        }
+    }
+
+    private static RecordId limitId(String node) {
+        return RecordId.internal("quota/" + node);
+    }
+
+    private long publishedLimit(RecordId id) {
+        return stored.read(id)
+                .filter(value -> value.length == Long.BYTES)
+                .map(value -> ByteBuffer.wrap(value).getLong())
+                .orElse(Long.MAX_VALUE);
+    }
+
+    private long totalLimit() {
+        return store.peerNames().stream()
+                .mapToLong(node -> publishedLimit(limitId(node)))
+                .reduce(ownLimit, Math::min);
     }
 
     /** Admits the writes of a transaction, or returns the realm that has no room for them. */
@@ -59,9 +95,10 @@ final class RecordQuota {
         boolean isCreation = false;
         for (Change write : writes) {
             if (MAPS.contains(write.map())) {
-                byte[] old = store.map(write.map()).get(write.key()).orElse(null);
+                RecordId id = RecordId.of(write);
+                byte[] old = stored.read(id).orElse(null);
                 byte[] value = write.value();
-                long delta = sizeOf(write.key(), value) - sizeOf(write.key(), old);
+                long delta = sizeOf(id, value) - sizeOf(id, old);
                 growth.merge(realmOf(write.key()), delta, Long::sum);
                 isCreation |=
                         old == null
@@ -69,7 +106,7 @@ final class RecordQuota {
                                 && !MAPS_WITH_REVOCATIONS.contains(write.map());
             }
         }
-        if (lastScan == null || growthSinceScan > totalLimit / 32) {
+        if (lastScan == null || growthSinceScan > totalLimit() / 32) {
             scan();
         }
         for (Map.Entry<String, Long> entry : growth.entrySet()) {
@@ -89,6 +126,7 @@ final class RecordQuota {
     }
 
     private boolean fits(String realm, long growth, boolean isSmall) {
+        long totalLimit = totalLimit();
         long bytes = bytesByRealm.getOrDefault(realm, 0L);
         long limit = (totalLimit - (totalBytes - bytes)) / 2;
         // Other realms may have lowered the limit below what this realm already holds.
@@ -126,7 +164,7 @@ final class RecordQuota {
         bytesByRealm.clear();
         totalBytes = 0;
         for (String map : MAPS) {
-            store.map(map).forEach("", (key, value) -> add(realmOf(key), sizeOf(key, value)));
+            stored.scan(map, "", (id, value) -> add(realmOf(id.key()), sizeOf(id, value)));
         }
         growthSinceScan = 0;
         lastScan = clock.instant();
@@ -137,7 +175,22 @@ final class RecordQuota {
         return end < 0 ? key : key.substring(0, end);
     }
 
-    private static long sizeOf(String key, byte @Nullable [] value) {
-        return value == null ? 0 : (long) RECORD_OVERHEAD_BYTES + key.length() + value.length;
+    /** Returns the stored bytes of a record, plus what caching or listing it takes. */
+    private static long sizeOf(RecordId id, byte @Nullable [] value) {
+        if (value == null) {
+            return 0;
+        }
+        long decoded = decodedSize(id, RecordEnvelope.payloadOf(value));
+        long charged =
+                RecordId.CACHED_MAPS.contains(id.map())
+                        ? decoded
+                        : Math.max(0, decoded - TYPICAL_DECODED_BYTES);
+        return charged + RECORD_OVERHEAD_BYTES + id.key().length() + value.length;
+    }
+
+    /** Estimates the heap bytes of a decoded record, including the index entry of a grant. */
+    static long decodedSize(RecordId id, byte[] payload) {
+        long trieNodes = id.isWildcardGrant() ? id.name().chars().filter(c -> c == '.').count() : 0;
+        return RecordLimits.decodedSize(payload) + trieNodes * TRIE_NODE_BYTES;
     }
 }

@@ -1,10 +1,12 @@
 package io.patchbay.security.record;
 
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.WriteOrigin;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,6 +27,9 @@ import java.util.stream.Collectors;
  * has read, so that its commit fails if another writer has changed them. Not thread-safe.
  */
 public final class RecordTransaction implements RecordView {
+
+    /** See {@link Change#key}. */
+    private static final int MAX_KEY_LENGTH = 1024;
 
     private final Overlay stored;
     private final RecordWriter writer;
@@ -56,7 +61,7 @@ public final class RecordTransaction implements RecordView {
     public void put(RecordId id, byte[] value) {
         // Writing an unchanged alias would compete with its concurrent transfer to another user.
         if (!id.map().equals(RecordId.ALIASES) || !hasValue(id, value)) {
-            stored.write(id, writer.put(id, value, Set.of(), isSelfService));
+            write(id, writer.put(id, value, Set.of(), isSelfService));
         }
     }
 
@@ -82,7 +87,24 @@ public final class RecordTransaction implements RecordView {
     }
 
     private void reassertFacts(RecordId id, Set<String> facts) {
-        bytes(id).ifPresent(value -> stored.write(id, writer.put(id, value, facts, false)));
+        bytes(id).ifPresent(value -> write(id, writer.put(id, value, facts, false)));
+    }
+
+    /** Rejects a record that could not be read again, or that would fail the whole commit. */
+    private void write(RecordId id, byte[] value) {
+        if (id.key().length() > MAX_KEY_LENGTH) {
+            throw new ConfigException(
+                    "the names in a record of %s exceed %d characters together"
+                            .formatted(id.map(), MAX_KEY_LENGTH));
+        }
+        if (!StandardCharsets.UTF_8.newEncoder().canEncode(id.key())) {
+            throw new ConfigException(
+                    "a name in a record of " + id.map() + " is not valid Unicode");
+        }
+        if (id.isRealmScoped()) {
+            RecordJsonCodec.checkSize(id.toString(), value);
+        }
+        stored.write(id, value);
     }
 
     /** Removes a record. Removing a realm, user or group also removes its children. */

@@ -41,7 +41,7 @@ public interface RecordView extends UserLookup {
 
     static <R> R parse(RecordId id, byte[] value, Function<ConfigReader, R> parser) {
         String document = id.toString();
-        return parser.apply(ConfigReader.of(document, RecordJsonCodec.read(document, value)));
+        return parser.apply(ConfigReader.of(document, RecordJsonCodec.readStored(document, value)));
     }
 
     /** Parses a record, or logs the error and returns empty if it is invalid. */

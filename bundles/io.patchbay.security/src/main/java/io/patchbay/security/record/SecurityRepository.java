@@ -64,6 +64,11 @@ public final class SecurityRepository implements RecordView {
         this.quota = new RecordQuota(store, clock, Runtime.getRuntime().maxMemory() / 4);
     }
 
+    /** Shares this node's record quota with the other nodes. Must be called periodically. */
+    public void publishQuota() {
+        quota.publishLimit();
+    }
+
     public Store store() {
         return store;
     }

@@ -5,6 +5,7 @@ import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,7 @@ public record TrustRule(Set<String> roles, Uri uri, MatchPolicy match, int level
     private static final Set<String> RULE_FIELDS = Set.of("roles", "uri", "match", "level");
 
     public TrustRule {
-        roles = Set.copyOf(roles);
+        roles = Collections.unmodifiableSet(new TreeSet<>(roles));
     }
 
     static List<TrustRule> read(ConfigReader list) {

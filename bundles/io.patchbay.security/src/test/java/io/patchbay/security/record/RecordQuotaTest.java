@@ -10,8 +10,12 @@ import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.Test;
 
+import java.lang.reflect.Proxy;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 class RecordQuotaTest {
     private static final Uri FULL = Uri.of("full");
@@ -22,7 +26,10 @@ class RecordQuotaTest {
 
     private static Change user(Uri realm, String name, int bytes) {
         RecordId id = RecordId.user(realm, name);
-        return Change.put(id.map(), id.key(), new byte[bytes]);
+        // A header is stored but never decoded for a listing, so it costs exactly its length.
+        byte[] header = new byte[bytes];
+        header[0] = 1;
+        return Change.put(id.map(), id.key(), header);
     }
 
     private boolean write(Change change) {
@@ -65,5 +72,39 @@ class RecordQuotaTest {
         now = now.plusSeconds(1);
 
         assertThat(write(user(FULL, "new", 9_000))).isTrue();
+    }
+
+    @Test
+    void chargesTheDecodedSizeOfAllKindsOfRecords() {
+        byte[] emptyObjects = RecordJsonCodec.write(Collections.nCopies(5_000, Map.of()));
+        for (String map : RecordId.REALM_CONTENT_MAPS) {
+            assertThat(write(Change.put(map, RecordId.prefix(FULL) + "x", emptyObjects)))
+                    .as(map)
+                    .isFalse();
+        }
+    }
+
+    @Test
+    void usesTheLimitOfTheNodeWithTheSmallestHeap() {
+        new RecordQuota(node("small", "large"), () -> now, 100_000).publishLimit();
+        List<Change> write = List.of(user(FULL, "u", 60_000));
+
+        assertThat(new RecordQuota(node("large", "small"), () -> now, 1_000_000).admit(write))
+                .contains(FULL);
+        assertThat(new RecordQuota(node("large", "other"), () -> now, 1_000_000).admit(write))
+                .isEmpty();
+    }
+
+    private Store node(String name, String peer) {
+        return (Store)
+                Proxy.newProxyInstance(
+                        Store.class.getClassLoader(),
+                        new Class<?>[] {Store.class},
+                        (proxy, method, args) ->
+                                switch (method.getName()) {
+                                    case "nodeName" -> name;
+                                    case "peerNames" -> Set.of(peer);
+                                    default -> method.invoke(store, args);
+                                });
     }
 }

@@ -1,0 +1,124 @@
+package io.patchbay.security.record;
+
+import io.patchbay.api.config.ConfigReader;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Collection;
+import java.util.Map;
+
+/**
+ * The size limits of security records and of the requests that write them.
+ *
+ * <p>A merge can exceed the limits for {@code meta} and groups, so they apply only to changes that
+ * set or extend these fields. The record stays readable and its access can still be revoked.
+ */
+public final class RecordLimits {
+    /** The arguments of a procedure that the sessions of any realm can call. */
+    public static final Bounds ARGUMENTS = new Bounds(5_000, 256 * 1024, 32);
+
+    /** The {@code meta} of a session's user and all its groups together. */
+    public static final Bounds SESSION_META = new Bounds(10_000, 128 * 1024, 32);
+
+    /** The largest {@link #decodedSize} of a record that is written or read. */
+    static final long MAX_DECODED_BYTES = 4 << 20;
+
+    static final int MAX_GROUPS_PER_REALM = 2_000;
+    static final int MAX_MEMBERSHIPS = 256;
+
+    private static final Bounds META = new Bounds(1_000, 16 * 1024, 16);
+
+    /** Each member of {@code meta} has its own merge history. */
+    private static final int MAX_META_MEMBERS = 100;
+
+    private static final int TOKEN_BYTES = 80;
+
+    private RecordLimits() {}
+
+    /**
+     * The limits of a JSON value.
+     *
+     * @param values the number of nested values, including objects and arrays
+     * @param characters the total length of keys, strings and numbers
+     * @param depth the number of nesting levels
+     */
+    public record Bounds(int values, int characters, int depth) {
+        /** Returns whether a value is within the limits. Stops at the first excess. */
+        public boolean allows(@Nullable Object value) {
+            return new Counter(this).add(value, 0);
+        }
+
+        @Override
+        public String toString() {
+            return "at most %d values, %d characters and %d levels of nesting"
+                    .formatted(values, characters, depth);
+        }
+    }
+
+    private static final class Counter {
+        private final Bounds bounds;
+        private long values = -1; // the root is not nested
+        private long characters;
+
+        Counter(Bounds bounds) {
+            this.bounds = bounds;
+        }
+
+        boolean add(@Nullable Object value, int depth) {
+            values++;
+            Collection<?> children = null;
+            switch (value) {
+                case Map<?, ?> object -> {
+                    object.keySet().forEach(key -> characters += String.valueOf(key).length());
+                    children = object.values();
+                }
+                case Collection<?> array -> children = array;
+                case byte[] binary -> characters += binary.length;
+                case null, default -> characters += String.valueOf(value).length();
+            }
+            return values <= bounds.values
+                    && characters <= bounds.characters
+                    && depth <= bounds.depth
+                    && (children == null
+                            || children.stream().allMatch(child -> add(child, depth + 1)));
+        }
+    }
+
+    /** Checks the {@code meta} of a definition unless it equals the stored one. */
+    static void checkMeta(ConfigReader definition, Map<String, Object> stored) {
+        Map<String, Object> meta = definition.get("meta").asMap();
+        if (!meta.equals(stored) && (meta.size() > MAX_META_MEMBERS || !META.allows(meta))) {
+            throw definition
+                    .get("meta")
+                    .error(
+                            "is too large, expected at most "
+                                    + MAX_META_MEMBERS
+                                    + " keys, and "
+                                    + META);
+        }
+    }
+
+    /** Checks the number of groups in a definition unless it is no larger than the stored one. */
+    static void checkMemberships(ConfigReader definition, Collection<String> stored) {
+        if (definition.value("groups") instanceof Collection<?> groups
+                && groups.size() > Math.max(MAX_MEMBERSHIPS, stored.size())) {
+            throw definition.invalid("groups", "at most " + MAX_MEMBERSHIPS + " groups");
+        }
+    }
+
+    /** Estimates the heap bytes of a UTF-8 JSON document's objects without decoding it. */
+    static long decodedSize(byte[] json) {
+        long tokens = 1;
+        boolean isInString = false;
+        boolean isEscaped = false;
+        for (byte b : json) {
+            if (b == '"' && !isEscaped) {
+                isInString = !isInString;
+            } else if (!isInString && (b == ',' || b == ':' || b == '{' || b == '[')) {
+                tokens++;
+            }
+            isEscaped = b == '\\' && !isEscaped;
+        }
+        return tokens * TOKEN_BYTES + 2L * json.length;
+    }
+}
