@@ -37,7 +37,7 @@ export class WampSession {
   static join(url, { realm, authmethod, authid, secret }, listener) {
     const session = new WampSession();
     const socket = new WebSocket(url, 'wamp.2.json');
-    const hello = { agent: 'patchbay-console', roles: ROLES, authmethods: [authmethod], authid };
+    const hello = { agent: 'patchbay-console', roles: ROLES, authmethods: [authmethod], authid, x_close_reason: true };
     session.#socket = socket;
     session.#secret = secret;
     session.#listener = listener;

@@ -164,7 +164,13 @@ final class MemoryRouter implements SessionContext {
         Serializer serializer = serializers.computeIfAbsent(wire, SerializerKind::serializer);
         client.attach(
                 new WampConnectionHandler(
-                        client, serializer, state, this, handshakeService, handler -> {}));
+                        client,
+                        serializer,
+                        state,
+                        this,
+                        handshakeService,
+                        () -> false,
+                        handler -> {}));
         return client;
     }
 

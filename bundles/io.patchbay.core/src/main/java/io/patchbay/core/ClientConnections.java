@@ -57,6 +57,7 @@ final class ClientConnections implements ConnectionAcceptor {
                             state,
                             context,
                             handshakeService,
+                            () -> context.settings().sendsGoodbyeOnShutdown(),
                             this::onClosed);
             handlers.add(handler);
             return Optional.of(handler);
@@ -83,14 +84,14 @@ final class ClientConnections implements ConnectionAcceptor {
     }
 
     /**
-     * Sends GOODBYE and blocks until the matching connections close, for at most the GOODBYE
+     * Ends the matching sessions and blocks until their connections close, for at most the GOODBYE
      * timeout plus one second.
      */
     void close(Predicate<WampConnectionHandler> filter) {
         shutDown(filter, context.limits().goodbyeTimeout().plusSeconds(1));
     }
 
-    /** Sends GOODBYE, and disconnects the clients that have not replied within the timeout. */
+    /** Ends all sessions, and stops waiting for their clients after the timeout. */
     void closeAll(Duration timeout) {
         shutDown(handler -> true, timeout);
         handlers.forEach(handler -> handler.loop().execute(handler::closed));

@@ -15,6 +15,7 @@ import java.util.Map;
  * The validated configuration of the router core.
  *
  * @param shutdownGrace how long in-flight calls may take to complete during shutdown
+ * @param sendsGoodbyeOnShutdown whether a restart is announced with GOODBYE
  * @param channelLimits the limits of proxy sessions for other nodes
  * @param prefersLocalCallees whether to prefer local callees when the invocation policy allows it
  * @param defaultRealm the realm of clients whose HELLO names none, or {@code null}
@@ -22,6 +23,7 @@ import java.util.Map;
 record CoreSettings(
         SessionLimits limits,
         Duration shutdownGrace,
+        boolean sendsGoodbyeOnShutdown,
         SessionLimits channelLimits,
         boolean prefersLocalCallees,
         @Nullable Uri defaultRealm) {
@@ -39,6 +41,7 @@ record CoreSettings(
         return new CoreSettings(
                 limits,
                 millis(settings, "shutdown.grace.ms", 0),
+                settings.getBoolean("shutdown.goodbye"),
                 limits.withOutboundBytes(number(settings, "peer.outbound.limit.bytes", 4096)),
                 settings.getChoice("calls.balancing.scope", "cluster", "node").equals("node"),
                 defaultRealm(settings));

@@ -90,6 +90,12 @@ final class DirectoryBinding {
     /** Removes all realms, because their records were discarded. */
     synchronized void discard() {
         close();
+        Dict details = Dict.of("message", "this node is joining a cluster");
+        realms.all()
+                .forEach(
+                        realm ->
+                                realm.killSessions(
+                                        session -> true, WampError.UNAVAILABLE, details));
         realms.directoryListener().onSnapshot(List.of());
         realms.suspend();
         loop.execute(changeListener);

@@ -5,6 +5,7 @@ import io.patchbay.api.auth.AuthMethod;
 import io.patchbay.api.cluster.Cluster;
 import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.deploy.Deployment;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.realm.RealmDirectory;
@@ -82,6 +83,12 @@ public final class Router {
         @AttributeDefinition(
                 description = "Time to wait for in-flight calls during shutdown, in milliseconds.")
         int shutdown_grace_ms() default 5_000;
+
+        @AttributeDefinition(
+                description =
+                        "Whether sessions get GOODBYE when the router, a listener or a bundle"
+                                + " stops. AutobahnJS and Wampy do not reconnect after it.")
+        boolean shutdown_goodbye() default false;
 
         @AttributeDefinition(
                 description =
@@ -232,6 +239,15 @@ public final class Router {
         handshakeService.remove(method);
     }
 
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addDeployment(Deployment deployment) {
+        handshakeService.deployments().add(deployment);
+    }
+
+    void removeDeployment(Deployment deployment) {
+        handshakeService.deployments().remove(deployment);
+    }
+
     @Reference(
             cardinality = ReferenceCardinality.OPTIONAL,
             policy = ReferencePolicy.DYNAMIC,
@@ -340,8 +356,8 @@ public final class Router {
     }
 
     /**
-     * Drains the router: rejects new connections and calls, waits for in-flight calls, then sends
-     * GOODBYE to all clients.
+     * Drains the router: rejects new connections and calls, waits for in-flight calls, then closes
+     * all connections.
      */
     void drain() {
         context.startDraining();

@@ -483,7 +483,13 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
         LoopState state = states.get(connection.loop());
         var handler =
                 new WampConnectionHandler(
-                        connection, serializer, state, this, handshakeService, handlers::remove);
+                        connection,
+                        serializer,
+                        state,
+                        this,
+                        handshakeService,
+                        () -> false,
+                        handlers::remove);
         handlers.add(handler);
         return Optional.of(handler);
     }

@@ -7,11 +7,13 @@ import io.patchbay.api.access.Authorizer;
 import io.patchbay.api.auth.AuthMethod;
 import io.patchbay.api.cluster.Cluster;
 import io.patchbay.api.cluster.Node;
+import io.patchbay.api.deploy.Deployment;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
+import io.patchbay.api.transport.CloseReason;
 import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.security.authentication.LoginService;
 import io.patchbay.security.authentication.RealmPasswordHasher;
@@ -56,6 +58,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -188,11 +191,78 @@ class RouterTest {
 
         router.removeDirectory(directory);
 
-        var goodbyes =
-                await().until(
-                                () -> client.received(Message.Goodbye.class),
-                                list -> !list.isEmpty());
-        assertThat(goodbyes.getFirst().reason()).isEqualTo(WampError.UNAVAILABLE);
+        runLoopUntil(client.connection()::isClosed);
+        client.expectDisconnect(CloseReason.TRY_AGAIN_LATER);
+    }
+
+    @Test
+    void letsClientsReconnectWhenStoreIsDiscarded() {
+        TestClient client = hello(router, loop, RouterKit.REALM);
+        client.next(Message.Welcome.class);
+
+        router.directory().discard();
+        loop.runUntilIdle();
+
+        client.expectDisconnect(CloseReason.TRY_AGAIN_LATER);
+    }
+
+    @Test
+    void letsClientsRetryWhileTheirMethodIsBeingDeployed() {
+        Deployment deployment = () -> "io.patchbay.auth.ticket";
+        Dict details = TestClient.ALL_ROLES.with("authmethods", List.of("ticket"));
+
+        router.addDeployment(deployment);
+        hello(details).expectDisconnect(CloseReason.TRY_AGAIN_LATER);
+        hello(TestClient.ALL_ROLES).next(Message.Welcome.class);
+
+        router.removeDeployment(deployment);
+        assertThat(hello(details).next(Message.Abort.class).reason())
+                .isEqualTo(WampError.NO_MATCHING_AUTH_METHOD);
+    }
+
+    @Test
+    void sendsTemporaryReasonToClientsThatNeedIt() {
+        var cluster = new FakeCluster();
+        router.addCluster(cluster);
+        Dict asking = TestClient.ALL_ROLES.with("x_close_reason", true);
+        var features = Map.of("features", Map.of("payload_encryption_cryptobox", true));
+        Dict autobahnPython = Dict.of("roles", Map.of("caller", features));
+        TestClient client = hello(asking);
+        client.next(Message.Welcome.class);
+
+        cluster.change(true);
+
+        assertThat(client.next(Message.Goodbye.class).reason()).isEqualTo(WampError.UNAVAILABLE);
+        for (Dict details : List.of(asking, autobahnPython)) {
+            assertThat(hello(details).next(Message.Abort.class).reason())
+                    .isEqualTo(WampError.UNAVAILABLE);
+        }
+    }
+
+    @Test
+    void sendsGoodbyeOnShutdownIfConfigured() {
+        router.modified(Map.of("shutdown.goodbye", "true"));
+        TestClient client = hello(TestClient.ALL_ROLES);
+        client.next(Message.Welcome.class);
+
+        runWhileAdvancingLoop(router::drain);
+
+        assertThat(client.next(Message.Goodbye.class).reason())
+                .isEqualTo(WampError.SYSTEM_SHUTDOWN);
+    }
+
+    private TestClient hello(Dict details) {
+        TestClient client = TestClient.connect(router.connections(), loop, RouterKit.JSON);
+        client.send(new Message.Hello(Uri.of(RouterKit.REALM), details));
+        return client;
+    }
+
+    private void runLoopUntil(BooleanSupplier condition) {
+        await().until(
+                        () -> {
+                            loop.runUntilIdle();
+                            return condition.getAsBoolean();
+                        });
     }
 
     @Test
@@ -269,9 +339,8 @@ class RouterTest {
         cluster.change(true);
         loop.runUntilIdle();
 
-        assertThat(client.next(Message.Goodbye.class).reason()).isEqualTo(WampError.UNAVAILABLE);
-        assertThat(hello(router, loop, RouterKit.REALM).next(Message.Abort.class).reason())
-                .isEqualTo(WampError.UNAVAILABLE);
+        client.expectDisconnect(CloseReason.TRY_AGAIN_LATER);
+        hello(router, loop, RouterKit.REALM).expectDisconnect(CloseReason.TRY_AGAIN_LATER);
         cluster.change(false, "n2");
         hello(router, loop, RouterKit.REALM).next(Message.Welcome.class);
     }
@@ -294,7 +363,7 @@ class RouterTest {
 
         loop.advance(unloadedRouter.context().limits().helloTimeout().plusMillis(1));
 
-        assertThat(client.next(Message.Abort.class).reason()).isEqualTo(WampError.UNAVAILABLE);
+        client.expectDisconnect(CloseReason.TRY_AGAIN_LATER);
         unloadedRouter.addDirectory(directory);
         loop.runUntilIdle();
         assertThat(client.received()).isEmpty();
@@ -451,18 +520,8 @@ class RouterTest {
 
         CompletableFuture<Void> removal =
                 CompletableFuture.runAsync(() -> router.removeSerializer(removed));
-        await().until(
-                        () -> {
-                            loop.runUntilIdle();
-                            return msgPack.received().stream()
-                                    .anyMatch(Message.Goodbye.class::isInstance);
-                        });
-        msgPack.send(new Message.Goodbye(Dict.EMPTY, WampError.GOODBYE_AND_OUT));
-        await().until(
-                        () -> {
-                            loop.runUntilIdle();
-                            return removal.isDone();
-                        });
+        runLoopUntil(removal::isDone);
+        msgPack.expectDisconnect(CloseReason.RESTARTING);
 
         assertThat(msgPack.connection().isClosed()).isTrue();
         assertThat(json.subscribe("com.example.topic")).isPositive();
@@ -552,23 +611,13 @@ class RouterTest {
     }
 
     @Test
-    void sendsGoodbyeAndRejectsConnectionsOnShutdown() {
+    void closesAndRejectsConnectionsOnShutdown() {
         TestClient client = TestClient.connect(router.connections(), loop, RouterKit.JSON);
         client.join(RouterKit.REALM);
 
         CompletableFuture<Void> stopping = CompletableFuture.runAsync(router::drain);
-        await().until(
-                        () -> {
-                            loop.runUntilIdle();
-                            return client.received().stream()
-                                    .anyMatch(Message.Goodbye.class::isInstance);
-                        });
-        client.send(new Message.Goodbye(Dict.EMPTY, WampError.GOODBYE_AND_OUT));
-        await().until(
-                        () -> {
-                            loop.runUntilIdle();
-                            return stopping.isDone();
-                        });
+        runLoopUntil(stopping::isDone);
+        client.expectDisconnect(CloseReason.RESTARTING);
 
         assertThat(router.connections().open(connectionOf(RouterKit.JSON), RouterKit.JSON))
                 .isEmpty();

@@ -337,8 +337,11 @@ public abstract class NettyConnection implements Connection {
         writeCloseFrame(reason);
         closing = true;
         updateReading();
-        if (hasAuthenticated
-                && (reason == CloseReason.NORMAL || reason == CloseReason.GOING_AWAY)) {
+        boolean isOrderly =
+                reason == CloseReason.NORMAL
+                        || reason == CloseReason.GOING_AWAY
+                        || reason == CloseReason.RESTARTING;
+        if (hasAuthenticated && isOrderly) {
             abortWhenStalled(CLOSE_TIMEOUT);
         } else {
             closeTimer = loop.schedule(this::abort, CLOSE_TIMEOUT);

@@ -7,6 +7,6 @@ import io.patchbay.wamp.Uri;
  * through {@code ConnectionHandler.shutDown}, and close handshaking or idle connections
  * immediately.
  *
- * @param reason the reason URI for the GOODBYE message
+ * @param reason the URI of the reason for closing the session
  */
 public record ShutdownEvent(Uri reason) {}

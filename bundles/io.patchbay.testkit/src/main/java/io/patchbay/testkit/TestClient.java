@@ -3,6 +3,7 @@ package io.patchbay.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.serializer.Serializer;
+import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.wamp.Dict;
@@ -258,6 +259,13 @@ public final class TestClient {
     /** Decodes a message that was sent to this client. */
     public Message decode(byte[] message) {
         return codec.decodeTrusted(message, 0, message.length);
+    }
+
+    /** Asserts that the router has closed the transport without GOODBYE or ABORT. */
+    public void expectDisconnect(CloseReason reason) {
+        assertThat(received(Message.Goodbye.class)).isEmpty();
+        assertThat(received(Message.Abort.class)).isEmpty();
+        assertThat(connection().closeReason()).isEqualTo(reason);
     }
 
     /** Disconnects abruptly, without GOODBYE. */

@@ -97,15 +97,8 @@ public final class Client implements AutoCloseable {
         return message;
     }
 
-    /**
-     * Expects GOODBYE with the given reason, replies to it and waits for the connection to close.
-     */
-    public void expectGoodbye(String reason) throws IOException {
-        List<Object> goodbye = expect(Wamp.GOODBYE);
-        if (!goodbye.get(2).equals(reason)) {
-            throw new AssertionError("expected reason " + reason + " but got " + goodbye);
-        }
-        send(Wamp.GOODBYE, Map.of(), Wamp.GOODBYE_AND_OUT);
+    /** Expects the router to close the connection without another message, such as GOODBYE. */
+    public void expectDisconnect() throws IOException {
         List<Object> unexpected = receive();
         if (unexpected != null) {
             throw new AssertionError("expected end of stream but got " + unexpected);

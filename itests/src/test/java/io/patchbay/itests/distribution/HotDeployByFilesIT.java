@@ -9,7 +9,6 @@ import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.HandshakeFailedException;
 import io.patchbay.itests.client.PluginJar;
-import io.patchbay.itests.client.Wamp;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -74,7 +73,7 @@ class HotDeployByFilesIT {
     void undeploysDeploysAndUpdatesSerializer() throws Exception {
         try (var user = Client.overRawSocket(port, Format.CBOR)) {
             router.undeploy(CBOR);
-            user.expectGoodbye(Wamp.SYSTEM_SHUTDOWN);
+            user.expectDisconnect();
         }
         assertThatThrownBy(() -> Client.overRawSocket(port, Format.CBOR))
                 .isInstanceOfSatisfying(
@@ -86,7 +85,7 @@ class HotDeployByFilesIT {
             user.assertSelfCall();
             byte[] changed = PluginJar.withVersion(router.shipped(CBOR), "0.2.0");
             Files.write(router.deployed(CBOR), changed);
-            user.expectGoodbye(Wamp.SYSTEM_SHUTDOWN);
+            user.expectDisconnect();
         }
         try (var user = joinWhenAvailable(() -> Client.overRawSocket(port, Format.CBOR))) {
             user.assertSelfCall();
@@ -104,7 +103,7 @@ class HotDeployByFilesIT {
         int webSocket = router.port("http-public");
         try (var user = Client.overWebSocket(webSocket, Format.JSON)) {
             router.undeploy(WEB_SOCKET);
-            user.expectGoodbye(Wamp.SYSTEM_SHUTDOWN);
+            user.expectDisconnect();
         }
         eventually() // the port is still open for the other transports
                 .untilAsserted(
@@ -118,7 +117,7 @@ class HotDeployByFilesIT {
             user.assertSelfCall();
             byte[] changed = PluginJar.withVersion(router.shipped(WEB_SOCKET), "0.2.0");
             Files.write(router.deployed(WEB_SOCKET), changed);
-            user.expectGoodbye(Wamp.SYSTEM_SHUTDOWN);
+            user.expectDisconnect();
         }
         try (var user = joinWhenAvailable(() -> Client.overWebSocket(webSocket, Format.JSON))) {
             user.assertSelfCall();
@@ -134,7 +133,7 @@ class HotDeployByFilesIT {
         try (var user = Client.overRawSocket(first, Format.JSON)) {
             user.assertSelfCall();
             Files.writeString(router.etc(SECOND_CFG), "host = 0.0.0.0\nport = 0\n");
-            user.expectGoodbye(Wamp.SYSTEM_SHUTDOWN);
+            user.expectDisconnect();
         }
         router.awaitLog("rawsocket-second listens on");
         int second = router.port("rawsocket-second");

@@ -47,8 +47,8 @@ class LifecycleIT {
                 callee.send(Wamp.YIELD, invocation, Map.of(), List.of("done"));
 
                 assertThat(caller.expect(Wamp.RESULT).get(3)).isEqualTo(List.of("done"));
-                caller.expectGoodbye(Wamp.SYSTEM_SHUTDOWN);
-                callee.expectGoodbye(Wamp.SYSTEM_SHUTDOWN);
+                caller.expectDisconnect();
+                callee.expectDisconnect();
             }
             assertThat(router.exitCode()).isZero();
             assertThat(router.log()).doesNotContain("ERROR");
@@ -60,7 +60,7 @@ class LifecycleIT {
         try (var router = RouterProcess.in(folder)) {
             Files.writeString(
                     router.etc("io.patchbay.core.cfg"),
-                    "shutdown.grace.ms = 500\ngoodbye.timeout.ms = 500\n");
+                    "shutdown.grace.ms = 500\ngoodbye.timeout.ms = 500\nshutdown.goodbye = true\n");
             router.start();
             int port = router.port("rawsocket-default");
             try (var unresponsive = Client.overRawSocket(port, Format.MSGPACK);

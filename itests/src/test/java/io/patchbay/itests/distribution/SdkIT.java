@@ -216,7 +216,15 @@ class SdkIT {
             client.send(
                     Wamp.HELLO,
                     "com.example.shop",
-                    Map.of("roles", roles, "authid", user, "authmethods", List.of("api-key")));
+                    Map.of(
+                            "roles",
+                            roles,
+                            "authid",
+                            user,
+                            "authmethods",
+                            List.of("api-key"),
+                            "x_close_reason",
+                            true));
             Object first = client.receive().getFirst();
             if (!first.equals(Wamp.CHALLENGE)) {
                 return List.of(first);

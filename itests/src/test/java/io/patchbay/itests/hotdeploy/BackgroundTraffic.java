@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Publishes numbered events with acknowledgement, rejoining after GOODBYE, and polls HTTP
+ * Publishes numbered events with acknowledgement, rejoining after a disconnect, and polls HTTP
  * resources. Records every response that a deployment must not cause.
  */
 final class BackgroundTraffic implements AutoCloseable {
@@ -35,7 +35,7 @@ final class BackgroundTraffic implements AutoCloseable {
     private final List<Thread> threads = new ArrayList<>();
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
     private final Set<String> errors = ConcurrentHashMap.newKeySet();
-    private final AtomicInteger goodbyes = new AtomicInteger();
+    private final AtomicInteger disconnects = new AtomicInteger();
     private volatile boolean isRunning = true;
 
     @FunctionalInterface
@@ -99,9 +99,8 @@ final class BackgroundTraffic implements AutoCloseable {
                 String value = "out" + SEQUENCE.getAndIncrement();
                 client.request(Wamp.PUBLISH, Map.of("acknowledge", true), topic, List.of(value));
                 List<Object> response = client.receive();
-                if (response.getFirst().equals(Wamp.GOODBYE)) {
-                    goodbyes.incrementAndGet();
-                    client.send(Wamp.GOODBYE, Map.of(), Wamp.GOODBYE_AND_OUT);
+                if (response == null) {
+                    disconnects.incrementAndGet();
                     return;
                 } else if (response.getFirst().equals(Wamp.PUBLISHED)) {
                     acknowledged.add(value);
@@ -117,7 +116,7 @@ final class BackgroundTraffic implements AutoCloseable {
         }
     }
 
-    /** Returns false if a stopping core closes the connection or aborts the handshake. */
+    /** Returns false if a stopping core closes the connection. */
     private static boolean tryJoin(Client client) {
         try {
             client.hello();
@@ -142,8 +141,8 @@ final class BackgroundTraffic implements AutoCloseable {
         return Set.copyOf(errors);
     }
 
-    int goodbyes() {
-        return goodbyes.get();
+    int disconnects() {
+        return disconnects.get();
     }
 
     @Override

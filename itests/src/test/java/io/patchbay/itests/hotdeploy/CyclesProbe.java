@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
-import io.patchbay.itests.client.Wamp;
 
 import org.osgi.framework.BundleContext;
 
@@ -62,7 +61,7 @@ public final class CyclesProbe {
         try (var user = join(plugins, listener, Format.CBOR)) {
             user.assertSelfCall();
             var redeployment = redeployAsync(plugins, Plugins.CBOR);
-            user.expectGoodbye(Wamp.SYSTEM_SHUTDOWN);
+            user.expectDisconnect();
             redeployment.get(10, TimeUnit.SECONDS);
         }
     }
@@ -72,7 +71,7 @@ public final class CyclesProbe {
         try (var user = join(plugins, listener, Format.JSON)) {
             user.assertSelfCall();
             var redeployment = redeployAsync(plugins, name);
-            user.expectGoodbye(Wamp.SYSTEM_SHUTDOWN);
+            user.expectDisconnect();
             redeployment.get(10, TimeUnit.SECONDS);
         }
     }

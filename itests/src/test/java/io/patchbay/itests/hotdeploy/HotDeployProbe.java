@@ -38,7 +38,7 @@ public final class HotDeployProbe {
                 var user = Client.overRawSocket(port, Format.CBOR)) {
             user.assertSelfCall();
             var removal = CompletableFuture.runAsync(() -> plugins.remove(Plugins.CBOR));
-            user.expectGoodbye(Wamp.SYSTEM_SHUTDOWN);
+            user.expectDisconnect();
             removal.get(10, TimeUnit.SECONDS);
 
             assertThat(handshakeErrorCode(() -> Client.overRawSocket(port, Format.CBOR)))
@@ -63,7 +63,7 @@ public final class HotDeployProbe {
                 var user = Client.overWebSocket(port, Format.CBOR)) {
             user.assertSelfCall();
             var removal = CompletableFuture.runAsync(() -> plugins.remove(Plugins.CBOR));
-            user.expectGoodbye(Wamp.SYSTEM_SHUTDOWN);
+            user.expectDisconnect();
             removal.get(10, TimeUnit.SECONDS);
 
             assertThatThrownBy(() -> Client.overWebSocket(port, Format.CBOR))
@@ -119,7 +119,7 @@ public final class HotDeployProbe {
                 unaffected) {
             user.assertSelfCall();
             var removal = CompletableFuture.runAsync(() -> plugins.remove(name));
-            user.expectGoodbye(Wamp.SYSTEM_SHUTDOWN);
+            user.expectDisconnect();
             removal.get(10, TimeUnit.SECONDS);
 
             // The HTTP port stays open while it serves any other route.
@@ -168,7 +168,7 @@ public final class HotDeployProbe {
             int first = awaitNewPort(plugins, 0);
             try (var user = Client.overRawSocket(first, Format.JSON)) {
                 configuration.update(properties("0.0.0.0"));
-                user.expectGoodbye(Wamp.SYSTEM_SHUTDOWN);
+                user.expectDisconnect();
             }
             int second = awaitNewPort(plugins, first);
             Client.overRawSocket(second, Format.JSON).close();

@@ -168,7 +168,7 @@ class SystemBundlesIT {
                 awaitReady();
             }
             assertNothingLost(traffic);
-            assertThat(traffic.goodbyes()).isZero();
+            assertThat(traffic.disconnects()).isZero();
             assertUnaffected(load);
         }
     }
@@ -193,10 +193,10 @@ class SystemBundlesIT {
             client.send(Wamp.YIELD, invocation, Map.of());
 
             client.expect(Wamp.RESULT);
-            client.expectGoodbye(Wamp.SYSTEM_SHUTDOWN);
+            client.expectDisconnect();
             update.join();
             assertNothingLost(traffic);
-            assertThat(traffic.goodbyes()).isOne();
+            assertThat(traffic.disconnects()).isOne();
         }
     }
 

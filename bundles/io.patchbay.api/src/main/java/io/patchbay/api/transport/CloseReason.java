@@ -6,8 +6,14 @@ package io.patchbay.api.transport;
 public enum CloseReason {
     /** The session ended normally. */
     NORMAL,
-    /** The router, the listener or one of their components is shutting down. */
+    /** The router has ended the session, or a component that uses the connection is stopping. */
     GOING_AWAY,
+    /**
+     * The router, the listener or one of their bundles is restarting. The peer should reconnect.
+     */
+    RESTARTING,
+    /** The router cannot serve the peer at the moment. The peer should reconnect. */
+    TRY_AGAIN_LATER,
     /** The peer violated the protocol. */
     PROTOCOL_VIOLATION,
     /** The peer was denied access. */

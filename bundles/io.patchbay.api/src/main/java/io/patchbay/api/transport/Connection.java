@@ -100,6 +100,14 @@ public interface Connection {
     /** Closes the connection once pending output is flushed, or when the peer stops reading. */
     void close(CloseReason reason);
 
+    /**
+     * Like {@link #close(CloseReason)}, with a description for the peer. A transport truncates or
+     * omits the description if its protocol has no room for it.
+     */
+    default void close(CloseReason reason, String description) {
+        close(reason);
+    }
+
     /** Closes the connection and discards pending output, to free its memory. */
     default void abort() {
         close(CloseReason.TOO_SLOW);

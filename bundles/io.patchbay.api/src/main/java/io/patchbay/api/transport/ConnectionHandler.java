@@ -26,7 +26,8 @@ public interface ConnectionHandler {
     void drained();
 
     /**
-     * Ends the session, if any, with GOODBYE and the given reason, and then closes the connection.
+     * Ends the session, if any, and closes the connection. A transport that stops passes {@code
+     * wamp.close.system_shutdown}; the router decides whether the client gets GOODBYE.
      */
     void shutDown(Uri reason);
 

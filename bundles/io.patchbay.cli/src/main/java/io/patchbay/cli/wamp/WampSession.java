@@ -140,6 +140,7 @@ public final class WampSession implements AutoCloseable {
         var session = new WampSession(WampTransport.connect(url, tls), timeout);
         var details = new HashMap<>(credentials.hello());
         details.put("roles", ROLES);
+        details.put("x_close_reason", true); // RawSocket has no close frame that could tell it
         details.put("agent", "patchbay-cli/" + Environment.version());
         try {
             Thread.ofPlatform().daemon().name("wamp-reader").start(() -> session.read(credentials));

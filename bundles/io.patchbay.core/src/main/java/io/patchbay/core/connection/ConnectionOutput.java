@@ -113,6 +113,11 @@ final class ConnectionOutput implements SessionOutput {
     }
 
     @Override
+    public void kill(Uri reason, Dict details) {
+        handler.kill(reason, details);
+    }
+
+    @Override
     public void failed(RuntimeException e) {
         handler.failed(e);
     }

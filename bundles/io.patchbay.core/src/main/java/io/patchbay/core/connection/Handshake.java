@@ -38,6 +38,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -148,6 +149,22 @@ public final class Handshake {
         return realmsLoadedCallback != null;
     }
 
+    /** Returns whether a CHALLENGE is outstanding. */
+    boolean waitsForClient() {
+        return challenged;
+    }
+
+    /**
+     * Returns whether the client is AutobahnPython, which names no agent but has its own feature.
+     * On Twisted, it retries after ABORT, but exits after a clean close before WELCOME.
+     */
+    boolean retriesOnlyAfterAbort() {
+        return hello.details().asMap().get("roles") instanceof Map<?, ?> roles
+                && roles.get("caller") instanceof Map<?, ?> caller
+                && caller.get("features") instanceof Map<?, ?> announced
+                && announced.containsKey("payload_encryption_cryptobox");
+    }
+
     /** Stops waiting for the realms to load. */
     public void cancel() {
         if (realmsLoadedCallback != null) {
@@ -179,8 +196,12 @@ public final class Handshake {
         LoginAttempt attempt = current.login(details.string("authid"), client.info());
         realm = found;
         login = attempt;
+        List<String> deploying = methodsAwaitingDeployment();
         Optional<NamedMethod> chosen = selectMethod(attempt);
-        if (chosen.isEmpty()) {
+        // A missing method must neither end the client's retries nor make it use a weaker one.
+        if (deploying.stream().anyMatch(name -> chosen.isEmpty() || attempt.allowsMethod(name))) {
+            abort(WampError.UNAVAILABLE, "an offered authentication method is not deployed yet");
+        } else if (chosen.isEmpty()) {
             abort(
                     WampError.NO_MATCHING_AUTH_METHOD,
                     "realm '%s' allows none of the offered authentication methods for this connection"
@@ -192,6 +213,16 @@ public final class Handshake {
         } else {
             startAuthentication(chosen.get(), attempt);
         }
+    }
+
+    /** Returns the offered methods that are missing while bundles are being deployed. */
+    private List<String> methodsAwaitingDeployment() {
+        return service.deployments().isEmpty()
+                ? List.of()
+                : offeredMethods.stream()
+                        .distinct()
+                        .filter(name -> service.method(name).isEmpty())
+                        .toList();
     }
 
     /**

@@ -39,7 +39,7 @@ public interface HandshakeClient {
     /** Completes the handshake with WELCOME. */
     void welcome();
 
-    /** Rejects the client with ABORT. */
+    /** Rejects the client. A network client gets ABORT unless the reason is temporary. */
     void abort(Uri reason, String text);
 
     /**

@@ -1,6 +1,7 @@
 package io.patchbay.core.connection;
 
 import io.patchbay.api.auth.AuthMethod;
+import io.patchbay.api.deploy.Deployment;
 import io.patchbay.api.realm.RealmDirectory;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
@@ -20,8 +21,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 
 /**
@@ -46,6 +49,7 @@ public final class HandshakeService {
                             + " covers HTTP logins",
                     List.of("realm"),
                     List.of("method", "outcome"));
+    private final Set<Deployment> deployments = ConcurrentHashMap.newKeySet();
     private volatile boolean isolated;
     private volatile @Nullable Uri defaultRealm;
 
@@ -69,6 +73,11 @@ public final class HandshakeService {
 
     public void remove(AuthMethod method) {
         methods.remove(method);
+    }
+
+    /** Returns the mutable set of deployments in progress, which may provide a missing method. */
+    public Set<Deployment> deployments() {
+        return deployments;
     }
 
     /** Sets whether this node is isolated, in which case only the master realm accepts sessions. */

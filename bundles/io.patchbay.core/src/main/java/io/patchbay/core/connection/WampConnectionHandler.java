@@ -36,17 +36,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
  * The router-side WAMP state machine of a connection. A connection can carry several sessions in
  * sequence.
  *
+ * <p>Client libraries such as AutobahnJS and Wampy treat GOODBYE and ABORT as final, but reconnect
+ * after a lost connection. For a temporary condition, this class therefore closes only the
+ * transport; see {@link #closeIfTemporary}.
+ *
  * <p>Specification: Basic Profile, "Sessions".
  */
 public final class WampConnectionHandler implements ConnectionHandler, HandshakeClient {
     private static final Logger LOG = LoggerFactory.getLogger(WampConnectionHandler.class);
+
+    /** The HELLO detail with which a client asks for GOODBYE or ABORT in every case. */
+    private static final String WANTS_CLOSE_REASON = "x_close_reason";
+
+    /** The reasons after which a client should reconnect. */
+    private static final Map<Uri, CloseReason> TEMPORARY_REASONS =
+            Map.of(
+                    WampError.SYSTEM_SHUTDOWN, CloseReason.RESTARTING,
+                    WampError.UNAVAILABLE, CloseReason.TRY_AGAIN_LATER,
+                    // The callee lost a registration when a partition healed.
+                    WampError.PROCEDURE_ALREADY_EXISTS, CloseReason.TRY_AGAIN_LATER);
 
     private enum State {
         /** No session; waiting for HELLO. */
@@ -54,7 +71,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
         /** HELLO was received and the handshake is in progress. */
         ESTABLISHING,
         ESTABLISHED,
-        /** The router sent GOODBYE and is waiting for the reply. */
+        /** The router is waiting for the reply to GOODBYE, or for the transport to close. */
         SHUTTING_DOWN,
         /** The connection is closed; no messages are sent or handled. */
         DISCONNECTED
@@ -65,9 +82,11 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
     private final LoopState loopState;
     private final SessionContext context;
     private final HandshakeService handshakeService;
+    private final BooleanSupplier sendsGoodbyeOnShutdown;
     private final Consumer<WampConnectionHandler> onClose;
     private final ConnectionOutput output;
     private State state = State.CLOSED;
+    private boolean wantsCloseReason;
     private @Nullable Handshake handshake;
     private @Nullable RealmSession member;
     private EventLoopExecutor.@Nullable Timer deadline;
@@ -81,12 +100,14 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
             LoopState loopState,
             SessionContext context,
             HandshakeService handshakeService,
+            BooleanSupplier sendsGoodbyeOnShutdown,
             Consumer<WampConnectionHandler> onClose) {
         this.connection = connection;
         this.codec = loopState.codecs().of(serializer);
         this.loopState = loopState;
         this.context = context;
         this.handshakeService = handshakeService;
+        this.sendsGoodbyeOnShutdown = sendsGoodbyeOnShutdown;
         this.onClose = onClose;
         this.output = new ConnectionOutput(this, connection, codec, loopState);
         setDeadline(context.limits().helloTimeout(), this::onHandshakeTimeout);
@@ -163,6 +184,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
         if (!(message instanceof Hello hello)) {
             throw unexpected(message, "before a session was established");
         }
+        wantsCloseReason = Boolean.TRUE.equals(hello.details().asMap().get(WANTS_CLOSE_REASON));
         if (!reserveMemory(hello.details())) {
             return;
         }
@@ -274,11 +296,14 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
             abort(WampError.UNAVAILABLE, "this node has not loaded its realms yet");
             return;
         }
+        boolean isRouterLate = handshake != null && !handshake.waitsForClient();
         long millis = context.limits().helloTimeout().toMillis();
-        abort(WampError.PROTOCOL_VIOLATION, "no session was established within " + millis + " ms");
+        abort(
+                isRouterLate ? WampError.UNAVAILABLE : WampError.PROTOCOL_VIOLATION,
+                "no session was established within " + millis + " ms");
     }
 
-    /** Sends ABORT and closes the connection. */
+    /** Closes the connection, after an ABORT unless the reason is temporary. */
     @Override
     public void abort(Uri reason, String text) {
         abort(reason, text, reason);
@@ -301,8 +326,28 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
             context.counters().protocolViolations.log(info().remote(), message, loop().nanoTime());
         }
         LOG.debug("Aborting connection from {} with {}: {}", info().remote(), reason, message);
-        output.send(new Abort(Dict.of("message", message), reason, Payload.EMPTY));
+        boolean needsAbort = handshake != null && handshake.retriesOnlyAfterAbort();
+        if (needsAbort || !closeIfTemporary(category, message)) {
+            output.send(new Abort(Dict.of("message", message), reason, Payload.EMPTY));
+        }
         finish(isViolation ? CloseReason.PROTOCOL_VIOLATION : CloseReason.REFUSED);
+    }
+
+    /**
+     * Closes the transport without a WAMP message if the client should reconnect.
+     *
+     * @return {@code false} if the client must be sent GOODBYE or ABORT instead
+     */
+    private boolean closeIfTemporary(Uri reason, String message) {
+        CloseReason closeReason = TEMPORARY_REASONS.get(reason);
+        boolean isGoodbyeConfigured =
+                closeReason == CloseReason.RESTARTING && sendsGoodbyeOnShutdown.getAsBoolean();
+        if (closeReason == null || wantsCloseReason || isGoodbyeConfigured) {
+            return false;
+        }
+        connection.close(
+                closeReason, message.isEmpty() ? reason.toString() : reason + ": " + message);
+        return true;
     }
 
     /** Logs an unexpected exception and closes only this connection. */
@@ -331,7 +376,6 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
     }
 
     void closeSlowConsumer() {
-
         finish(CloseReason.TOO_SLOW);
     }
 
@@ -353,21 +397,39 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
     }
 
     /**
+     * Closes the connection, after a GOODBYE unless the reason is temporary.
+     *
      * @param details the GOODBYE details
      */
     void shutDown(Uri reason, Dict details) {
         switch (state) {
             case ESTABLISHED -> {
-                endSession();
-                state = State.SHUTTING_DOWN;
-                output.send(new Goodbye(details, reason));
-                setDeadline(
-                        context.limits().goodbyeTimeout(), () -> finish(CloseReason.GOING_AWAY));
+                beginShutdown();
+                if (!closeIfTemporary(reason, details.string("message", ""))) {
+                    output.send(new Goodbye(details, reason));
+                }
             }
             case ESTABLISHING -> abort(reason, "the router is closing this connection");
-            case CLOSED -> finish(CloseReason.GOING_AWAY);
+            case CLOSED -> finish(TEMPORARY_REASONS.getOrDefault(reason, CloseReason.GOING_AWAY));
             default -> {}
         }
+    }
+
+    /** Sends GOODBYE whatever the reason is, because an administrator has chosen it. */
+    void kill(Uri reason, Dict details) {
+        if (state == State.ESTABLISHED) {
+            beginShutdown();
+            output.send(new Goodbye(details, reason));
+        } else {
+            shutDown(reason, details);
+        }
+    }
+
+    /** Ends the session and gives the client time to read its remaining messages. */
+    private void beginShutdown() {
+        endSession();
+        state = State.SHUTTING_DOWN;
+        setDeadline(context.limits().goodbyeTimeout(), () -> finish(CloseReason.GOING_AWAY));
     }
 
     @Override

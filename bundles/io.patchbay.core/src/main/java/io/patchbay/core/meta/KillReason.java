@@ -36,6 +36,6 @@ record KillReason(Uri reason, Dict details) {
     }
 
     void kill(RouterSession session) {
-        session.shutDown(reason, details);
+        session.kill(reason, details);
     }
 }

@@ -655,6 +655,11 @@ public final class RouterSession implements Session, FlowControlled {
         loopState.loop().execute(() -> output.shutDown(reason, details));
     }
 
+    /** Closes the session with GOODBYE on request of another session. Thread-safe. */
+    public void kill(Uri reason, Dict details) {
+        loopState.loop().execute(() -> output.kill(reason, details));
+    }
+
     /** Suppresses the {@code on_leave} event and the testaments of this session. Thread-safe. */
     public void suppressLeaveEvents() {
         leaveEventsSuppressed = true;

@@ -54,8 +54,13 @@ public interface SessionOutput {
 
     void resume();
 
-    /** Closes the session with GOODBYE. */
+    /** Closes the session. A network client gets GOODBYE unless the reason is temporary. */
     void shutDown(Uri reason, Dict details);
+
+    /** Closes the session with GOODBYE, for any reason. */
+    default void kill(Uri reason, Dict details) {
+        shutDown(reason, details);
+    }
 
     /** Closes the session immediately because handling a queued message threw an exception. */
     void failed(RuntimeException e);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.cluster.Node;
 import io.patchbay.api.session.Identity;
+import io.patchbay.api.transport.CloseReason;
 import io.patchbay.core.RouterKit;
 import io.patchbay.core.dealer.Registration;
 import io.patchbay.core.realm.Realm;
@@ -333,8 +334,7 @@ class ClusterTest {
 
         nodes.connectAll();
 
-        assertThat(second.next(Message.Goodbye.class).reason())
-                .isEqualTo(WampError.PROCEDURE_ALREADY_EXISTS);
+        second.expectDisconnect(CloseReason.TRY_AGAIN_LATER);
         assertThat(first.received()).isEmpty();
     }
 

@@ -2,6 +2,7 @@ package io.patchbay.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.api.transport.CloseReason;
 import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.testkit.InMemoryChannel;
 import io.patchbay.testkit.TestClient;
@@ -119,8 +120,7 @@ class SuspendedChannelTest {
 
         setSuspended(false);
 
-        assertThat(near.next(Message.Goodbye.class).reason())
-                .isEqualTo(WampError.PROCEDURE_ALREADY_EXISTS);
+        near.expectDisconnect(CloseReason.TRY_AGAIN_LATER);
         TestClient caller = nodes.client(0);
         caller.call(PROCEDURE);
         far.yield(far.next(Message.Invocation.class).request());

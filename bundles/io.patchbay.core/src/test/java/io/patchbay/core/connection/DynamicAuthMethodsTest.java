@@ -2,6 +2,7 @@ package io.patchbay.core.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.auth.anonymous.AnonymousAuth;
 import io.patchbay.auth.scram.AutobahnScramAuth;
@@ -140,8 +141,7 @@ class DynamicAuthMethodsTest {
 
         backend.disconnect();
         kit.untrack(backend);
-        assertThat(hello(method, "joe", certificate).next(Message.Abort.class).reason())
-                .isEqualTo(WampError.UNAVAILABLE);
+        hello(method, "joe", certificate).expectDisconnect(CloseReason.TRY_AGAIN_LATER);
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.patchbay.api.auth.CredentialType;
 import io.patchbay.api.auth.PlainSecretExchange;
 import io.patchbay.api.auth.Principal;
 import io.patchbay.api.auth.TokenKind;
+import io.patchbay.api.transport.CloseReason;
 import io.patchbay.core.RouterKit;
 import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.testkit.TestClient;
@@ -94,7 +95,7 @@ class DynamicAuthenticationTest {
     }
 
     private static void assertUnavailable(TestClient client) {
-        assertThat(client.next(Message.Abort.class).reason()).isEqualTo(WampError.UNAVAILABLE);
+        client.expectDisconnect(CloseReason.TRY_AGAIN_LATER);
     }
 
     private static void assertGenericFailure(TestClient client) {
@@ -264,7 +265,7 @@ class DynamicAuthenticationTest {
         TestClient second = challenged("kim");
         authenticate(second, "let me in");
 
-        assertThat(second.next(Message.Abort.class).reason()).isEqualTo(WampError.UNAVAILABLE);
+        second.expectDisconnect(CloseReason.TRY_AGAIN_LATER);
 
         backend.yield(nextInvocation().request(), "staff");
         first.next(Message.Welcome.class);

@@ -120,7 +120,7 @@ class HandshakeTest {
 
         kit.advance(PAST_HELLO_TIMEOUT);
 
-        assertAborted(client, WampError.PROTOCOL_VIOLATION);
+        client.expectDisconnect(CloseReason.TRY_AGAIN_LATER);
     }
 
     @Test
@@ -169,15 +169,14 @@ class HandshakeTest {
 
         kit.advance(PAST_HELLO_TIMEOUT);
 
-        assertAborted(client, WampError.PROTOCOL_VIOLATION);
+        client.expectDisconnect(CloseReason.TRY_AGAIN_LATER);
     }
 
     @Test
     void closesConnectionAfterGoodbyeTimeout() {
         TestClient client = kit.join();
-        onLoop(client, () -> client.connection().handler().shutDown(WampError.SYSTEM_SHUTDOWN));
-        assertThat(client.next(Message.Goodbye.class).reason())
-                .isEqualTo(WampError.SYSTEM_SHUTDOWN);
+        onLoop(client, () -> client.connection().handler().shutDown(WampError.KILLED));
+        assertThat(client.next(Message.Goodbye.class).reason()).isEqualTo(WampError.KILLED);
         assertThat(client.connection().isClosed()).isFalse();
 
         kit.advance(Duration.ofMillis(2001));
@@ -186,7 +185,7 @@ class HandshakeTest {
     }
 
     @Test
-    void abortsHandshakeOnShutdown() {
+    void closesHandshakeWithoutAbortOnShutdown() {
         kit.handshakeService().add("ticket", ScriptedAuth.neverCompleting());
         TestClient client = kit.connect();
         hello(client, TestClient.ALL_ROLES.with("authmethods", List.of("ticket")));
@@ -194,7 +193,7 @@ class HandshakeTest {
 
         onLoop(client, () -> client.connection().handler().shutDown(WampError.SYSTEM_SHUTDOWN));
 
-        assertAborted(client, WampError.SYSTEM_SHUTDOWN);
+        client.expectDisconnect(CloseReason.RESTARTING);
     }
 
     @ParameterizedTest

@@ -6,6 +6,7 @@ import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.CredentialType;
 import io.patchbay.api.realm.JoinDecision;
 import io.patchbay.api.session.WampException;
+import io.patchbay.api.transport.CloseReason;
 import io.patchbay.core.RouterKit;
 import io.patchbay.core.ScriptedAuth;
 import io.patchbay.core.ScriptedRealmSecurity;
@@ -126,10 +127,7 @@ class LoginTest {
             kit.handshakeService()
                     .add("trust", new ScriptedAuth(() -> failed, signature -> failed));
 
-            assertRejected(
-                    hello("trust"),
-                    WampError.UNAVAILABLE,
-                    "authentication is temporarily unavailable");
+            hello("trust").expectDisconnect(CloseReason.TRY_AGAIN_LATER);
         }
         assertThat(security.failures()).isZero();
     }

@@ -123,11 +123,7 @@ class StateMachineTest {
                 client.join(RouterKit.REALM);
                 client.connection()
                         .loop()
-                        .execute(
-                                () ->
-                                        client.connection()
-                                                .handler()
-                                                .shutDown(WampError.SYSTEM_SHUTDOWN));
+                        .execute(() -> client.connection().handler().shutDown(WampError.KILLED));
                 client.next(Message.Goodbye.class);
             }
             case AFTER_ABORT_OF_ROUTER -> {

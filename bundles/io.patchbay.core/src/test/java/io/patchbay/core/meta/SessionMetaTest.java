@@ -308,14 +308,16 @@ class SessionMetaTest {
     void killForwardsReasonAndMessage() {
         TestClient alice = join("alice", "anonymous");
         TestClient bob = join("bob", "anonymous");
-        Map<String, Object> kwargs = Map.of("reason", "com.example.late", "message", "Go to bed.");
+        // The router itself would close without GOODBYE for this reason.
+        Map<String, Object> kwargs =
+                Map.of("reason", "wamp.close.system_shutdown", "message", "Go to bed.");
 
         call(alice, "wamp.session.kill", Payload.of(List.of(id(bob)), kwargs));
 
         assertThat(goodbye(bob))
                 .isEqualTo(
                         new Message.Goodbye(
-                                Dict.of("message", "Go to bed."), Uri.of("com.example.late")));
+                                Dict.of("message", "Go to bed."), WampError.SYSTEM_SHUTDOWN));
     }
 
     @ParameterizedTest

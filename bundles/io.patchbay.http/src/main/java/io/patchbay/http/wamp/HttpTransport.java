@@ -110,10 +110,7 @@ public class HttpTransport implements MetricSource, ReadyCheck {
         configError = null;
     }
 
-    /**
-     * Closes all sessions with GOODBYE and unmounts the route. Blocks. Must not be called on an
-     * event loop.
-     */
+    /** Closes all sessions and unmounts the route. Blocks. Must not be called on an event loop. */
     public final synchronized void close() {
         if (endpoint != null) {
             endpoint.close();

@@ -412,7 +412,7 @@ final class HttpWampConnection implements Connection {
         }
     }
 
-    /** Ends the session with GOODBYE, after which the connection closes. */
+    /** Ends the session, after which the connection closes. */
     void shutDown() {
         if (handler != null && closeReason == null) {
             handler.shutDown(WampError.SYSTEM_SHUTDOWN);

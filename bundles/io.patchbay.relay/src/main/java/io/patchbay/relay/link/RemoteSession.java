@@ -87,6 +87,7 @@ final class RemoteSession implements ConnectionHandler, RelayClient.MessageSende
         var details = new LinkedHashMap<String, Object>();
         details.put("roles", ROLES);
         details.put("agent", agent);
+        details.put("x_close_reason", true); // a relay reconnects after GOODBYE and ABORT too
         realm.authid().ifPresent(authid -> details.put("authid", authid));
         if (realm.cryptosign().isPresent()) {
             details.put("authmethods", List.of("cryptosign"));

@@ -16,6 +16,7 @@ final class CloseCode {
     static final int POLICY_VIOLATION = 1008;
     static final int TOO_BIG = 1009;
     static final int INTERNAL_ERROR = 1011;
+    static final int SERVICE_RESTART = 1012;
     static final int TRY_AGAIN_LATER = 1013;
 
     private static final int RESERVED = 1004;
@@ -38,7 +39,9 @@ final class CloseCode {
             case NORMAL -> NORMAL;
             case GOING_AWAY -> GOING_AWAY;
             case PROTOCOL_VIOLATION -> PROTOCOL_ERROR;
-            case REFUSED, TOO_SLOW -> POLICY_VIOLATION;
+            case RESTARTING -> SERVICE_RESTART;
+            case TRY_AGAIN_LATER, TOO_SLOW -> TRY_AGAIN_LATER;
+            case REFUSED -> POLICY_VIOLATION;
             case INTERNAL_ERROR -> INTERNAL_ERROR;
         };
     }

@@ -150,10 +150,12 @@ final class WebSocketConnection extends NettyConnection {
         }
     }
 
-    /** Closes with status 1013 because the router did not accept the connection. */
-    void reject() {
-        closeCode = CloseCode.TRY_AGAIN_LATER;
-        close(CloseReason.REFUSED);
+    @Override
+    public void close(CloseReason reason, String description) {
+        if (closeCode == 0) {
+            closeText = description;
+        }
+        close(reason);
     }
 
     /** Closes with status 1008 because the peer did not respond to a ping. */

@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.api.serializer.Subprotocol;
+import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
@@ -112,7 +113,7 @@ final class WebSocketEndpoint implements HttpUpgrade, AutoCloseable {
             connection.attach(handler.get());
         } else {
             counters.rejected(UpgradeError.ROUTER_FULL.name());
-            connection.reject();
+            connection.close(CloseReason.TRY_AGAIN_LATER);
         }
         channel.pipeline().addLast(connection.reader());
     }

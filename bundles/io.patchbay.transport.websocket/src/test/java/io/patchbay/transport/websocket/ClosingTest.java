@@ -79,7 +79,9 @@ class ClosingTest extends WsTest {
         "GOING_AWAY, 1001",
         "PROTOCOL_VIOLATION, 1002",
         "REFUSED, 1008",
-        "TOO_SLOW, 1008",
+        "RESTARTING, 1012",
+        "TRY_AGAIN_LATER, 1013",
+        "TOO_SLOW, 1013",
         "INTERNAL_ERROR, 1011"
     })
     void mapsCloseReasonToStatusCode(CloseReason reason, int code) throws IOException {

@@ -3,44 +3,49 @@ package io.patchbay.itests.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.opentest4j.TestAbortedException;
 
-import java.util.ArrayList;
+import java.io.BufferedReader;
+import java.io.IOException;
 import java.util.List;
 
 @ExtendWith(InteropFixture.Extension.class)
 class ShutdownIT {
+    private static final int CLIENTS = 4;
 
     @Test
-    void sendsGoodbyeToAllClientsOnShutdown(InteropFixture fixture) {
+    @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void javaScriptClientsRetryAfterShutdown(InteropFixture fixture) throws IOException {
+        String node = Runtimes.node();
         try (var router = fixture.start("router-that-ends")) {
-            List<Client> clients = joinAll(fixture, router);
+            Process clients =
+                    new ProcessBuilder(
+                                    node,
+                                    "src/test/js/reconnect.mjs",
+                                    router.url(Transport.WEBSOCKET),
+                                    router.url(Transport.LONG_POLL),
+                                    Integer.toString(router.port("rawsocket-default")))
+                            .redirectErrorStream(true)
+                            .start();
+            try (BufferedReader output = clients.inputReader()) {
+                assertThat(nextEvents(output))
+                        .hasSize(CLIENTS)
+                        .allMatch(line -> line.endsWith("joined"));
 
-            router.terminate();
+                router.terminate();
 
-            for (Client client : clients) {
-                String expected =
-                        client.variant().library().exposesCloseReason()
-                                ? "wamp.close.system_shutdown"
-                                : "";
-                assertThat(client.awaitCloseReason())
-                        .as("%s", client.variant())
-                        .isEqualTo(expected);
+                assertThat(nextEvents(output))
+                        .hasSize(CLIENTS)
+                        .allMatch(line -> line.endsWith("retries"));
+                assertThat(router.exitCode()).isZero();
+            } finally {
+                clients.destroyForcibly();
             }
-            assertThat(router.exitCode()).isZero();
         }
     }
 
-    private static List<Client> joinAll(InteropFixture fixture, RunningRouter router) {
-        var clients = new ArrayList<Client>();
-        for (ClientVariant variant : ClientVariant.all().toList()) {
-            try {
-                clients.add(fixture.join(variant, router, "realm1"));
-            } catch (TestAbortedException e) {
-                System.err.println("Skipping " + variant + ": " + e.getMessage());
-            }
-        }
-        return clients;
+    private static List<String> nextEvents(BufferedReader output) {
+        return output.lines().filter(line -> line.startsWith("client ")).limit(CLIENTS).toList();
     }
 }
