@@ -160,11 +160,15 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
         if (currentRequest == null
                 && cause instanceof DecoderException
                 && channel instanceof Http2StreamChannel) {
-            currentRequest = newRequest(RequestHead.placeholder());
-            reject(HttpResponseStatus.BAD_REQUEST);
+            rejectMalformedHead();
         } else {
             onFailed(cause);
         }
+    }
+
+    private void rejectMalformedHead() {
+        currentRequest = newRequest(RequestHead.placeholder());
+        reject(HttpResponseStatus.BAD_REQUEST);
     }
 
     @Override
@@ -205,6 +209,10 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
                 abort();
                 return;
             }
+        } else if (currentRequest == null) {
+            // The codec takes HTTP/2 headers without a method for trailers.
+            rejectMalformedHead();
+            return;
         }
         if (part.decoderResult().isFailure()) {
             reject(statusOf(part.decoderResult().cause()));

@@ -63,7 +63,9 @@ class HttpFuzzTest extends SocketFuzzTarget {
                                                 + "83868401096c6f63616c686f7374"
                                                 + "0000020001000000015b5d" // DATA
                                                 + "00000408000000000000000010" // WINDOW_UPDATE
-                                                + "00000403000000000100000008"))); // RST_STREAM
+                                                + "00000403000000000100000008" // RST_STREAM
+                                                + "000000010500000003"))); // HEADERS without any
+                                                                           // header
     }
 
     private static byte[] text(String lines) {
