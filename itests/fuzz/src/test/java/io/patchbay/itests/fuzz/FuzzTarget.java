@@ -1,6 +1,5 @@
 package io.patchbay.itests.fuzz;
 
-import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -23,6 +22,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Queue;
@@ -37,6 +37,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class FuzzTarget {
     private static final int MUTATIONS = 500;
+    private static final int MAX_RUNS = 4;
 
     /** Inputs have at most 4 KiB, so only a length that the input declares can reach this. */
     private static final long MAX_ALLOCATED_BYTES = 16 << 20;
@@ -81,35 +82,31 @@ public abstract class FuzzTarget {
             byte[] seed = seeds.get(i % seeds.size());
             byte[] input = i < seeds.size() ? seed : mutator.mutate(seed);
             try {
-                check(input);
+                check(input, ChronoUnit.FOREVER.getDuration());
             } catch (IOException | RuntimeException | AssertionError e) {
                 throw new AssertionError("Failed on input " + HexFormat.of().formatHex(input), e);
             }
         }
     }
 
-    /** The timeout detects hangs. It is long because it also covers the start of Jazzer's agent. */
+    /** The timeout detects hangs. JUnit applies it to the whole run, which it must exceed. */
     @MethodSource("seeds")
     @FuzzTest(maxDuration = "5m")
-    @Timeout(180)
+    @Timeout(600)
     public void fuzz(byte[] input) throws IOException {
-        if (input != null && measureTime(input).compareTo(MAX_TIME) > 0) {
-            assertThat(measureTime(input)).as("time of a second run").isLessThan(MAX_TIME);
+        if (input != null) {
+            check(input, MAX_TIME);
         }
     }
 
-    private Duration measureTime(byte[] input) throws IOException {
-        long start = System.nanoTime();
-        check(input);
-        return Duration.ofNanos(System.nanoTime() - start);
-    }
-
-    private void check(byte[] input) throws IOException {
-        // The first run may also have loaded classes, so only a second one is conclusive.
-        if (measureAllocation(input) > MAX_ALLOCATED_BYTES) {
-            assertThat(measureAllocation(input))
-                    .as("allocated bytes")
-                    .isLessThan(MAX_ALLOCATED_BYTES);
+    private void check(byte[] input, Duration maxTime) throws IOException {
+        // A run that loads classes is expensive whatever the input, so a failure must repeat.
+        Cost cost = measure(input);
+        for (int i = 1; i < MAX_RUNS && cost.exceeds(maxTime); i++) {
+            cost = measure(input);
+        }
+        if (cost.exceeds(maxTime)) {
+            throw new AssertionError("Input is too expensive: " + cost);
         }
         ILoggingEvent error = errors.poll();
         if (error != null) {
@@ -121,9 +118,18 @@ public abstract class FuzzTarget {
         }
     }
 
-    private long measureAllocation(byte[] input) throws IOException {
-        long before = THREADS.getTotalThreadAllocatedBytes();
+    private Cost measure(byte[] input) throws IOException {
+        long allocated = THREADS.getTotalThreadAllocatedBytes();
+        long start = System.nanoTime();
         run(input);
-        return THREADS.getTotalThreadAllocatedBytes() - before;
+        return new Cost(
+                Duration.ofNanos(System.nanoTime() - start),
+                THREADS.getTotalThreadAllocatedBytes() - allocated);
+    }
+
+    private record Cost(Duration time, long allocatedBytes) {
+        boolean exceeds(Duration maxTime) {
+            return time.compareTo(maxTime) > 0 || allocatedBytes > MAX_ALLOCATED_BYTES;
+        }
     }
 }

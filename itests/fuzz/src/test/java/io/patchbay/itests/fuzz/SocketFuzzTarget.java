@@ -1,5 +1,7 @@
 package io.patchbay.itests.fuzz;
 
+import static org.awaitility.Awaitility.await;
+
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.net.EventLoops;
@@ -46,7 +48,11 @@ public abstract class SocketFuzzTarget extends FuzzTarget {
 
     @AfterAll
     void stop() {
-        loops.close();
+        try {
+            await("release of all memory").until(() -> loops.unauthenticatedBudget().used() == 0);
+        } finally {
+            loops.close();
+        }
     }
 
     /** Returns the configuration of a listener, as the file {@code etc/<name>.cfg} would. */
