@@ -30,6 +30,20 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} cannot write its store; check the disk'
 
+      - alert: PatchbayAuthorizerMissing
+        expr: patchbay_authorizer_missing == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.instance }} refuses all requests, because an authorizer is missing; see /ready'
+
+      - alert: PatchbayBundleNotRunning
+        expr: patchbay_bundle_info{state=~"rejected|failed|blocked"} == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Bundle {{ $labels.name }} is {{ $labels.state }} on {{ $labels.instance }}: {{ $labels.reason }}'
+
       - alert: PatchbayMemoryBudgetHigh
         expr: patchbay_memory_bytes / patchbay_memory_limit_bytes > 0.8
         for: 5m

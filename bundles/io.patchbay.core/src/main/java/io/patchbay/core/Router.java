@@ -6,6 +6,7 @@ import io.patchbay.api.cluster.Cluster;
 import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.deploy.Deployment;
+import io.patchbay.api.deploy.RequiredAuthorizer;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.realm.RealmDirectory;
@@ -31,7 +32,9 @@ import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.WampError;
 
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -279,12 +282,23 @@ public final class Router {
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    void addAuthorizer(Authorizer authorizer) {
-        context.authorizers().add(PluginGuard.guard(Authorizer.class, authorizer));
+    void addAuthorizer(Authorizer authorizer, ServiceReference<Authorizer> reference) {
+        Bundle provider = reference.getBundle(); // null if already unregistered
+        context.authorizerRegistry()
+                .add(authorizer, provider == null ? "" : provider.getSymbolicName());
     }
 
     void removeAuthorizer(Authorizer authorizer) {
-        context.authorizers().remove(PluginGuard.guard(Authorizer.class, authorizer));
+        context.authorizerRegistry().remove(authorizer);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addRequiredAuthorizer(RequiredAuthorizer requirement) {
+        context.authorizerRegistry().require(requirement);
+    }
+
+    void removeRequiredAuthorizer(RequiredAuthorizer requirement) {
+        context.authorizerRegistry().release(requirement);
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
@@ -401,6 +415,10 @@ public final class Router {
         }
         if (!realms.areLoaded()) {
             return Optional.of(directory.pendingReason());
+        }
+        Optional<String> missingAuthorizer = context.authorizerRegistry().unmetCondition();
+        if (missingAuthorizer.isPresent()) {
+            return missingAuthorizer;
         }
         if (context.serializers().isEmpty()) {
             return Optional.of("no serializer is deployed");

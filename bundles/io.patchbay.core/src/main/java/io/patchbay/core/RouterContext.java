@@ -16,7 +16,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** The settings, serializers, authorizers and counters shared by all sessions. Thread-safe. */
@@ -31,7 +31,7 @@ final class RouterContext implements RouterHost {
             Comparator.comparing(serializer -> -PREFERRED_SERIALIZERS.indexOf(serializer.name()));
 
     private final Providers<Serializer> serializers = new Providers<>(Serializer.class);
-    private final List<Authorizer> authorizers = new CopyOnWriteArrayList<>();
+    private final AuthorizerRegistry authorizers = new AuthorizerRegistry(this::isDraining);
     private final LoopRegistry loops = new LoopRegistry();
     private final RouterCounters counters = new RouterCounters();
     private volatile CoreSettings settings = CoreSettings.DEFAULT;
@@ -114,6 +114,15 @@ final class RouterContext implements RouterHost {
 
     @Override
     public List<Authorizer> authorizers() {
+        return authorizers.active();
+    }
+
+    @Override
+    public CompletableFuture<Void> authorizersAvailable() {
+        return authorizers.available();
+    }
+
+    AuthorizerRegistry authorizerRegistry() {
         return authorizers;
     }
 

@@ -4,15 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.access.Authorizer;
+import io.patchbay.api.access.Decision;
 import io.patchbay.api.auth.AuthMethod;
 import io.patchbay.api.cluster.Cluster;
 import io.patchbay.api.cluster.Node;
 import io.patchbay.api.deploy.Deployment;
+import io.patchbay.api.deploy.RequiredAuthorizer;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
+import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.security.authentication.LoginService;
@@ -429,7 +432,7 @@ class RouterTest {
                 (session, action, uri, match) -> {
                     throw new AssertionError("broken");
                 };
-        router.addAuthorizer(broken);
+        router.context().authorizerRegistry().add(broken, "acme");
 
         client.call("com.example.procedure");
         assertThat(client.next(Message.Error.class).error())
@@ -437,6 +440,74 @@ class RouterTest {
 
         router.removeAuthorizer(broken);
         assertThat(client.subscribe("com.example.topic")).isPositive();
+    }
+
+    @Test
+    void refusesRequestsUntilAllRequiredAuthorizersAreBound() {
+        TestClient client = TestClient.connect(router.connections(), loop, RouterKit.JSON);
+        client.join(RouterKit.REALM);
+        AuthorizerRegistry registry = router.context().authorizerRegistry();
+        var requirement = new RequiredAuthorizer("acme", 2, "it does not resolve");
+        Authorizer last = (session, action, uri, match) -> Decision.ALLOW;
+        router.addRequiredAuthorizer(requirement);
+        registry.add((session, action, uri, match) -> Decision.ALLOW, "acme");
+        registry.add((session, action, uri, match) -> Decision.ALLOW, "other");
+
+        assertThat(router.unmetCondition())
+                .contains("the authorizer of bundle acme is missing: it does not resolve");
+        for (String procedure :
+                List.of("com.example.a", "wamp.session.list", "bondy.bundle.list")) {
+            client.call(procedure);
+            assertThat(client.next(Message.Error.class).error())
+                    .isEqualTo(WampError.AUTHORIZATION_FAILED);
+        }
+
+        registry.add(last, "acme");
+        assertThat(client.subscribe("com.example.topic")).isPositive();
+
+        router.removeAuthorizer(last);
+        client.call("com.example.a");
+        assertThat(client.next(Message.Error.class).error())
+                .isEqualTo(WampError.AUTHORIZATION_FAILED);
+
+        router.removeRequiredAuthorizer(requirement);
+        assertThat(client.subscribe("com.example.other")).isPositive();
+    }
+
+    @Test
+    void refusesMessagesAndDefersRoutesOfComponentsWhileAuthorizerIsMissing() {
+        router.addRequiredAuthorizer(new RequiredAuthorizer("acme", 1, ""));
+        var identity = new Identity("bridge", Identity.TRUSTED, "local", "test", Dict.EMPTY);
+        LocalSession component =
+                router.newLocalSessions().open(Uri.of(RouterKit.REALM), identity).orElseThrow();
+        Uri uri = Uri.of("com.example.a");
+
+        var refused =
+                component
+                        .publish(uri, Dict.EMPTY, Payload.EMPTY)
+                        .handle((id, failure) -> (WampException) WampException.unwrap(failure))
+                        .thenApply(WampException::error);
+        assertThat(refused.toCompletableFuture().join()).isEqualTo(WampError.AUTHORIZATION_FAILED);
+        component
+                .call(Uri.of("wamp.session.count"), Dict.EMPTY, Payload.EMPTY)
+                .toCompletableFuture()
+                .join();
+
+        var subscribed =
+                component
+                        .subscribe(uri, Dict.EMPTY, (id, details, payload) -> {})
+                        .toCompletableFuture();
+        LocalSession other =
+                router.newLocalSessions().open(Uri.of(RouterKit.REALM), identity).orElseThrow();
+        other.call(Uri.of("wamp.session.count"), Dict.EMPTY, Payload.EMPTY)
+                .toCompletableFuture()
+                .join();
+        assertThat(subscribed).isNotDone();
+
+        router.context()
+                .authorizerRegistry()
+                .add((session, action, topic, match) -> Decision.ALLOW, "acme");
+        assertThat(subscribed.join().id()).isPositive();
     }
 
     @Test

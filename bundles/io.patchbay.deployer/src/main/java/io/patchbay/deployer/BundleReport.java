@@ -69,7 +69,7 @@ final class BundleReport {
     }
 
     /** Returns the router's service interfaces that a bundle provides, without their package. */
-    static List<String> services(Bundle bundle) {
+    private static List<String> services(Bundle bundle) {
         var services = new TreeSet<String>();
         ServiceReference<?>[] references;
         try {

@@ -1,7 +1,5 @@
 package io.patchbay.deployer;
 
-import io.patchbay.api.access.Authorizer;
-import io.patchbay.api.access.Decision;
 import io.patchbay.deployer.framework.BundleResolver;
 import io.patchbay.deployer.framework.BundleRunner;
 import io.patchbay.deployer.framework.BundleRunner.BlockedException;
@@ -12,8 +10,6 @@ import io.patchbay.deployer.repository.InvalidBundleException;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
-import org.osgi.framework.BundleContext;
-import org.osgi.framework.ServiceRegistration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +25,6 @@ import java.util.function.Predicate;
  * Methods block for up to the timeout per step.
  */
 record BundleTransaction(
-        BundleContext context,
         BundleResolver resolver,
         BundleRunner runner,
         ComponentInspector inspector,
@@ -78,25 +73,7 @@ record BundleTransaction(
             runner.uninstall(next.bundle());
             return new Unresolved(e.getMessage());
         }
-        if (current == null) {
-            return install(next);
-        }
-        ServiceRegistration<Authorizer> guard = denyAllInPlaceOf(current.bundle());
-        try {
-            return replace(current, next);
-        } finally {
-            if (guard != null) {
-                guard.unregister();
-            }
-        }
-    }
-
-    /** Fails closed while the restrictions of a bundle's authorizer are not in force. */
-    private @Nullable ServiceRegistration<Authorizer> denyAllInPlaceOf(Bundle bundle) {
-        Authorizer unavailable = (session, action, uri, match) -> Decision.FAILED;
-        return BundleReport.services(bundle).contains(Authorizer.class.getSimpleName())
-                ? context.registerService(Authorizer.class, unavailable, null)
-                : null;
+        return current == null ? install(next) : replace(current, next);
     }
 
     private Result install(InstalledBundle next) throws InterruptedException {

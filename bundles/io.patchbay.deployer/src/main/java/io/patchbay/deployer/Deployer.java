@@ -2,6 +2,7 @@ package io.patchbay.deployer;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.deploy.Deployment;
+import io.patchbay.api.deploy.RequiredAuthorizer;
 import io.patchbay.deployer.BundleTransaction.Failed;
 import io.patchbay.deployer.BundleTransaction.Result;
 import io.patchbay.deployer.BundleTransaction.SingletonBlocked;
@@ -70,6 +71,7 @@ final class Deployer {
     private final ComponentInspector inspector;
     private final DeploymentLog log;
     private final Supplier<Duration> timeout;
+    private final AuthorizerRequirements authorizers;
     private final Semaphore wakeUp = new Semaphore(0);
 
     private final Map<String, InstalledBundle> running = new TreeMap<>();
@@ -86,6 +88,7 @@ final class Deployer {
 
     private Set<String> features = Set.of();
     private Set<String> featureBundles = Set.of();
+    private List<String> requiredAuthorizers = List.of();
     private boolean isStarting = true;
     private volatile boolean isStopping;
     private volatile Optional<String> unmetCondition = Optional.of("bundles are starting");
@@ -107,6 +110,7 @@ final class Deployer {
         this.inspector = inspector;
         this.log = log;
         this.timeout = timeout;
+        this.authorizers = new AuthorizerRequirements(context);
         loadFeatures();
         repository.scan(null, log::rejected);
     }
@@ -137,7 +141,35 @@ final class Deployer {
             repository.scan(Set.of(file), log::rejected);
         }
         repository.retryRejected();
+        publishAuthorizers();
         wakeUp.release();
+    }
+
+    /** Sets the bundles that must provide an authorizer even if they are not deployed. */
+    synchronized void setRequiredAuthorizers(List<String> names) {
+        requiredAuthorizers = names;
+        publishAuthorizers();
+    }
+
+    private void publishAuthorizers() {
+        List<BundleJar> jars = running.values().stream().map(InstalledBundle::jar).toList();
+        authorizers.publish(
+                AuthorizerRequirements.of(
+                        requiredAuthorizers, repository, jars, this::authorizerProblem));
+    }
+
+    /** See {@link RequiredAuthorizer#problem}. Returns empty if no jar of the bundle can run. */
+    private Optional<String> authorizerProblem(String name) {
+        InstalledBundle current = running.get(name);
+        if (current == null || changes.containsKey(name)) {
+            boolean isDeploying = current != null || repository.selected().containsKey(name);
+            return isDeploying ? Optional.of("") : Optional.empty();
+        }
+        return inspector.components(current.bundle()).stream()
+                .filter(component -> component.state() != ComponentInspector.State.ACTIVE)
+                .map(String::valueOf)
+                .findFirst()
+                .or(() -> Optional.of("it runs, but provides no Authorizer service"));
     }
 
     /**
@@ -229,6 +261,7 @@ final class Deployer {
                 pending.computeIfAbsent(name, this::announce);
             }
         }
+        publishAuthorizers();
         if (plan.isEmpty()) {
             finish();
         }
@@ -277,8 +310,7 @@ final class Deployer {
     }
 
     private void execute(Change change) {
-        var transaction =
-                new BundleTransaction(context, resolver, runner, inspector, timeout.get());
+        var transaction = new BundleTransaction(resolver, runner, inspector, timeout.get());
         InstalledBundle current = change.current();
         InstalledBundle next = change.next();
         try {
@@ -322,6 +354,7 @@ final class Deployer {
                 default -> committed(current, next);
             }
         }
+        publishAuthorizers();
         save();
         wakeUp.release();
     }

@@ -36,6 +36,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -70,14 +71,23 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
                         "Whether the management API may install, remove and roll back jars."
                                 + " Callers also need the permission `patchbay.deploy`.")
         boolean api_enabled() default false;
+
+        @AttributeDefinition(
+                description =
+                        "Comma-separated symbolic names of the bundles without whose `Authorizer`"
+                                + " the node refuses requests, even if their jars are missing.",
+                required = false)
+        String authorizers_required() default "";
     }
 
-    private record Settings(Duration timeout, boolean isApiEnabled) {
+    private record Settings(
+            Duration timeout, boolean isApiEnabled, List<String> requiredAuthorizers) {
         static Settings read(Map<String, Object> properties) {
             ConfigReader settings = ComponentConfig.read(PID, Config.class, properties);
             return new Settings(
                     Duration.ofSeconds(settings.getInt("timeout.s", 1, 3600)),
-                    settings.getBoolean("api.enabled"));
+                    settings.getBoolean("api.enabled"),
+                    settings.getStringList("authorizers.required"));
         }
     }
 
@@ -110,6 +120,7 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
                         new ComponentInspector(components),
                         log,
                         this::timeout);
+        deployer.setRequiredAuthorizers(settings.requiredAuthorizers());
         var procedures = new DeployerProcedures(deployer, this::compareNodes, this::isApiEnabled);
         context.registerService(ManagementProcedures.class, procedures, null);
         context.registerService(ClusterProtocol.class, inventory, null);
@@ -150,6 +161,7 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
     void modified(Map<String, Object> properties) {
         try {
             settings = Settings.read(properties);
+            deployer.setRequiredAuthorizers(settings.requiredAuthorizers());
         } catch (ConfigException e) {
             LOG.error("{}; keeping the previous configuration", e.getMessage());
         }

@@ -43,8 +43,9 @@ class DeploymentIT {
     private static final String PLUGIN = ScriptedPlugin.class.getName();
     private static final String CONFIG = "io.patchbay.deployer.cfg";
     private static final String INVALID_VALUE = "bondy.error.invalid_value";
+    private static final String ACCESS = "io.patchbay.api.access";
     private static final String IMPORTS =
-            "org.osgi.framework,io.patchbay.api.metrics,io.patchbay.api.access,"
+            "org.osgi.framework,io.patchbay.api.metrics,"
                     + "io.patchbay.api.session,io.patchbay.api.permission,io.patchbay.wamp";
 
     @TempDir private static Path folder;
@@ -249,7 +250,7 @@ class DeploymentIT {
 
     @Test
     void deniesRequestsWhileAuthorizerIsReplaced() throws Exception {
-        install(jar("1", "authorize"));
+        install(authorizer(jar("1", "authorize")));
         try (Caller client = managed.operator()) {
             write(name, component("2", "hang-in-start", ""));
 
@@ -259,7 +260,66 @@ class DeploymentIT {
             }
 
             assertThat(client.call("allowed").error()).isEqualTo("wamp.error.no_such_procedure");
+        } finally {
+            router.undeploy(name);
+            router.awaitLog("Removed bundle " + name);
+            awaitReady();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "required, no usable jar is deployed",
+        "unresolved, it needs package acme.missing",
+        "truncated, incomplete or corrupt",
+        "failing, scripted failure",
+        "unsatisfied, waiting for java.sql.Driver",
+        "unregistered, provides no Authorizer"
+    })
+    void refusesRequestsUntilBrokenAuthorizerIsRepaired(String fault, String reason)
+            throws Exception {
+        byte[] working = authorizer(jar("1", "authorize"));
+        String driver = "<reference name='driver' interface='java.sql.Driver'/>";
+        try (Caller client = managed.operator()) {
+            switch (fault) {
+                case "required" ->
+                        Files.writeString(
+                                router.etc(CONFIG),
+                                "timeout.s = 5\nauthorizers.required = " + name);
+                case "unresolved" ->
+                        write(
+                                name,
+                                PluginJar.withHeader(
+                                        working, "Import-Package", ACCESS + ",acme.missing"));
+                case "truncated" -> write(name, Arrays.copyOf(working, working.length / 2));
+                case "failing" -> write(name, authorizer(jar("1", "throw-in-start")));
+                case "unsatisfied" -> write(name, authorizer(component("1", "work", driver)));
+                default -> write(name, authorizer(jar("1", "work")));
+            }
+
+            eventually().until(() -> router.get("/ready").body().contains(reason));
+            router.awaitLog("Refusing all requests, because the authorizer of bundle " + name);
+            assertThat(client.call("allowed").error()).isEqualTo("wamp.error.authorization_failed");
+            assertThat(router.metric("patchbay_authorizer_missing")).isOne();
+            assertThat(Caller.list(admin.result("bondy.bundle.list"))).isNotEmpty();
+
+            write(name, working);
+            awaitReady();
+            assertThat(client.call("forbidden").error()).isEqualTo(NOT_AUTHORIZED);
+        } finally {
+            Files.writeString(router.etc(CONFIG), "timeout.s = 5\n");
+            router.undeploy(name);
+            router.awaitLog("Removed bundle " + name);
+            awaitReady();
+        }
+    }
+
+    private static byte[] authorizer(byte[] jar) throws IOException {
+        return PluginJar.withHeader(jar, "Import-Package", IMPORTS + "," + ACCESS);
+    }
+
+    private static void awaitReady() {
+        eventually().until(() -> router.get("/ready").statusCode() == 204);
     }
 
     @Test
@@ -512,7 +572,9 @@ class DeploymentIT {
                         "Bundle-SymbolicName",
                         name,
                         "Import-Package",
-                        IMPORTS)
+                        IMPORTS,
+                        "DynamicImport-Package",
+                        ACCESS)
                 .forEach(manifest.getMainAttributes()::putValue);
         headers.forEach(manifest.getMainAttributes()::putValue);
         String classFile = PLUGIN.replace('.', '/') + ".class";

@@ -266,8 +266,9 @@ class ObservabilityIT {
                             .matcher(rule.get("query").toString());
             while (selectors.find()) {
                 String selector = selectors.group();
-                // These nodes use no certificates.
-                if (!selector.endsWith("_certificate_expiry_seconds")) {
+                // These nodes use no certificates and have no rejected bundle.
+                if (!selector.endsWith("_certificate_expiry_seconds")
+                        && !selector.startsWith("patchbay_bundle_info{")) {
                     eventually()
                             .untilAsserted(
                                     () ->

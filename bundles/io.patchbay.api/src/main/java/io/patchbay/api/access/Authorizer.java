@@ -10,6 +10,9 @@ import org.osgi.annotation.versioning.ConsumerType;
 /**
  * An authorization check in addition to the grants of a realm, registered as an OSGi service. An
  * action is allowed only if the grants and all authorizers allow it.
+ *
+ * <p>While a deployed bundle that imports this package provides no authorizer, the node refuses
+ * requests; see {@link io.patchbay.api.deploy.RequiredAuthorizer}.
  */
 @ConsumerType
 public interface Authorizer {

@@ -121,9 +121,28 @@ public final class RealmSession {
         SessionPermissions permissions = session.permissions();
         if (permissions.requiresAsyncCheck()) {
             authorizeAndProcess(message, permissions);
+        } else if (awaitsAuthorizers(message)) {
+            authorizationQueue.await(
+                    session.context().authorizersAvailable(),
+                    sizeOf(message),
+                    () -> handle(message));
         } else {
             process(message);
         }
+    }
+
+    /**
+     * Returns whether a request waits for a missing authorizer instead of being refused. Router
+     * components register and subscribe only once, so a refusal would outlast the repair.
+     */
+    private boolean awaitsAuthorizers(Message message) {
+        boolean addsRoute =
+                (message instanceof Message.Register register && !register.procedure().isReserved())
+                        || (message instanceof Message.Subscribe subscribe
+                                && !subscribe.topic().isReserved());
+        return addsRoute
+                && session.isTrusted()
+                && !session.context().authorizersAvailable().isDone();
     }
 
     /** Cancels a call of an in-process client, after any requests that await authorization. */

@@ -6,6 +6,7 @@ import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.support.memory.NodeMemory;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** The configuration and services shared by all sessions. Thread-safe. */
 public interface SessionContext {
@@ -14,6 +15,11 @@ public interface SessionContext {
     RouterCounters counters();
 
     List<Authorizer> authorizers();
+
+    /** Returns a future that is complete while no required authorizer is missing. */
+    default CompletableFuture<Void> authorizersAvailable() {
+        return CompletableFuture.allOf();
+    }
 
     /** Returns whether the router is shutting down and rejects new calls. */
     boolean isDraining();

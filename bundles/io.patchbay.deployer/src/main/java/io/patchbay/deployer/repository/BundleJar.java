@@ -30,9 +30,16 @@ import java.util.zip.CheckedInputStream;
  * @param checksum the hexadecimal SHA-256 hash of the content
  * @param file the name of the jar in {@code deploy/}, or an empty string for the jar of a feature
  * @param modified the modification time of that file in milliseconds, or 0 for the jar of a feature
+ * @param authorizers the number of {@code Authorizer} services that the bundle is meant to provide
  */
 public record BundleJar(
-        String name, Version version, Path path, String checksum, String file, long modified) {
+        String name,
+        Version version,
+        Path path,
+        String checksum,
+        String file,
+        long modified,
+        int authorizers) {
 
     /** The magic number, minor version and major version of a class file. */
     private static final int CLASS_HEADER_BYTES = 8;
@@ -66,7 +73,13 @@ public record BundleJar(
             }
             var version = Version.parseVersion(headers.getValue(Constants.BUNDLE_VERSION));
             return new BundleJar(
-                    name.split(";", 2)[0].strip(), version, path, checksum(path), file, modified);
+                    name.split(";", 2)[0].strip(),
+                    version,
+                    path,
+                    checksum(path),
+                    file,
+                    modified,
+                    AuthorizerDetector.count(jar, headers));
         } catch (IOException e) {
             throw unreadable(e);
         } catch (IllegalArgumentException e) {

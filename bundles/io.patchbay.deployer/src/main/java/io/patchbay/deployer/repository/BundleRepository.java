@@ -190,6 +190,22 @@ public final class BundleRepository {
         return errors;
     }
 
+    /** Returns why each authorizer is rejected or invalid, by symbolic name. */
+    public Map<String, String> unusableAuthorizers() {
+        var problems = new TreeMap<String, String>();
+        invalidFiles()
+                .forEach(
+                        (file, error) ->
+                                AuthorizerDetector.nameOfInvalid(deploy.resolve(file))
+                                        .ifPresent(name -> problems.put(name, error)));
+        for (BundleJar jar : jars()) {
+            if (jar.authorizers() > 0) {
+                rejection(jar).ifPresent(reason -> problems.put(jar.name(), reason));
+            }
+        }
+        return problems;
+    }
+
     public Optional<String> rejection(BundleJar jar) {
         return Optional.ofNullable(rejections.get(jar.id())).map(Rejection::reason);
     }
@@ -246,7 +262,8 @@ public final class BundleRepository {
     private BundleJar write(BundleJar jar) throws IOException {
         String file = jar.name() + "-" + jar.version() + ".jar";
         copy(jar.path(), deploy.resolve(file));
-        return new BundleJar(jar.name(), jar.version(), jar.path(), jar.checksum(), file, 0);
+        return new BundleJar(
+                jar.name(), jar.version(), jar.path(), jar.checksum(), file, 0, jar.authorizers());
     }
 
     /**

@@ -1,0 +1,129 @@
+package io.patchbay.core;
+
+import io.patchbay.api.access.Authorizer;
+import io.patchbay.api.access.Decision;
+import io.patchbay.api.deploy.RequiredAuthorizer;
+import io.patchbay.api.permission.Action;
+import io.patchbay.api.realm.RealmDirectory;
+import io.patchbay.api.session.Identity;
+import io.patchbay.api.session.Session;
+import io.patchbay.support.plugin.PluginGuard;
+import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Uri;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The bound and the required authorizers. While a required one is missing, a placeholder refuses
+ * all requests except those needed for a repair. The placeholder replaces an authorizer atomically,
+ * so no request is checked by neither. Thread-safe.
+ */
+final class AuthorizerRegistry {
+    private static final Logger LOG = LoggerFactory.getLogger(AuthorizerRegistry.class);
+    private static final Uri BUNDLE_PROCEDURES = Uri.of("bondy.bundle.");
+
+    private final BooleanSupplier isStopping;
+    private final Map<Authorizer, String> bundles = new LinkedHashMap<>();
+    private final List<RequiredAuthorizer> required = new ArrayList<>();
+    private volatile List<Authorizer> active = List.of();
+    private volatile List<RequiredAuthorizer> missing = List.of();
+    private volatile CompletableFuture<Void> available = CompletableFuture.allOf();
+
+    AuthorizerRegistry(BooleanSupplier isStopping) {
+        this.isStopping = isStopping;
+    }
+
+    /**
+     * @param bundle the symbolic name of the bundle that provides the authorizer
+     */
+    synchronized void add(Authorizer authorizer, String bundle) {
+        bundles.put(PluginGuard.guard(Authorizer.class, authorizer), bundle);
+        update();
+    }
+
+    synchronized void remove(Authorizer authorizer) {
+        bundles.remove(PluginGuard.guard(Authorizer.class, authorizer));
+        update();
+    }
+
+    synchronized void require(RequiredAuthorizer requirement) {
+        required.add(requirement);
+        update();
+    }
+
+    synchronized void release(RequiredAuthorizer requirement) {
+        required.remove(requirement);
+        update();
+    }
+
+    private void update() {
+        List<RequiredAuthorizer> before = missing;
+        List<RequiredAuthorizer> after = required.stream().filter(this::isMissing).toList();
+        var authorizers = new ArrayList<>(bundles.keySet());
+        if (!after.isEmpty()) {
+            authorizers.addFirst(AuthorizerRegistry::allowOnlyRepair);
+            available = before.isEmpty() ? new CompletableFuture<>() : available;
+        }
+        active = List.copyOf(authorizers);
+        missing = after;
+        if (after.isEmpty() && available.complete(null) && !isStopping.getAsBoolean()) {
+            LOG.info("No authorizer is missing; serving requests");
+        }
+        for (RequiredAuthorizer requirement : after) {
+            boolean isFault = !requirement.problem().isEmpty() && !isStopping.getAsBoolean();
+            if (isFault && !before.contains(requirement)) {
+                LOG.error("Refusing all requests, because {}", describe(requirement));
+            }
+        }
+    }
+
+    private boolean isMissing(RequiredAuthorizer requirement) {
+        return Collections.frequency(bundles.values(), requirement.bundle()) < requirement.count();
+    }
+
+    /**
+     * Allows the router's own management traffic, and the bundle procedures if they are granted.
+     */
+    private static Decision allowOnlyRepair(
+            Session session, Action action, Uri uri, MatchPolicy match) {
+        boolean isInternal =
+                uri.isReserved() && Identity.TRUSTED.equals(session.identity().authrole());
+        boolean managesBundles =
+                session.realm().equals(RealmDirectory.MASTER) && uri.startsWith(BUNDLE_PROCEDURES);
+        return isInternal || managesBundles ? Decision.ALLOW : Decision.FAILED;
+    }
+
+    private static String describe(RequiredAuthorizer requirement) {
+        String problem = requirement.problem();
+        return "the authorizer of bundle %s is missing: %s"
+                .formatted(
+                        requirement.bundle(), problem.isEmpty() ? "it is being deployed" : problem);
+    }
+
+    /** Returns the authorizers that must all allow a request. */
+    List<Authorizer> active() {
+        return active;
+    }
+
+    /** Returns a future that is complete while no required authorizer is missing. */
+    CompletableFuture<Void> available() {
+        return available;
+    }
+
+    /** Returns why requests are refused, or empty if they are not. */
+    Optional<String> unmetCondition() {
+        return missing.stream()
+                .map(AuthorizerRegistry::describe)
+                .reduce((first, second) -> first + "; " + second);
+    }
+}

@@ -1,0 +1,76 @@
+package io.patchbay.deployer;
+
+import io.patchbay.api.deploy.RequiredAuthorizer;
+import io.patchbay.deployer.repository.BundleJar;
+import io.patchbay.deployer.repository.BundleRepository;
+
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Tells the core without which authorizers it must not serve: those that are configured as
+ * required, and those that run, should run or cannot run. Not thread-safe.
+ */
+final class AuthorizerRequirements {
+    private final BundleContext context;
+    private final Map<RequiredAuthorizer, ServiceRegistration<?>> registrations = new HashMap<>();
+
+    AuthorizerRequirements(BundleContext context) {
+        this.context = context;
+    }
+
+    /**
+     * Returns the requirements in the order of their names.
+     *
+     * @param state explains the state of a bundle that runs or is being deployed, by name
+     */
+    static List<RequiredAuthorizer> of(
+            List<String> configured,
+            BundleRepository repository,
+            Collection<BundleJar> running,
+            Function<String, Optional<String>> state) {
+        Map<String, String> unusable = repository.unusableAuthorizers();
+        var counts = new TreeMap<String, Integer>();
+        Stream.concat(configured.stream(), unusable.keySet().stream())
+                .forEach(name -> counts.put(name, 1));
+        Stream.concat(running.stream(), repository.selected().values().stream())
+                .filter(jar -> jar.authorizers() > 0)
+                .forEach(jar -> counts.merge(jar.name(), jar.authorizers(), Math::max));
+        String absent = "it is listed in authorizers.required, but no usable jar is deployed";
+        return counts.entrySet().stream()
+                .map(
+                        entry ->
+                                new RequiredAuthorizer(
+                                        entry.getKey(),
+                                        entry.getValue(),
+                                        state.apply(entry.getKey())
+                                                .orElse(
+                                                        unusable.getOrDefault(
+                                                                entry.getKey(), absent))))
+                .toList();
+    }
+
+    /** Registers the new requirements before it withdraws the old ones, so that there is no gap. */
+    void publish(List<RequiredAuthorizer> requirements) {
+        for (RequiredAuthorizer requirement : requirements) {
+            registrations.computeIfAbsent(
+                    requirement,
+                    added -> context.registerService(RequiredAuthorizer.class, added, null));
+        }
+        for (var registered : Map.copyOf(registrations).entrySet()) {
+            if (!requirements.contains(registered.getKey())) {
+                registrations.remove(registered.getKey());
+                registered.getValue().unregister();
+            }
+        }
+    }
+}
