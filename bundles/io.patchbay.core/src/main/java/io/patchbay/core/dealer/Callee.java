@@ -1,5 +1,7 @@
 package io.patchbay.core.dealer;
 
+import io.patchbay.api.permission.Action;
+import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.runtime.WallClock;
@@ -13,6 +15,7 @@ import io.patchbay.wamp.Payload;
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 /** A session's membership in a registration. Thread-safe unless noted otherwise. */
 public class Callee implements CallTarget {
@@ -60,6 +63,15 @@ public class Callee implements CallTarget {
 
     public RouterSession session() {
         return state.session();
+    }
+
+    /** Returns whether the grants allow the registration and the disclosure that it requested. */
+    public boolean isGrantedBy(SessionPermissions permissions) {
+        Predicate<Action> isGranted =
+                action -> permissions.isGranted(action, registration.uri(), registration.match());
+        return isGranted.test(Action.REGISTER)
+                && (!disclosesCaller || isGranted.test(Action.DISCLOSE_CALLER))
+                && (!disclosesSession || isGranted.test(Action.DISCLOSE_SESSION_INFO));
     }
 
     /** Returns whether the callee enforces call timeouts itself. */

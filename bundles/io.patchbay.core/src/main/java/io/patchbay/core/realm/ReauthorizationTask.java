@@ -1,6 +1,7 @@
 package io.patchbay.core.realm;
 
 import io.patchbay.api.permission.Action;
+import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.core.broker.Subscriber;
 import io.patchbay.core.broker.Subscription;
@@ -15,8 +16,8 @@ import java.util.Iterator;
 
 /**
  * Incrementally revokes the subscriptions and registrations that a session's grants or realm no
- * longer allow. Sessions with a dynamic authorizer are skipped, because it is consulted only for
- * new requests. Confined to the session's event loop.
+ * longer allow. Authorizers are not asked again: they can only restrict the grants. Confined to the
+ * session's event loop.
  */
 final class ReauthorizationTask {
     private static final int BATCH_SIZE = 500;
@@ -37,7 +38,7 @@ final class ReauthorizationTask {
     /** Schedules reauthorization of the session. Thread-safe. */
     static void start(RealmSession member) {
         RouterSession session = member.session();
-        if (!session.isTrusted() && !session.permissions().requiresAsyncCheck()) {
+        if (!session.isTrusted()) {
             session.loop().execute(() -> new ReauthorizationTask(member).schedule());
         }
     }
@@ -49,21 +50,26 @@ final class ReauthorizationTask {
     }
 
     private boolean hasMore() {
-        return session.isOpen()
-                && !session.permissions().requiresAsyncCheck()
-                && (subscriptions.hasNext() || registrations.hasNext());
+        return session.isOpen() && (subscriptions.hasNext() || registrations.hasNext());
     }
 
     private boolean step() {
+        SessionPermissions permissions = session.permissions();
+        if (permissions instanceof SuspendedSecurity.Permissions) {
+            return false; // the realm starts another task when it resumes
+        }
         for (int i = 0; i < BATCH_SIZE && hasMore(); i++) {
             if (subscriptions.hasNext()) {
                 Subscription entry = subscriptions.next().subscription();
-                if (!isAllowed(entry, Action.SUBSCRIBE, Feature.PATTERN_BASED_SUBSCRIPTION)) {
+                if (!isEnabled(entry, Feature.PATTERN_BASED_SUBSCRIPTION)
+                        || !permissions.isGranted(Action.SUBSCRIBE, entry.uri(), entry.match())) {
                     member.revokeSubscription(entry.id(), REASON);
                 }
             } else {
-                Registration entry = registrations.next().registration();
-                if (!isAllowed(entry, Action.REGISTER, Feature.PATTERN_BASED_REGISTRATION)) {
+                Callee callee = registrations.next();
+                Registration entry = callee.registration();
+                if (!isEnabled(entry, Feature.PATTERN_BASED_REGISTRATION)
+                        || !callee.isGrantedBy(permissions)) {
                     member.revokeRegistration(entry.id(), REASON);
                 }
             }
@@ -71,8 +77,7 @@ final class ReauthorizationTask {
         return hasMore();
     }
 
-    private boolean isAllowed(RegistryEntry entry, Action action, Feature patternFeature) {
-        return (entry.match() == MatchPolicy.EXACT || session.policy().isEnabled(patternFeature))
-                && session.permissions().isAllowed(action, entry.uri(), entry.match());
+    private boolean isEnabled(RegistryEntry entry, Feature patternFeature) {
+        return entry.match() == MatchPolicy.EXACT || session.policy().isEnabled(patternFeature);
     }
 }
