@@ -65,6 +65,9 @@ function parse({ status, text }) {
   if (status >= 400) {
     throw new ApiError(status, value?.message ?? `The request failed with status ${status}.`);
   }
+  if (value?.changed === false) {
+    throw new ApiError(status, `Nothing was changed: ${value.message}`);
+  }
   return value;
 }
 

@@ -54,8 +54,8 @@ export function addGrant(realm, { roles, uri, match, permissions } = {}) {
       if (grant.permissions.length === 0) {
         throw new Error('Select at least one permission.');
       }
-      await api.post(`${realmPath(realm)}/grants`, grant);
-      return 'Added the grant.';
+      const outcome = await api.post(`${realmPath(realm)}/grants`, grant);
+      return outcome ? `Added the grant, but ${outcome.message}.` : 'Added the grant.';
     },
   });
 }
@@ -86,8 +86,8 @@ function editGrant(realm, grant) {
 
 function revokeGrant(realm, grant) {
   confirmDialog('Revoke grant', `Revoking the grant to ${describe(grant)} affects open sessions at once.`, async () => {
-    await api.put(`${realmPath(realm)}/grants`, grant);
-    return 'Revoked the grant.';
+    const outcome = await api.put(`${realmPath(realm)}/grants`, grant);
+    return outcome ? `Revoked a part of the grant; ${outcome.message}.` : 'Revoked the grant.';
   });
 }
 

@@ -62,7 +62,7 @@ public final class FederatedLoginService implements FederatedLogins {
     public CompletionStage<Void> revoke(Uri realm, String ticket) {
         TicketIssuer tickets = security.tickets();
         return tickets.verify(realm, ticket)
-                .map(tickets::revoke)
+                .map(valid -> tickets.revoke(valid).thenAccept(outcome -> {}))
                 .orElseGet(() -> CompletableFuture.completedStage(null));
     }
 }

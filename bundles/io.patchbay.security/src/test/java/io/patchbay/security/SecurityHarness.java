@@ -171,6 +171,10 @@ final class SecurityHarness implements SessionTerminator, AutoCloseable {
         return session;
     }
 
+    Set<String> procedureNames() {
+        return procedures.keySet();
+    }
+
     /** Calls a procedure on the caller's realm, and returns empty if the call is rejected. */
     Optional<Payload> call(Session caller, String name, Map<String, Object> arguments) {
         var call =

@@ -95,7 +95,7 @@ class CliIT {
         assertThat(alice.expect(4, "call shop.echo -r shop -u alice").err())
                 .contains("patchbay source list --realm shop");
         cli.run("source add all --method wampcra --cidr 127.0.0.0/8 -r shop");
-        cli.run("grant add alice call,register shop. --match prefix -r shop");
+        cli.run("grant add alice call,register shop. -r shop");
         cli.run("grant add alice call shop.refund --deny -r shop");
 
         try (var callee =
@@ -110,6 +110,9 @@ class CliIT {
                 .startsWith("Denied: ")
                 .contains("deny\twamp.call\texact\tshop.refund");
 
+        assertThat(cli.expect(5, "grant revoke alice call shop.refnud --deny -r shop").err())
+                .contains("the nearest denies wamp.call to user/alice on 'shop.refund' (exact)");
+        cli.expect(5, "user remove-group alice admins -r shop");
         cli.run("grant revoke alice call shop.refund --deny -r shop");
         assertThat(cli.run(check)).startsWith("Allowed: ");
         alice.expect(5, "call shop.refund -r shop -u alice");

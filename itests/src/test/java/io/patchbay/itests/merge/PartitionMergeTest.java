@@ -494,7 +494,7 @@ class PartitionMergeTest {
         assertThat(a.realms.get(REALM))
                 .containsEntry("is_sso_realm", true)
                 .doesNotContainKey("sso_realm_uri");
-        assertThat(a.await(a.users.disable(REALM, "bob"))).containsEntry("enabled", false);
+        assertThat(a.await(a.users.disable(REALM, "bob")).isChanged()).isTrue();
     }
 
     @Test

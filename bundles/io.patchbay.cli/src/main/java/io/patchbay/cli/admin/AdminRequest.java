@@ -2,6 +2,7 @@ package io.patchbay.cli.admin;
 
 import io.patchbay.cli.command.Command;
 import io.patchbay.cli.command.CommandException;
+import io.patchbay.cli.command.ExitCode;
 import io.patchbay.cli.command.Invocation;
 import io.patchbay.cli.command.Option;
 import io.patchbay.cli.command.Table;
@@ -294,6 +295,7 @@ final class AdminRequest {
                         .withProgress(
                                 "Waiting for the router", () -> Optional.ofNullable(fetch(call)))
                         .orElse(null);
+        checkEffect(invocation, result);
         if (successMessage == null || invocation.has(Option.JSON)) {
             print(invocation, result);
         } else {
@@ -310,6 +312,19 @@ final class AdminRequest {
                                     key ->
                                             values.getOrDefault(
                                                     key, Values.text(Values.get(result, key)))));
+        }
+    }
+
+    /**
+     * Fails if a request to remove access changed nothing, and warns if it had a partial effect.
+     */
+    private static void checkEffect(Invocation invocation, @Nullable Object result) {
+        if (Values.get(result, "changed") instanceof Boolean isChanged
+                && Values.get(result, "message") instanceof String message) {
+            if (!isChanged) {
+                throw new CommandException(ExitCode.NOT_FOUND, "nothing was changed: " + message);
+            }
+            invocation.terminal().info("Warning: " + message);
         }
     }
 

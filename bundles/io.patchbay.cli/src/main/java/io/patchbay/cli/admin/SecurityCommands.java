@@ -50,8 +50,10 @@ public final class SecurityCommands {
     private static final Option SEARCH =
             Option.of("--search", "TEXT", "List only the entries that contain this text.");
     private static final Option MATCH =
-            Option.of("-m --match", "POLICY", "How the URI matches: exact, prefix or wildcard.")
-                    .withDefault("exact");
+            Option.of(
+                    "-m --match",
+                    "POLICY",
+                    "How the URI matches: exact, prefix or wildcard. Default: prefix if it ends with a dot, wildcard if it has an empty component, otherwise exact.");
     private static final Option ROLES =
             Option.parameter("ROLES", "Comma-separated users and groups, or all, or anonymous.");
     private static final Option PERMISSIONS =
@@ -338,14 +340,6 @@ public final class SecurityCommands {
                                             .map(SecurityCommands::qualify)
                                             .toList());
                             body.put("effect", invocation.has(DENY) ? "deny" : "allow");
-                            if (!invocation.has(MATCH)) {
-                                body.put(
-                                        "match",
-                                        List.of("", "*", "any")
-                                                        .contains(Values.text(body.get("uri")))
-                                                ? "prefix"
-                                                : "exact");
-                            }
                         });
     }
 

@@ -7,7 +7,9 @@ public enum ExitCode {
     USAGE(2, "invalid arguments"),
     UNREACHABLE(3, "the router is not running or cannot be reached"),
     DENIED(4, "authentication failed, or the action is not permitted"),
-    NOT_FOUND(5, "the realm, procedure or other object does not exist");
+    NOT_FOUND(
+            5,
+            "the realm, procedure or other object does not exist, or there was no access to remove");
 
     private final int value;
     private final String description;

@@ -6,6 +6,7 @@ import io.patchbay.api.session.Identity;
 import io.patchbay.security.authentication.TokenSubject;
 import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.operation.OperationExecutor.Requester;
+import io.patchbay.security.operation.Outcome;
 import io.patchbay.security.operation.SigningKeyProvider;
 import io.patchbay.security.realm.Account;
 import io.patchbay.security.realm.StoredRealmDirectory;
@@ -77,13 +78,17 @@ public final class OAuthTokenIssuer implements AccessTokens {
         }
     }
 
-    private CompletionStage<Void> removeGrants(
+    private CompletionStage<Outcome> removeGrants(
             Uri realm, String username, Predicate<StoredOAuthGrant> condition) {
-        return executor.execute(
-                (transaction, events) ->
-                        findStored(transaction, realm, username).stream()
-                                .filter(condition)
-                                .forEach(stored -> transaction.remove(stored.recordId(realm))));
+        return executor.submit(
+                (transaction, events) -> {
+                    List<StoredOAuthGrant> found =
+                            findStored(transaction, realm, username).stream()
+                                    .filter(condition)
+                                    .toList();
+                    found.forEach(stored -> transaction.remove(stored.recordId(realm)));
+                    return Outcome.of(!found.isEmpty(), "'" + username + "' has no such tokens");
+                });
     }
 
     public void setSettings(OAuthSettings newSettings) {
@@ -385,21 +390,30 @@ public final class OAuthTokenIssuer implements AccessTokens {
 
     @Override
     public CompletionStage<Void> revoke(Uri realm, String client, String token) {
+        return revokeGrant(realm, client, token).thenAccept(outcome -> {});
+    }
+
+    /** Like {@link #revoke}, but reports an unknown token, which RFC 7009 hides from clients. */
+    public CompletionStage<Outcome> revokeGrant(Uri realm, String client, String token) {
+        String unknown = "the token is not a valid token of this client";
         Optional<TokenClaims> claims =
                 verify(realm, token).filter(found -> found.client().equals(client));
         // A public client has proved nothing, so it must not occupy the executor without a token.
         if (claims.flatMap(found -> findStored(repository, realm, found)).isEmpty()) {
-            return CompletableFuture.allOf();
+            return CompletableFuture.completedStage(Outcome.of(false, unknown));
         }
-        return executor.execute(
+        return executor.submit(
                 new Requester(realm, claims.orElseThrow().username()),
-                (transaction, events) ->
-                        claims.flatMap(found -> findStored(transaction, realm, found))
-                                .ifPresent(stored -> transaction.remove(stored.recordId(realm))));
+                (transaction, events) -> {
+                    Optional<StoredOAuthGrant> grant =
+                            claims.flatMap(found -> findStored(transaction, realm, found));
+                    grant.ifPresent(stored -> transaction.remove(stored.recordId(realm)));
+                    return Outcome.of(grant.isPresent(), unknown);
+                });
     }
 
     /** Revokes all of a user's grants for a client. */
-    public CompletionStage<Void> revokeAll(Uri realm, String client, String username) {
+    public CompletionStage<Outcome> revokeAll(Uri realm, String client, String username) {
         String name =
                 directory.enabledAccount(realm, username).map(Account::username).orElse(username);
         return removeGrants(realm, name, stored -> stored.client().equals(client));

@@ -9,11 +9,16 @@ import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.wamp.Uri;
 
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** Management operations for a realm's permission grants. Thread-safe. */
 public record GrantOperations(OperationExecutor executor) {
@@ -26,7 +31,7 @@ public record GrantOperations(OperationExecutor executor) {
         return executor.execute(
                 (transaction, events) -> {
                     List<GrantRecord> grants = read(transaction, realm, data);
-                    GrantRecord.rejectUnknownPermissions(RequestData.reader(data));
+                    GrantRecord.validateNew(RequestData.reader(data));
                     for (GrantRecord grant : grants) {
                         put(transaction, realm, grant);
                         events.add(event(realm, "added", grant));
@@ -34,24 +39,85 @@ public record GrantOperations(OperationExecutor executor) {
                 });
     }
 
-    /** Reverts a {@link #create} with the same data. Grants that do not exist are ignored. */
-    public CompletionStage<Void> revoke(Uri realm, Map<String, Object> data) {
-        return executor.execute(
+    /**
+     * Reverts a {@link #create} with the same data, and reports the first grant that is missing.
+     */
+    public CompletionStage<Outcome> revoke(Uri realm, Map<String, Object> data) {
+        return executor.submit(
                 (transaction, events) -> {
-                    for (GrantRecord grant : read(transaction, realm, data)) {
-                        if (revoke(transaction, realm, grant)) {
+                    String message = "";
+                    boolean isChanged = false;
+                    for (GrantRecord grant :
+                            GrantRecord.mergeByKey(read(transaction, realm, data))) {
+                        SortedSet<String> missing = revoke(transaction, realm, grant);
+                        if (missing.size() < grant.permissions().size()) {
+                            isChanged = true;
                             events.add(event(realm, "deleted", grant));
                         }
+                        if (message.isEmpty() && !missing.isEmpty()) {
+                            message =
+                                    explainMissing(
+                                            transaction, realm, grant.withPermissions(missing));
+                        }
                     }
+                    return message.isEmpty()
+                            ? Outcome.of(isChanged, "no permission or resource was given")
+                            : new Outcome(isChanged, message, List.of());
                 });
     }
 
-    /** Revokes a grant and returns whether any of its permissions existed. */
-    private static boolean revoke(RecordTransaction transaction, Uri realm, GrantRecord revoked) {
+    /** Revokes a grant and returns those of its permissions that did not exist. */
+    private static SortedSet<String> revoke(
+            RecordTransaction transaction, Uri realm, GrantRecord revoked) {
         Map<RecordId, GrantRecord> existing = transaction.grants(realm);
         existing.values().removeIf(grant -> !grant.overlaps(revoked));
         existing.forEach((id, grant) -> revoke(transaction, id, grant, revoked));
-        return !existing.isEmpty();
+        var missing = new TreeSet<>(revoked.permissions());
+        existing.values().forEach(grant -> missing.removeAll(grant.permissions()));
+        return missing;
+    }
+
+    private static String explainMissing(RecordView records, Uri realm, GrantRecord missing) {
+        String message = "no grant " + describe(missing);
+        Uri prototype = requireRealm(records, realm).prototypeUri();
+        if (prototype != null
+                && records.grants(prototype).values().stream().anyMatch(missing::overlaps)) {
+            return message + " in this realm; it is inherited from " + prototype;
+        }
+        return GrantRecord.mergeByKey(List.copyOf(records.grants(realm).values())).stream()
+                .max(
+                        Comparator.comparingLong((GrantRecord grant) -> equalFields(grant, missing))
+                                .thenComparingInt(
+                                        grant -> commonPrefixLength(grant.uri(), missing.uri())))
+                .map(nearest -> message + "; the nearest " + describe(nearest))
+                .orElse(message);
+    }
+
+    private static long equalFields(GrantRecord first, GrantRecord second) {
+        return Stream.of(
+                        first.role().equals(second.role()),
+                        first.denies() == second.denies(),
+                        first.uri().startsWith(second.uri())
+                                || second.uri().startsWith(first.uri()),
+                        !Collections.disjoint(first.permissions(), second.permissions()))
+                .filter(isEqual -> isEqual)
+                .count();
+    }
+
+    private static int commonPrefixLength(Uri first, Uri second) {
+        int length =
+                Arrays.mismatch(first.toString().toCharArray(), second.toString().toCharArray());
+        return length < 0 ? Integer.MAX_VALUE : length;
+    }
+
+    private static String describe(GrantRecord grant) {
+        return "%s %s to %s on '%s' (%s)"
+                .formatted(
+                        grant.denies() ? "denies" : "allows",
+                        String.join(",", grant.permissions()),
+                        grant.role(),
+                        grant.uri(),
+                        grant.match().wireName());
     }
 
     /**

@@ -3,6 +3,7 @@ package io.patchbay.security.operation;
 import static io.patchbay.security.operation.OperationExecutor.requireRealm;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.security.operation.OperationExecutor.Operation;
 import io.patchbay.security.record.GroupRecord;
 import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.RealmReader;
@@ -44,45 +45,50 @@ public record GroupOperations(OperationExecutor executor) {
     /** Updates the given fields and leaves the others unchanged. */
     public CompletionStage<Map<String, Object>> update(
             Uri realm, String name, Map<String, Object> data) {
-        return update(realm, name, current -> data, List.of());
+        return executor.submit(updateOperation(realm, name, current -> data, List.of()));
     }
 
     public CompletionStage<Map<String, Object>> addGroups(
             Uri realm, String name, Collection<String> groups) {
-        return update(
-                realm,
-                name,
-                current -> Map.of("groups", union(current.groups(), groups)),
-                List.of());
+        return executor.submit(
+                updateOperation(
+                        realm,
+                        name,
+                        current -> Map.of("groups", union(current.groups(), groups)),
+                        List.of()));
     }
 
-    public CompletionStage<Map<String, Object>> removeGroups(
+    public CompletionStage<Outcome> removeGroups(
             Uri realm, String name, Collection<String> groups) {
-        return update(
-                realm,
-                name,
-                current -> Map.of("groups", difference(current.groups(), groups)),
-                groups);
+        Operation<Map<String, Object>> update =
+                updateOperation(
+                        realm,
+                        name,
+                        current -> Map.of("groups", difference(current.groups(), groups)),
+                        groups);
+        return executor.submit(
+                (transaction, events) -> {
+                    List<String> before = find(transaction, realm, name).groups();
+                    return Outcome.ofRemoval(groups, before, "the groups of group '" + name + "'")
+                            .withResult(update.run(transaction, events));
+                });
     }
 
-    private CompletionStage<Map<String, Object>> update(
+    private static Operation<Map<String, Object>> updateOperation(
             Uri realm,
             String name,
             Function<GroupRecord, Map<String, Object>> changes,
             Collection<String> removedGroups) {
-        return executor.submit(
-                (transaction, events) -> {
-                    GroupRecord current = find(transaction, realm, name);
-                    ConfigReader merged =
-                            RequestData.merge(
-                                    current.toJson(), changes.apply(current), IMMUTABLE_FIELDS);
-                    GroupRecord group = read(transaction, realm, merged);
-                    put(transaction, realm, group);
-                    transaction.reassert(
-                            RecordId.group(realm, group.name()), "groups", removedGroups);
-                    events.add(event(realm, "updated", group.name()));
-                    return Views.group(group);
-                });
+        return (transaction, events) -> {
+            GroupRecord current = find(transaction, realm, name);
+            ConfigReader merged =
+                    RequestData.merge(current.toJson(), changes.apply(current), IMMUTABLE_FIELDS);
+            GroupRecord group = read(transaction, realm, merged);
+            put(transaction, realm, group);
+            transaction.reassert(RecordId.group(realm, group.name()), "groups", removedGroups);
+            events.add(event(realm, "updated", group.name()));
+            return Views.group(group);
+        };
     }
 
     static List<String> union(List<String> current, Collection<String> added) {

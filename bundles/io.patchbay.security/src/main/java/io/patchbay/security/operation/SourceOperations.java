@@ -45,13 +45,16 @@ public record SourceOperations(OperationExecutor executor) {
     }
 
     /** Removes the sources with the given usernames and CIDR range, for all methods. */
-    public CompletionStage<Void> remove(Uri realm, Collection<String> usernames, String cidr) {
-        return executor.execute(
+    public CompletionStage<Outcome> remove(Uri realm, Collection<String> usernames, String cidr) {
+        return executor.submit(
                 (transaction, events) -> {
-                    for (SourceRecord source : find(transaction, realm, usernames, cidr)) {
+                    List<SourceRecord> found = find(transaction, realm, usernames, cidr);
+                    for (SourceRecord source : found) {
                         transaction.remove(RecordId.source(realm, source));
                         events.add(event(realm, "deleted", source));
                     }
+                    List<String> users = found.stream().map(SourceRecord::username).toList();
+                    return Outcome.ofRemoval(usernames, users, "the deleted sources for " + cidr);
                 });
     }
 
@@ -83,9 +86,26 @@ public record SourceOperations(OperationExecutor executor) {
                         .filter(source -> names.contains(source.username()))
                         .toList();
         if (found.isEmpty()) {
+            String nearest =
+                    loadAll(records, realm)
+                            .max(
+                                    Comparator.comparing(
+                                                    (SourceRecord source) ->
+                                                            names.contains(source.username()))
+                                            .thenComparing(source -> source.cidr().equals(range)))
+                            .map(
+                                    source ->
+                                            "; the nearest is for %s and '%s'"
+                                                    .formatted(source.username(), source.cidr()))
+                            .orElse("");
             throw new OperationRejectedException(
                     NOT_FOUND,
-                    "no source exists for users " + usernames + " and CIDR '" + cidr + "'");
+                    "no source exists for users "
+                            + usernames
+                            + " and CIDR '"
+                            + cidr
+                            + "'"
+                            + nearest);
         }
         return found;
     }

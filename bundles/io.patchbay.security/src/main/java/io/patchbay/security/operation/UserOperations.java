@@ -212,8 +212,14 @@ public record UserOperations(
         return update(realm, username, Map.of("enabled", true));
     }
 
-    public CompletionStage<Map<String, Object>> disable(Uri realm, String username) {
-        return update(realm, username, Map.of("enabled", false));
+    public CompletionStage<Outcome> disable(Uri realm, String username) {
+        return executor.submit(
+                (transaction, events) -> {
+                    boolean wasEnabled = find(transaction, realm, username).isEnabled();
+                    updateOperation(realm, username, Map.of("enabled", false), Map.of())
+                            .run(transaction, events);
+                    return Outcome.of(wasEnabled, "user '" + username + "' is already disabled");
+                });
     }
 
     public boolean isEnabled(Uri realm, String username) {
@@ -271,43 +277,56 @@ public record UserOperations(
     }
 
     public CompletionStage<Map<String, Object>> addAlias(Uri realm, String username, String alias) {
-        return updateListField(realm, username, "aliases", List.of(alias), true);
+        return executor.submit(listUpdate(realm, username, "aliases", List.of(alias), true));
     }
 
-    public CompletionStage<Map<String, Object>> removeAlias(
-            Uri realm, String username, String alias) {
-        return updateListField(realm, username, "aliases", List.of(alias), false);
+    public CompletionStage<Outcome> removeAlias(Uri realm, String username, String alias) {
+        return removeFromList(realm, username, "aliases", List.of(alias));
     }
 
     public CompletionStage<Map<String, Object>> addGroups(
             Uri realm, String username, Collection<String> groups) {
-        return updateListField(realm, username, "groups", groups, true);
+        return executor.submit(listUpdate(realm, username, "groups", groups, true));
     }
 
-    public CompletionStage<Map<String, Object>> removeGroups(
+    public CompletionStage<Outcome> removeGroups(
             Uri realm, String username, Collection<String> groups) {
-        return updateListField(realm, username, "groups", groups, false);
+        return removeFromList(realm, username, "groups", groups);
     }
 
-    private CompletionStage<Map<String, Object>> updateListField(
-            Uri realm, String username, String field, Collection<String> names, boolean adds) {
+    private CompletionStage<Outcome> removeFromList(
+            Uri realm, String username, String field, Collection<String> names) {
         return executor.submit(
                 (transaction, events) -> {
-                    UserRecord previous = find(transaction, realm, username);
-                    List<String> list =
-                            field.equals("groups") ? previous.groups() : previous.aliases();
-                    List<String> changed =
-                            adds
-                                    ? GroupOperations.union(list, names)
-                                    : GroupOperations.difference(list, names);
-                    applyUpdate(transaction, realm, username, Map.of(field, changed), Map.of());
-                    if (!adds) {
-                        transaction.reassert(
-                                RecordId.user(realm, previous.username()), field, names);
-                    }
-                    events.add(event(realm, "updated", previous.username()));
-                    return view(transaction, realm, previous.username());
+                    List<String> before = listField(find(transaction, realm, username), field);
+                    String list = "the %s of user '%s'".formatted(field, username);
+                    return Outcome.ofRemoval(names, before, list)
+                            .withResult(
+                                    listUpdate(realm, username, field, names, false)
+                                            .run(transaction, events));
                 });
+    }
+
+    private static List<String> listField(UserRecord user, String field) {
+        return field.equals("groups") ? user.groups() : user.aliases();
+    }
+
+    private Operation<Map<String, Object>> listUpdate(
+            Uri realm, String username, String field, Collection<String> names, boolean adds) {
+        return (transaction, events) -> {
+            UserRecord previous = find(transaction, realm, username);
+            List<String> list = listField(previous, field);
+            List<String> changed =
+                    adds
+                            ? GroupOperations.union(list, names)
+                            : GroupOperations.difference(list, names);
+            applyUpdate(transaction, realm, username, Map.of(field, changed), Map.of());
+            if (!adds) {
+                transaction.reassert(RecordId.user(realm, previous.username()), field, names);
+            }
+            events.add(event(realm, "updated", previous.username()));
+            return view(transaction, realm, previous.username());
+        };
     }
 
     /**

@@ -43,7 +43,7 @@ record AuthorizeProcedure(StoredRealmSecurity security, ManagementCall call) {
         String permission = permission();
         Uri resource = Uri.of(call.stringArg("resource"));
         Dict context = context(call.has(CONTEXT) ? call.dictArg(CONTEXT) : Map.of());
-        MatchPolicy match = match(context);
+        MatchPolicy match = match(context, resource);
         Optional<Identity> identity = identity(context, PrincipalNames.ANONYMOUS);
         return identity.map(found -> authorize(found, permission, resource, match))
                 .orElseGet(() -> CompletableFuture.completedStage(false))
@@ -55,7 +55,7 @@ record AuthorizeProcedure(StoredRealmSecurity security, ManagementCall call) {
         String permission = permission();
         Uri resource = Uri.of(call.stringArg("resource"));
         Dict context = context(call.keywords());
-        MatchPolicy match = match(context);
+        MatchPolicy match = match(context, resource);
         var report =
                 new PermissionReport(
                         security.policy(), call.stringArg("authid"), permission, resource);
@@ -114,8 +114,11 @@ record AuthorizeProcedure(StoredRealmSecurity security, ManagementCall call) {
         return Dict.of(context);
     }
 
-    private static MatchPolicy match(Dict context) {
-        Object value = context.has(MATCH) ? context.get(MATCH) : MatchPolicy.EXACT.wireName();
+    private static MatchPolicy match(Dict context, Uri resource) {
+        if (!context.has(MATCH)) {
+            return GrantRecord.inferMatchPolicy(resource);
+        }
+        Object value = context.get(MATCH);
         for (MatchPolicy policy : MatchPolicy.values()) {
             if (policy.wireName().equals(value)) {
                 return policy;

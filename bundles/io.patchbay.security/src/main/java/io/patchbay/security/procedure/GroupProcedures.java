@@ -3,6 +3,7 @@ package io.patchbay.security.procedure;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.security.operation.GrantOperations;
 import io.patchbay.security.operation.GroupOperations;
+import io.patchbay.security.operation.Outcome;
 import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.RoleNameFormat;
 
@@ -20,8 +21,8 @@ record GroupProcedures(GroupOperations groups, GrantOperations grants) {
         table.inRealm("group.delete", "name").runs(call -> groups.remove(call.realm(), name(call)));
         table.inRealm("group.add_group", "name", "groups").returnsAsync(this::addGroups);
         table.inRealm("group.add_groups", "name", "groups").returnsAsync(this::addGroups);
-        table.inRealm("group.remove_group", "name", "groups").returnsAsync(this::removeGroups);
-        table.inRealm("group.remove_groups", "name", "groups").returnsAsync(this::removeGroups);
+        table.inRealm("group.remove_group", "name", "groups").reports(this::removeGroups);
+        table.inRealm("group.remove_groups", "name", "groups").reports(this::removeGroups);
         table.inRealm("group.grants", "name").returns(this::listGrants);
     }
 
@@ -37,7 +38,7 @@ record GroupProcedures(GroupOperations groups, GrantOperations grants) {
         return groups.addGroups(call.realm(), name(call), call.stringListArg("groups"));
     }
 
-    private CompletionStage<?> removeGroups(ManagementCall call) {
+    private CompletionStage<Outcome> removeGroups(ManagementCall call) {
         return groups.removeGroups(call.realm(), name(call), call.stringListArg("groups"));
     }
 

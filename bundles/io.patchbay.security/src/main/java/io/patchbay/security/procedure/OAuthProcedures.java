@@ -5,6 +5,7 @@ import io.patchbay.api.management.ManagementError;
 import io.patchbay.security.oauth.OAuthAccountOperations;
 import io.patchbay.security.oauth.OAuthTokenIssuer;
 import io.patchbay.security.operation.GroupOperations;
+import io.patchbay.security.operation.Outcome;
 import io.patchbay.security.operation.UserOperations;
 
 import java.util.List;
@@ -23,8 +24,11 @@ record OAuthProcedures(OAuthTokenIssuer tokens, UserOperations users, GroupOpera
         table.inRealm("oauth2.token.get", "client_id", "token").returns(this::get);
         table.inRealm("oauth2.token.refresh", "client_id", "token").returnsAsync(this::refresh);
         table.inRealm("oauth2.token.revoke", "client_id", "token")
-                .runs(call -> tokens.revoke(call.realm(), client(call), call.stringArg("token")));
-        table.inRealm("oauth2.token.revoke_all", "client_id", "authid").runs(this::revokeAll);
+                .reports(
+                        call ->
+                                tokens.revokeGrant(
+                                        call.realm(), client(call), call.stringArg("token")));
+        table.inRealm("oauth2.token.revoke_all", "client_id", "authid").reports(this::revokeAll);
     }
 
     private static void addAccounts(
@@ -75,7 +79,7 @@ record OAuthProcedures(OAuthTokenIssuer tokens, UserOperations users, GroupOpera
                 ManagementError.NOT_FOUND, "argument 'token' is not a valid refresh token");
     }
 
-    private CompletionStage<?> revokeAll(ManagementCall call) {
+    private CompletionStage<Outcome> revokeAll(ManagementCall call) {
         return tokens.revokeAll(call.realm(), client(call), call.stringArg("authid"));
     }
 }

@@ -8,6 +8,7 @@ import io.patchbay.api.management.ManagementProcedure.Scope;
 import io.patchbay.api.session.WampException;
 import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.operation.OperationRejectedException;
+import io.patchbay.security.operation.Outcome;
 import io.patchbay.security.record.RecordLimits;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -56,6 +57,11 @@ final class ProcedureTable {
         /** Responds with an empty result once an operation completes. */
         void runs(Function<ManagementCall, CompletionStage<?>> operation) {
             handledBy(call -> operation.apply(call).thenApply(result -> Payload.EMPTY));
+        }
+
+        /** Responds with the effect of an operation that removes access. */
+        void reports(Function<ManagementCall, CompletionStage<Outcome>> operation) {
+            handledBy(call -> operation.apply(call).thenApply(Outcome::toPayload));
         }
 
         void handledBy(Handler handler) {

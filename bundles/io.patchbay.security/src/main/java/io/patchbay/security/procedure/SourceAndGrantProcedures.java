@@ -6,6 +6,7 @@ import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.session.WampException;
 import io.patchbay.security.operation.GrantOperations;
+import io.patchbay.security.operation.Outcome;
 import io.patchbay.security.operation.SourceOperations;
 import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.realm.StoredRealmSecurity;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /** The {@code bondy.source.*}, {@code bondy.grant.*} and {@code bondy.rbac.*} procedures. */
@@ -31,14 +33,13 @@ record SourceAndGrantProcedures(
         table.inRealm("source.list").returns(call -> sources.list(call.realm()));
         table.inRealm("source.match", "username").optional("ip").returns(this::matchSources);
         table.inRealm("source.delete", "usernames", "cidr")
-                .runs(
+                .reports(
                         call ->
                                 sources.remove(
                                         call.realm(), usernames(call), call.stringArg("cidr")));
-        table.inRealm("grant.create", "data")
-                .runs(call -> grants.create(call.realm(), call.dictArg("data")));
+        table.inRealm("grant.create", "data").reports(this::createGrant);
         table.inRealm("grant.revoke", "data")
-                .runs(call -> grants.revoke(call.realm(), call.dictArg("data")));
+                .reports(call -> grants.revoke(call.realm(), call.dictArg("data")));
         table.inRealm("rbac.authorize", "authid", "permission", "resource")
                 .optional("context")
                 .handledBy(call -> authorization(call).execute());
@@ -53,6 +54,19 @@ record SourceAndGrantProcedures(
     private CompletionStage<?> addSource(ManagementCall call) {
         return sources.add(call.realm(), call.dictArg("data"))
                 .thenApply(added -> added.size() == 1 ? added.get(0) : added);
+    }
+
+    private CompletionStage<Outcome> createGrant(ManagementCall call) {
+        Map<String, Object> data = call.dictArg("data");
+        boolean isIgnoredDenial =
+                "deny".equals(data.get("effect"))
+                        && directory
+                                .find(call.realm())
+                                .filter(realm -> !realm.policy().isSecured())
+                                .isPresent();
+        String warning = "the denial has no effect while the security of the realm is disabled";
+        return grants.create(call.realm(), data)
+                .thenApply(done -> new Outcome(true, isIgnoredDenial ? warning : "", List.of()));
     }
 
     private List<?> matchSources(ManagementCall call) {

@@ -10,6 +10,7 @@ import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
 import io.patchbay.security.operation.OperationRejectedException;
+import io.patchbay.security.operation.Outcome;
 import io.patchbay.security.ticket.Ticket;
 import io.patchbay.security.ticket.TicketIssuer;
 import io.patchbay.security.ticket.TicketRequest;
@@ -32,8 +33,8 @@ record TicketProcedures(TicketIssuer tickets) {
     void addTo(ProcedureTable table) {
         table.ofSession("ticket.issue").handledBy(this::issue);
         table.inRealm("ticket.verify", "ticket").returns(call -> requireValidTicket(call).claims());
-        table.inRealm("ticket.revoke", "ticket").runs(this::revoke);
-        table.inRealm("ticket.revoke_all", "authid").runs(this::revokeAll);
+        table.inRealm("ticket.revoke", "ticket").reports(this::revoke);
+        table.inRealm("ticket.revoke_all", "authid").reports(this::revokeAll);
     }
 
     private CompletionStage<Payload> issue(ManagementCall call) {
@@ -119,7 +120,7 @@ record TicketProcedures(TicketIssuer tickets) {
      * Revokes a ticket, which must still be valid. Callers need no permission to revoke their own
      * tickets.
      */
-    private CompletionStage<Void> revoke(ManagementCall call) {
+    private CompletionStage<Outcome> revoke(ManagementCall call) {
         Ticket ticket = requireValidTicket(call);
         if (!ticket.roles().isEmpty() || !isCaller(call, ticket.authid())) {
             checkPermission(
@@ -128,7 +129,7 @@ record TicketProcedures(TicketIssuer tickets) {
         return tickets.revoke(ticket);
     }
 
-    private CompletionStage<Void> revokeAll(ManagementCall call) {
+    private CompletionStage<Outcome> revokeAll(ManagementCall call) {
         String authid = call.stringArg("authid");
         if (!isCaller(call, authid)) {
             Uri allScopes = Uri.of(TicketScope.RESOURCE_PREFIX);

@@ -5,6 +5,7 @@ import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Session;
 import io.patchbay.security.operation.GrantOperations;
+import io.patchbay.security.operation.Outcome;
 import io.patchbay.security.operation.UserOperations;
 import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.RoleNameFormat;
@@ -35,7 +36,7 @@ record UserProcedures(UserOperations users, GrantOperations grants) {
         table.inRealm("user.enable", "username")
                 .runs(call -> users.enable(call.realm(), name(call)));
         table.inRealm("user.disable", "username")
-                .runs(call -> forCaller(call).disable(call.realm(), name(call)));
+                .reports(call -> forCaller(call).disable(call.realm(), name(call)));
         table.inRealm("user.is_enabled", "username")
                 .returns(call -> users.isEnabled(call.realm(), name(call)));
         table.inRealm("user.change_password", "username", "password")
@@ -44,11 +45,11 @@ record UserProcedures(UserOperations users, GrantOperations grants) {
         table.inRealm("user.add_alias", "username", "alias")
                 .returnsAsync(call -> users.addAlias(call.realm(), name(call), alias(call)));
         table.inRealm("user.remove_alias", "username", "alias")
-                .returnsAsync(call -> users.removeAlias(call.realm(), name(call), alias(call)));
+                .reports(call -> users.removeAlias(call.realm(), name(call), alias(call)));
         table.inRealm("user.add_group", "username", "groups").returnsAsync(this::addGroups);
         table.inRealm("user.add_groups", "username", "groups").returnsAsync(this::addGroups);
-        table.inRealm("user.remove_group", "username", "groups").returnsAsync(this::removeGroups);
-        table.inRealm("user.remove_groups", "username", "groups").returnsAsync(this::removeGroups);
+        table.inRealm("user.remove_group", "username", "groups").reports(this::removeGroups);
+        table.inRealm("user.remove_groups", "username", "groups").reports(this::removeGroups);
         table.inRealm("user.grants", "username").returns(this::listGrants);
     }
 
@@ -112,7 +113,7 @@ record UserProcedures(UserOperations users, GrantOperations grants) {
         return users.addGroups(call.realm(), name(call), call.stringListArg("groups"));
     }
 
-    private CompletionStage<?> removeGroups(ManagementCall call) {
+    private CompletionStage<Outcome> removeGroups(ManagementCall call) {
         return users.removeGroups(call.realm(), name(call), call.stringListArg("groups"));
     }
 

@@ -167,7 +167,7 @@ public final class EffectiveRealmPolicy {
         return ring;
     }
 
-    boolean isSecured() {
+    public boolean isSecured() {
         return isMaster() || !Boolean.FALSE.equals(settings.securityEnabled());
     }
 

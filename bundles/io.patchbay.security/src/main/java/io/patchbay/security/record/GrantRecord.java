@@ -126,11 +126,48 @@ public record GrantRecord(
     }
 
     /**
-     * Rejects undefined permissions in the {@code wamp} and {@code bondy} namespaces, and near
-     * misses of defined ones. Applies only to new grants, so that stored ones can still be loaded
-     * and revoked.
+     * Rejects the mistakes that would silently defeat a grant. Applies only to new grants, so that
+     * stored ones can still be loaded and revoked.
      */
-    public static void rejectUnknownPermissions(ConfigReader grant) {
+    public static void validateNew(ConfigReader grant) {
+        rejectUnknownPermissions(grant);
+        if (EnumNames.read(grant.get("effect"), Effect.ALLOW) == Effect.DENY) {
+            if (permissions(grant.get("permissions")).isEmpty() || resources(grant).isEmpty()) {
+                throw grant.get("effect")
+                        .error("is \"deny\", but there is no permission or resource to deny");
+            }
+            resources(grant).forEach(GrantRecord::rejectUnmatchable);
+        }
+    }
+
+    /** The wildcards of other protocols are valid in a URI, but match only themselves. */
+    private static void rejectUnmatchable(ConfigReader resource) {
+        ConfigReader reader = resource.get("uri");
+        Uri uri = uri(reader);
+        String text = uri.toString();
+        if (text.contains("*") || text.matches("(.*\\.)?[+>](\\..*)?")) {
+            throw reader.invalid(
+                    "no *, + or > in a denial (a prefix is written \"a.\", a wildcard \"a..c\")");
+        }
+        MatchPolicy match = match(resource.get("match"), uri);
+        boolean canMatch =
+                switch (match) {
+                    case EXACT -> uri.isValid(UriRule.LOOSE);
+                    case PREFIX -> !text.startsWith(".") && !text.contains("..");
+                    case WILDCARD -> true;
+                };
+        if (!canMatch) {
+            throw reader.invalid(
+                    "no empty component (this %s denial could never match)"
+                            .formatted(match.wireName()));
+        }
+    }
+
+    /**
+     * Rejects undefined permissions in the {@code wamp} and {@code bondy} namespaces, and near
+     * misses of defined ones.
+     */
+    private static void rejectUnknownPermissions(ConfigReader grant) {
         for (ConfigReader item : grant.get("permissions").items("an array of permissions")) {
             String permission = item.asString();
             if (permission.matches("(?i)(wamp|bondy)\\..*") && !PERMISSIONS.contains(permission)) {
@@ -181,7 +218,8 @@ public record GrantRecord(
         return match;
     }
 
-    private static MatchPolicy inferMatchPolicy(Uri uri) {
+    /** Returns the match policy of a URI or pattern that is given without one. */
+    public static MatchPolicy inferMatchPolicy(Uri uri) {
         String text = uri.toString();
         if (text.isEmpty() || text.endsWith(".")) {
             return MatchPolicy.PREFIX;

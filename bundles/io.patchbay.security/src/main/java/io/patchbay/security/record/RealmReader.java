@@ -438,7 +438,7 @@ public final class RealmReader {
         var grants = new ArrayList<GrantRecord>();
         for (ConfigReader item : realm.get("grants").optionalItems("an array of grants")) {
             grants.addAll(grant(uri, item));
-            GrantRecord.rejectUnknownPermissions(item);
+            GrantRecord.validateNew(item);
         }
         return new RealmDefinition(
                 get(realms, uri),

@@ -16,6 +16,7 @@ import io.patchbay.security.key.SigningKey;
 import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.operation.OperationExecutor.Requester;
 import io.patchbay.security.operation.OperationRejectedException;
+import io.patchbay.security.operation.Outcome;
 import io.patchbay.security.operation.SigningKeyProvider;
 import io.patchbay.security.realm.Account;
 import io.patchbay.security.realm.StoredRealmDirectory;
@@ -354,13 +355,15 @@ public final class TicketIssuer implements AutoCloseable {
     }
 
     /** Revokes a ticket. */
-    public CompletionStage<Void> revoke(Ticket ticket) {
-        return executor.execute(
+    public CompletionStage<Outcome> revoke(Ticket ticket) {
+        return executor.submit(
                 new Requester(ticket.authrealm(), ticket.authid()),
                 (transaction, events) -> {
-                    if (transaction.bytes(ticket.recordId()).isPresent()) {
+                    boolean exists = transaction.bytes(ticket.recordId()).isPresent();
+                    if (exists) {
                         transaction.remove(ticket.recordId());
                     }
+                    return Outcome.of(exists, "the ticket is already revoked");
                 });
     }
 
@@ -370,33 +373,37 @@ public final class TicketIssuer implements AutoCloseable {
      * @param includesOtherRealms whether to include the SSO tickets that sessions of other realms
      *     requested
      */
-    public CompletionStage<Void> revokeAll(
+    public CompletionStage<Outcome> revokeAll(
             Uri realm, String username, boolean includesOtherRealms) {
         Optional<Account> account = directory.account(realm, username);
         String name = account.map(Account::username).orElse(username);
         Uri sso = account.map(found -> found.user().ssoRealmUri()).orElse(null);
-        return executor.execute(
+        return executor.submit(
                 (transaction, events) -> {
-                    removeAll(transaction, realm, name, stored -> true);
+                    boolean isChanged = removeAll(transaction, realm, name, stored -> true);
                     if (sso != null) {
-                        removeAll(
-                                transaction,
-                                sso,
-                                name,
-                                stored ->
-                                        includesOtherRealms || stored.binding().isIssuedIn(realm));
+                        isChanged |=
+                                removeAll(
+                                        transaction,
+                                        sso,
+                                        name,
+                                        stored ->
+                                                includesOtherRealms
+                                                        || stored.binding().isIssuedIn(realm));
                     }
+                    return Outcome.of(isChanged, "'" + username + "' has no tickets");
                 });
     }
 
-    private static void removeAll(
+    private static boolean removeAll(
             RecordTransaction transaction,
             Uri realm,
             String username,
             Predicate<StoredTicket> condition) {
-        storedTickets(transaction, realm, username).stream()
-                .filter(condition)
-                .forEach(stored -> transaction.remove(stored.ticket().recordId()));
+        List<StoredTicket> found =
+                storedTickets(transaction, realm, username).stream().filter(condition).toList();
+        found.forEach(stored -> transaction.remove(stored.ticket().recordId()));
+        return !found.isEmpty();
     }
 
     /** Removes the tickets of users who were deleted or whose credentials changed. */

@@ -27,6 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -224,6 +225,12 @@ public final class AdminApi implements HttpRoute {
 
     static HttpResponse response(AdminOperation operation, HttpRequest request, Payload result) {
         Object value = result.args().isEmpty() ? null : result.args().get(0);
+        if (result.kwargs().containsKey("changed")) {
+            var withOutcome = new LinkedHashMap<Object, Object>();
+            withOutcome.putAll(value instanceof Map<?, ?> fields ? fields : Map.of());
+            withOutcome.putAll(result.kwargs());
+            value = withOutcome;
+        }
         if (value == null || operation.status() == 204) {
             return HttpResponse.of(204);
         }
