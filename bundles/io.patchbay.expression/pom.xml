@@ -14,6 +14,7 @@
   <description>Expression language for API and bridge specifications</description>
 
   <dependencies>
+    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.json</artifactId></dependency>
   </dependencies>
 </project>

@@ -262,7 +262,9 @@ final class BuiltInOperators {
 
     private static Object filterKeys(
             @Nullable Object value, List<@Nullable Object> args, boolean keep) {
-        var names = new HashSet<@Nullable Object>(asList(args.getFirst()));
+        // Lists and maps cannot be keys, and a hash set of them can take quadratic time.
+        var names = new HashSet<@Nullable Object>();
+        asList(args.getFirst()).stream().filter(String.class::isInstance).forEach(names::add);
         var map = new LinkedHashMap<@Nullable Object, @Nullable Object>(asMap(value));
         map.keySet().removeIf(name -> names.contains(name) != keep);
         return map;

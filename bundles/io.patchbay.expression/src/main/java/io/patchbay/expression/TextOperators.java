@@ -6,12 +6,12 @@ import static io.patchbay.expression.ValueConversions.asString;
 import static io.patchbay.expression.ValueConversions.asText;
 
 import io.patchbay.expression.Operator.InvalidOperandException;
+import io.patchbay.wamp.format.LetterCase;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /** The operators on text and topic names. */
 final class TextOperators {
@@ -50,10 +50,8 @@ final class TextOperators {
                             TextOperators::slice,
                             TextOperators::position,
                             TextOperators::position),
-                    Operator.of(
-                            "lower", 0, 0, (text, args) -> asText(text).toLowerCase(Locale.ROOT)),
-                    Operator.of(
-                            "upper", 0, 0, (text, args) -> asText(text).toUpperCase(Locale.ROOT)),
+                    Operator.of("lower", 0, 0, (text, args) -> LetterCase.lower(asText(text))),
+                    Operator.of("upper", 0, 0, (text, args) -> LetterCase.upper(asText(text))),
                     Operator.of("trim", 0, 0, (text, args) -> asText(text).strip()),
                     Operator.of(
                                     "starts_with",

@@ -1,6 +1,7 @@
 package io.patchbay.staticfiles;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.wamp.format.LetterCase;
 
 import java.net.URLConnection;
 import java.util.HashMap;
@@ -38,7 +39,7 @@ record ContentTypes(Map<String, String> byExtension) {
 
     /** Returns the content type of a file. Text is assumed to be UTF-8. */
     String forFile(String name) {
-        String extension = name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
+        String extension = LetterCase.lower(name.substring(name.lastIndexOf('.') + 1));
         String type = byExtension.get(extension);
         if (type == null) {
             type =

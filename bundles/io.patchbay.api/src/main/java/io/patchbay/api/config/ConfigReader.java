@@ -1,6 +1,7 @@
 package io.patchbay.api.config;
 
 import io.patchbay.wamp.ValueFormatter;
+import io.patchbay.wamp.format.LetterCase;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -395,7 +395,7 @@ public final class ConfigReader {
      * there is none, or if the name is itself a candidate.
      */
     public static Optional<String> nearMiss(String name, Collection<String> candidates) {
-        String lowerCase = name.toLowerCase(Locale.ROOT);
+        String lowerCase = LetterCase.lower(name);
         return candidates.contains(name)
                 ? Optional.empty()
                 : closest(lowerCase, candidates)
@@ -405,7 +405,7 @@ public final class ConfigReader {
     /** Returns whether two names have at least 60% of their characters in common. */
     private static boolean isSimilar(String name, String valid) {
         return name.length() <= MAX_VALUE_LENGTH
-                && 5 * editDistance(name.toLowerCase(Locale.ROOT), valid)
+                && 5 * editDistance(LetterCase.lower(name), valid)
                         <= 2 * (name.length() + valid.length());
     }
 

@@ -6,6 +6,7 @@ import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.IntegerCoercion;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.LetterCase;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
 
@@ -139,8 +139,8 @@ public record ManagementCall(
 
     /** Returns a predicate that tests whether a text contains a search term, ignoring case. */
     public static Predicate<String> searchFilter(String term) {
-        String lowerCase = term.toLowerCase(Locale.ROOT);
-        return text -> text.toLowerCase(Locale.ROOT).contains(lowerCase);
+        String lowerCase = LetterCase.lower(term);
+        return text -> LetterCase.lower(text).contains(lowerCase);
     }
 
     /**

@@ -11,6 +11,7 @@ import io.patchbay.support.jwt.IssuerException;
 import io.patchbay.support.jwt.JwtVerifier;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.LetterCase;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,7 +22,6 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -102,7 +102,7 @@ final class JwtSubjectResolver {
         return toStringList(claimAt(claims.getClaims(), settings.rolesClaim())).stream()
                 .map(value -> mapping.isEmpty() ? value : mapping.get(value))
                 .filter(Objects::nonNull)
-                .map(role -> role.toLowerCase(Locale.ROOT))
+                .map(LetterCase::lower)
                 .distinct()
                 .limit(MAX_ROLES)
                 .toList();

@@ -8,6 +8,7 @@ import io.patchbay.wamp.InvalidOptionException;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -87,7 +88,7 @@ public record SubscriberFilter(List<FilterList> lists, long excludedSession) {
         String option = attribute.option(isEligibleList);
         if (options.has(option)) {
             boolean isById = attribute == Attribute.SESSION;
-            Set<Long> sessions = isById ? Set.copyOf(options.ids(option)) : Set.of();
+            Set<Long> sessions = isById ? new HashSet<>(options.ids(option)) : Set.of();
             var names = isById ? AuthNameList.NONE : AuthNameList.of(options.strings(option));
             lists.add(new FilterList(attribute, isEligibleList, sessions, names));
         } else if (options.asMap().containsKey(option)) { // null must not disable the filter

@@ -21,6 +21,7 @@ import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -191,7 +192,7 @@ public final class Realm implements RealmPeers {
 
     private void reauthorizeChangedUsers() {
         reauthorizationScheduled.set(false);
-        Set<String> changed = Set.copyOf(changedUsers);
+        Set<String> changed = new HashSet<>(changedUsers);
         changedUsers.removeAll(changed);
         for (RealmSession member : sessions.values()) {
             RouterSession session = member.session();

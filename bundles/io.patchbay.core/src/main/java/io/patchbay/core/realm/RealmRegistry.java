@@ -10,12 +10,12 @@ import io.patchbay.core.broker.EventHistoryStore;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.LetterCase;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -76,7 +76,7 @@ public final class RealmRegistry implements SessionTerminator {
     }
 
     private static Uri lowerCase(Uri uri) {
-        return Uri.of(uri.toString().toLowerCase(Locale.ROOT));
+        return Uri.of(LetterCase.lower(uri.toString()));
     }
 
     public EventTapBinder taps() {

@@ -1,9 +1,10 @@
 package io.patchbay.core.session;
 
 import io.patchbay.api.session.Identity;
+import io.patchbay.wamp.format.LetterCase;
 
 import java.util.Collection;
-import java.util.Locale;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -17,11 +18,12 @@ public record AuthNameList(Set<String> names, Set<String> lowerCaseNames) {
     public static final AuthNameList NONE = new AuthNameList(Set.of(), Set.of());
 
     public static AuthNameList of(Collection<String> names) {
+        // Unlike Set.copyOf, a HashSet stays fast if the client chooses colliding names.
         return new AuthNameList(
-                Set.copyOf(names),
+                new HashSet<>(names),
                 names.stream()
-                        .map(name -> name.toLowerCase(Locale.ROOT))
-                        .collect(Collectors.toUnmodifiableSet()));
+                        .map(LetterCase::lower)
+                        .collect(Collectors.toCollection(HashSet::new)));
     }
 
     public boolean hasPrincipal(Identity identity) {

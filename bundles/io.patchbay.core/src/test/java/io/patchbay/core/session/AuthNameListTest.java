@@ -6,7 +6,10 @@ import io.patchbay.api.session.Identity;
 import io.patchbay.wamp.Dict;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Timeout.ThreadMode;
 
+import java.util.ArrayList;
 import java.util.List;
 
 class AuthNameListTest {
@@ -46,5 +49,16 @@ class AuthNameListTest {
         Dict extra = Dict.of("x_authroles", List.of("Staff"));
 
         assertThat(LIST.hasRole(identity("bob", "dynamic", extra))).isFalse();
+    }
+
+    @Test
+    @Timeout(value = 120, threadMode = ThreadMode.SEPARATE_THREAD)
+    void acceptsHostileNamesInLinearTime() {
+        var names = new ArrayList<>(List.of("Σ".repeat(100_000)));
+        for (int i = 0; i < 1 << 17; i++) { // "Aa" and "BB" have the same hash code
+            names.add(Integer.toBinaryString(1 << 17 | i).replace("0", "Aa").replace("1", "BB"));
+        }
+
+        assertThat(AuthNameList.of(names).names()).hasSameSizeAs(names);
     }
 }

@@ -1,8 +1,9 @@
 package io.patchbay.gateway.rest;
 
+import io.patchbay.wamp.format.LetterCase;
+
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -45,7 +46,7 @@ final class MediaType {
     /** Returns the media type in lower case and without parameters. */
     static String baseType(String type) {
         int end = type.indexOf(';');
-        return (end < 0 ? type : type.substring(0, end)).strip().toLowerCase(Locale.ROOT);
+        return LetterCase.lower((end < 0 ? type : type.substring(0, end)).strip());
     }
 
     /** Returns the offered type with the highest quality value, or empty if none is acceptable. */

@@ -4,13 +4,13 @@ import io.patchbay.api.http.HttpResponse;
 import io.patchbay.gateway.rest.spec.ErrorStatusMapping;
 import io.patchbay.gateway.rest.spec.HeaderNameValidator;
 import io.patchbay.support.http.PercentEncoding;
+import io.patchbay.wamp.format.LetterCase;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -112,7 +112,7 @@ final class ResponseRenderer {
         if (!HeaderNameValidator.isValid(name)) {
             throw new InvalidResponseException("invalid response header name", HEADERS, name);
         }
-        return name.toLowerCase(Locale.ROOT);
+        return LetterCase.lower(name);
     }
 
     /** Validates a header value to prevent response splitting. */

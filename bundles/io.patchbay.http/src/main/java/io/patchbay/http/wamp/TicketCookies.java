@@ -7,6 +7,7 @@ import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.http.spi.RouterCookies;
 
 import java.security.MessageDigest;
+import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -46,7 +47,7 @@ final class TicketCookies {
 
     /** Returns the tickets that passed the CSRF check, by cookie name. */
     Map<String, String> csrfVerified() {
-        return Map.copyOf(csrfVerified);
+        return Collections.unmodifiableMap(csrfVerified);
     }
 
     /** Returns whether the request carries all tickets with which the connection was opened. */

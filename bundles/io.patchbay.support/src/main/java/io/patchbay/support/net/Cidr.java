@@ -16,7 +16,7 @@ public record Cidr(byte[] network, int prefixLength) {
 
     /** Matches address literals; InetAddress would resolve any other string through DNS. */
     private static final Pattern ADDRESS =
-            Pattern.compile(BYTE + "(\\." + BYTE + "){3}|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
+            Pattern.compile(BYTE + "(\\." + BYTE + "){3}|[0-9a-fA-F.]*:[0-9a-fA-F:.]*");
 
     /**
      * Parses an address with an optional prefix length.

@@ -13,6 +13,7 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.config.Units;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.LetterCase;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -138,7 +139,7 @@ final class RecordComponentDeserializer extends JsonDeserializer<Object>
                     Arrays.stream(type.getEnumConstants())
                             .map(constant -> ((Enum<?>) constant).name().toLowerCase(Locale.ROOT))
                             .toList();
-            int index = names.indexOf(text.toLowerCase(Locale.ROOT));
+            int index = names.indexOf(LetterCase.lower(text));
             if (index < 0) {
                 throw parent.invalid(key, "one of " + String.join(", ", names));
             }

@@ -15,6 +15,7 @@ import io.patchbay.http.client.UpgradedConnection;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.support.trace.TraceHeaders;
+import io.patchbay.wamp.format.LetterCase;
 
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +30,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -231,7 +231,7 @@ public final class ForwardAction implements GatewayActionHandler {
             }
             boolean isStreamed = isBodyStreamed();
             return new ClientRequest(
-                    text("http_method").toUpperCase(Locale.ROOT),
+                    LetterCase.upper(text("http_method")),
                     target,
                     headers(),
                     isStreamed ? EMPTY_BODY : body(),
@@ -246,7 +246,7 @@ public final class ForwardAction implements GatewayActionHandler {
             if (action.get("headers") instanceof Map<?, ?> configured) {
                 Set<String> excluded = excludedHeaders(configured.get("connection"));
                 for (Map.Entry<?, ?> header : configured.entrySet()) {
-                    String name = String.valueOf(header.getKey()).toLowerCase(Locale.ROOT);
+                    String name = LetterCase.lower(String.valueOf(header.getKey()));
                     if (!excluded.contains(name)
                             && !isSuppressedClientHeader(name, header.getValue())) {
                         headers.put(name, headerValues(name, header.getValue()));
@@ -399,7 +399,7 @@ public final class ForwardAction implements GatewayActionHandler {
         var excluded = new HashSet<>(UNFORWARDED_HEADERS);
         if (connection != null) {
             for (String name : String.valueOf(connection).split(",")) {
-                excluded.add(name.strip().toLowerCase(Locale.ROOT));
+                excluded.add(LetterCase.lower(name.strip()));
             }
         }
         return excluded;

@@ -1,6 +1,7 @@
 package io.patchbay.gateway.rest.action;
 
 import io.patchbay.support.http.PercentEncoding;
+import io.patchbay.wamp.format.LetterCase;
 
 import java.net.URI;
 import java.util.List;
@@ -43,7 +44,7 @@ final class UpstreamUri {
     /** Returns the scheme and authority of a base URL, in lower case. */
     static String origin(String host) {
         int pathStart = host.indexOf('/', host.indexOf("://") + 3);
-        return (pathStart < 0 ? host : host.substring(0, pathStart)).toLowerCase(Locale.ROOT);
+        return LetterCase.lower(pathStart < 0 ? host : host.substring(0, pathStart));
     }
 
     /**

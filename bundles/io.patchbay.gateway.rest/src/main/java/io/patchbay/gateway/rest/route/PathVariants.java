@@ -1,11 +1,11 @@
 package io.patchbay.gateway.rest.route;
 
 import io.patchbay.support.http.PercentEncoding;
+import io.patchbay.wamp.format.LetterCase;
 
 import java.text.Normalizer;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -102,7 +102,7 @@ final class PathVariants {
         String name = isAscii(segment) ? segment : foldUnicode(segment);
         // Unlike lower case, upper case also merges the dotless i with "i" and the sharp s with
         // "ss".
-        name = name.toUpperCase(Locale.ROOT).strip().trim();
+        name = LetterCase.upper(name).strip().trim();
         if (name.indexOf('$') >= 0) {
             name = NTFS_STREAM.matcher(name).replaceFirst("");
         }

@@ -2,6 +2,7 @@ package io.patchbay.gateway.rest.spec;
 
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.session.Session;
+import io.patchbay.wamp.format.LetterCase;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -72,7 +73,7 @@ public record SecurityScheme(
     }
 
     private static List<String> lowerCase(List<String> names) {
-        return names.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
+        return names.stream().map(LetterCase::lower).toList();
     }
 
     /** Returns whether requests have to authenticate. */
