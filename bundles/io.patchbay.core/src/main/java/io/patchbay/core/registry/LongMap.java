@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -16,6 +17,10 @@ public final class LongMap<V> {
     private static final @Nullable Object[] NO_VALUES = new Object[0];
     private static final int MIN_CAPACITY = 4;
 
+    /** Clients choose request IDs, so a larger table hashes with a secret multiplier. */
+    private static final int MAX_PREDICTABLE_CAPACITY = 256;
+
+    private long multiplier = 0x9E3779B97F4A7C15L;
     private long[] keys = NO_KEYS;
     private @Nullable Object[] values = NO_VALUES;
     private int size;
@@ -148,6 +153,9 @@ public final class LongMap<V> {
     private void resize(int capacity) {
         long[] oldKeys = keys;
         @Nullable Object[] oldValues = values;
+        if (capacity > MAX_PREDICTABLE_CAPACITY) {
+            multiplier = ThreadLocalRandom.current().nextLong() | 1;
+        }
         keys = new long[capacity];
         values = new Object[capacity];
         for (int i = 0; i < oldKeys.length; i++) {
@@ -159,8 +167,8 @@ public final class LongMap<V> {
         }
     }
 
-    private static int hash(long key) {
-        long mixed = key * 0x9E3779B97F4A7C15L;
+    private int hash(long key) {
+        long mixed = key * multiplier;
         return (int) (mixed ^ mixed >>> 32);
     }
 }

@@ -10,6 +10,11 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.Size;
 
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Timeout.ThreadMode;
+
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -76,5 +81,20 @@ class LongMapTest {
         assertThat(map.remove(1, stored)).isTrue();
         assertThat(map.size()).isZero();
         assertThat(map.remove(1, stored)).isFalse();
+    }
+
+    @Test
+    @Timeout(value = 120, threadMode = ThreadMode.SEPARATE_THREAD)
+    void staysFastWithKeysThatCollideInSmallTable() {
+        long inverse =
+                BigInteger.valueOf(0x9E3779B97F4A7C15L)
+                        .modInverse(BigInteger.ONE.shiftLeft(64))
+                        .longValue();
+        var map = new LongMap<String>();
+        for (long i = 1; i <= 1_000_000; i++) {
+            map.put((i << 32 | i) * inverse, "");
+        }
+
+        assertThat(map.size()).isEqualTo(1_000_000);
     }
 }

@@ -32,7 +32,13 @@ public final class RateLimitBuckets {
     /**
      * @param limiter the number of buckets of a limiter; its identity distinguishes the limiters
      */
-    private record Key(AtomicInteger limiter, String client) {}
+    private record Key(AtomicInteger limiter, String client) implements Comparable<Key> {
+        /** Keeps lookups fast if clients choose names with the same hash code. */
+        @Override
+        public int compareTo(Key other) {
+            return client.compareTo(other.client);
+        }
+    }
 
     private final long maxBuckets;
     private final LongSupplier clock;
