@@ -139,14 +139,14 @@ public final class Broker {
     public void subscribe(BrokerSession state, Subscribe message) {
         RouterSession session = state.session();
         MatchPolicy match = MatchPolicy.of(message.options());
-        boolean getsRetained = message.options().bool("get_retained", false);
-        String key = shardKey(message.options());
         Uri topic = message.topic();
         var validator = RequestValidator.of(session, message);
         if (!validator.validateOrReject(topic, match)
                 || !validator.authorizeOrReject(Action.SUBSCRIBE, topic, match)) {
             return;
         }
+        boolean getsRetained = message.options().bool("get_retained", false);
+        String key = shardKey(message.options());
         Subscription subscription = subscriptions.find(match, topic);
         Subscriber existing =
                 subscription == null ? null : state.subscriptions().get(subscription.id());
@@ -316,11 +316,10 @@ public final class Broker {
     }
 
     public void publish(RouterSession session, Publish message) {
-        PublishOptions options = PublishOptions.of(message.options());
-        var validator =
-                new RequestValidator(
-                        session, Message.PUBLISH, message.request(), !options.acknowledge());
-        if (!validatePublishOrReject(validator, message, options)) {
+        boolean isSilent = !PublishOptions.isAcknowledged(message.options());
+        var validator = new RequestValidator(session, Message.PUBLISH, message.request(), isSilent);
+        PublishOptions options = authorizeAndParse(validator, message);
+        if (options == null) {
             return;
         }
         policy.counters().publications.increment();
@@ -402,22 +401,31 @@ public final class Broker {
      * not.
      */
     public static boolean validatePublishOrReject(RequestValidator validator, Publish message) {
-        return validatePublishOrReject(validator, message, PublishOptions.of(message.options()));
+        return authorizeAndParse(validator, message) != null;
     }
 
-    private static boolean validatePublishOrReject(
-            RequestValidator validator, Publish message, PublishOptions options) {
+    /**
+     * Returns the options, or rejects the request and returns {@code null}. Authorization comes
+     * first, so that a session without a grant cannot make the broker process large options.
+     */
+    private static @Nullable PublishOptions authorizeAndParse(
+            RequestValidator validator, Publish message) {
         RouterSession session = validator.session();
         Uri topic = message.topic();
+        if (!validator.validateOrReject(topic)
+                || !validator.checkUnreservedOrReject(topic)
+                || !validator.authorizeOrReject(Action.PUBLISH, topic)) {
+            return null;
+        }
+        PublishOptions options = PublishOptions.of(message.options());
         Passthru.check(session, ClientRole.PUBLISHER, options.custom(), message.payload());
-        return validator.validateOrReject(topic)
-                && validator.checkUnreservedOrReject(topic)
-                && validator.authorizeOrReject(Action.PUBLISH, topic)
-                && (!options.disclosesMe()
+        boolean isAllowed =
+                !options.disclosesMe()
                         || validator.authorizeDisclosureOrReject(
                                 Action.DISCLOSE_PUBLISHER,
                                 topic,
-                                session.policy().publisherDisclosure()));
+                                session.policy().publisherDisclosure());
+        return isAllowed ? options : null;
     }
 
     /** Sends PUBLISHED once the event history and all taps have stored the event. */

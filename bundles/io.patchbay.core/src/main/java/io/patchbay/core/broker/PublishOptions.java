@@ -68,7 +68,7 @@ record PublishOptions(
         return options.isEmpty()
                 ? NONE
                 : new PublishOptions(
-                        options.bool("acknowledge", false),
+                        isAcknowledged(options),
                         options.bool("exclude_me", true),
                         options.bool("disclose_me", false),
                         SubscriberFilter.of(options),
@@ -76,6 +76,10 @@ record PublishOptions(
                         parseTtlNanos(options),
                         options.string(RESOURCE_KEY),
                         options.custom().without(RETAINED_TTL).without(RETAINED_RESTORE));
+    }
+
+    static boolean isAcknowledged(Dict options) {
+        return options.bool("acknowledge", false);
     }
 
     /** Returns a copy with the given custom attributes. */

@@ -87,15 +87,13 @@ public final class Dealer {
         Uri procedure = message.procedure();
         var validator = RequestValidator.of(caller, message);
 
-        if (!validator.validateOrReject(procedure)) {
+        if (!validator.validateOrReject(procedure)
+                || !validator.authorizeOrReject(Action.CALL, procedure)) {
             return;
         }
         CallOptions options = CallOptions.of(message.options());
         requireAnnouncedFeatures(caller, message, options);
 
-        if (!validator.authorizeOrReject(Action.CALL, procedure)) {
-            return;
-        }
         if (options.disclosesMe()
                 && !validator.authorizeDisclosureOrReject(
                         Action.DISCLOSE_CALLER, procedure, caller.policy().callerDisclosure())) {

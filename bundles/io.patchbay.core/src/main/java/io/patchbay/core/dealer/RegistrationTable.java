@@ -56,10 +56,14 @@ public final class RegistrationTable {
         RouterSession session = state.session();
         Uri procedure = message.procedure();
         var validator = RequestValidator.of(session, message);
-        RegisterOptions options = RegisterOptions.of(message.options());
-        if (!validator.validateOrReject(procedure, options.match())
+        MatchPolicy match = MatchPolicy.of(message.options());
+        if (!validator.validateOrReject(procedure, match)
                 || !validator.checkUnreservedOrReject(procedure)
-                || !authorizeOrReject(procedure, options, validator)) {
+                || !validator.authorizeOrReject(Action.REGISTER, procedure, match)) {
+            return;
+        }
+        RegisterOptions options = RegisterOptions.of(message.options());
+        if (!authorizeOptionsOrReject(procedure, options, validator)) {
             return;
         }
         int count = state.registrations().size();
@@ -111,15 +115,14 @@ public final class RegistrationTable {
         }
     }
 
-    /** Checks the permission to register, and the permissions that the options require. */
-    private static boolean authorizeOrReject(
+    /** Checks the permissions that the options require. */
+    private static boolean authorizeOptionsOrReject(
             Uri procedure, RegisterOptions options, RequestValidator validator) {
         Predicate<Action> isGranted =
                 action ->
                         validator.authorizeOrReject(
                                 action, procedure, options.match(), WampError.OPTION_NOT_ALLOWED);
-        return validator.authorizeOrReject(Action.REGISTER, procedure, options.match())
-                && (!options.disclosesCaller() || isGranted.test(Action.DISCLOSE_CALLER))
+        return (!options.disclosesCaller() || isGranted.test(Action.DISCLOSE_CALLER))
                 && (!options.disclosesSession() || isGranted.test(Action.DISCLOSE_SESSION_INFO));
     }
 

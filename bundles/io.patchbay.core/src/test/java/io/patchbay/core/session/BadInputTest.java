@@ -23,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** Tests invalid input in an established session. */
@@ -228,6 +229,35 @@ class BadInputTest {
                 strict.maxRegistrations(),
                 strict.maxConnections(),
                 false);
+    }
+
+    @Test
+    void authorizesBeforeProcessingOptions() {
+        kit.realms(RouterKit.OPEN_REALM.replace("\"uri\": \"\"", "\"uri\": \"com.other.\""));
+        TestClient client = kit.join();
+        Dict invalid =
+                Dict.of(
+                        Map.of(
+                                "acknowledge",
+                                true,
+                                "exclude",
+                                1L,
+                                "timeout",
+                                "",
+                                "nkey",
+                                1L,
+                                "invoke",
+                                1L));
+
+        client.send(new Message.Publish(1, invalid, TOPIC, Payload.EMPTY));
+        client.send(new Message.Call(2, invalid, TOPIC, Payload.EMPTY));
+        client.send(new Message.Subscribe(3, invalid, TOPIC));
+        client.send(new Message.Register(4, invalid, TOPIC));
+
+        assertThat(client.received(Message.Error.class))
+                .extracting(Message.Error::error)
+                .hasSize(4)
+                .containsOnly(WampError.NOT_AUTHORIZED);
     }
 
     @Test
