@@ -19,8 +19,12 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -158,6 +162,51 @@ class DependencyDirectionTest {
                     .should()
                     .dependOnClassesThat()
                     .resideInAPackage("org.h2..");
+
+    /** The exceptions build patterns from constants and literals, or match no client data. */
+    @ArchTest
+    static final ArchRule backtrackingPatternsAreConstants =
+            noClasses()
+                    .that()
+                    .resideOutsideOfPackages(
+                            DEPLOYER + "..",
+                            LAUNCHER + "..",
+                            CLI + "..",
+                            "io.patchbay.migration..",
+                            "io.patchbay.testkit..",
+                            "io.patchbay.itests..")
+                    .and()
+                    .haveNameNotMatching(
+                            ".*\\.(PathVariants\\$Rewrite|SecretFilter|ConsumerSettings|YamlLoader\\$.*)")
+                    .should()
+                    .callMethodWhere(
+                            DescribedPredicate.describe(
+                                    "Pattern.compile is called outside of a static initializer",
+                                    call ->
+                                            call.getTargetOwner().isEquivalentTo(Pattern.class)
+                                                    && call.getName().equals("compile")
+                                                    && !call.getOrigin()
+                                                            .getName()
+                                                            .equals("<clinit>")))
+                    .because("a configured pattern must match in linear time; use RE2/J");
+
+    /** These bundles handle the messages and requests of clients. */
+    @ArchTest
+    static final ArchRule clientDataIsNotCopiedToProbingTables =
+            noClasses()
+                    .that()
+                    .resideInAnyPackage(
+                            WAMP + "..",
+                            "io.patchbay.core..",
+                            "io.patchbay.http..",
+                            "io.patchbay.gateway..",
+                            "io.patchbay.serializer..",
+                            "io.patchbay.transport..")
+                    .should()
+                    .callMethod(Set.class, "copyOf", Collection.class)
+                    .orShould()
+                    .callMethod(Map.class, "copyOf", Map.class)
+                    .because("they take quadratic time for colliding keys; use HashSet or HashMap");
 
     @ArchTest
     static final ArchRule bundlesFormNoCycles =

@@ -3,6 +3,7 @@ package io.patchbay.itests.distribution;
 import io.patchbay.gateway.rest.traffic.BodySchema;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import java.io.IOException;
 import java.net.URI;
@@ -280,7 +281,8 @@ final class OpenApiCheck {
 
     private String checkSchema(Map<?, ?> schema, byte[] body) {
         try {
-            List<?> found = new BodySchema(resolved(schema)).validate(Json.read(body));
+            List<?> found =
+                    new BodySchema(resolved(schema)).validate(Json.read(body), new DecodeBudget());
             return found.isEmpty() ? "" : "violates its schema: " + found;
         } catch (InvalidJsonException e) {
             return "is not valid JSON";

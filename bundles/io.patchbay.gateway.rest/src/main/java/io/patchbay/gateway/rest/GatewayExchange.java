@@ -262,8 +262,7 @@ final class GatewayExchange {
                         && (!operation.expectsBody() || Boolean.FALSE.equals(isRequired));
         Optional<BodySchema> schema = operation.trafficPolicy().schema();
         if (schema.isPresent() && !isBodyOmitted) {
-            BodySchema.chargeValidation(body, newDecodeBudget());
-            List<BodySchema.Violation> violations = schema.get().validate(body);
+            List<BodySchema.Violation> violations = schema.get().validate(body, newDecodeBudget());
             if (!violations.isEmpty()) {
                 throw GatewayException.schemaViolation(violations);
             }

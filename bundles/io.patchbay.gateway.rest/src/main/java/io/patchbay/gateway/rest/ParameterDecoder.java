@@ -63,10 +63,9 @@ final class ParameterDecoder {
         }
         Object value =
                 parameter.isJson() ? parseJson(parameter, raw) : parameter.types().convert(raw);
-        BodySchema.chargeValidation(
-                value,
-                new DecodeBudget(DecodeBudget.DEFAULT_LIMIT_BYTES, http.exchange()::reserveMemory));
-        List<BodySchema.Violation> violations = parameter.schema().validate(value);
+        var budget =
+                new DecodeBudget(DecodeBudget.DEFAULT_LIMIT_BYTES, http.exchange()::reserveMemory);
+        List<BodySchema.Violation> violations = parameter.schema().validate(value, budget);
         if (!violations.isEmpty()) {
             throw invalid(parameter, "is invalid: " + violations.getFirst().detail());
         }

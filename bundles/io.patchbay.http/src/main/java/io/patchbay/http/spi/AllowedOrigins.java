@@ -1,5 +1,7 @@
 package io.patchbay.http.spi;
 
+import com.google.re2j.Pattern;
+
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.support.log.LogThrottle;
 
@@ -7,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 
 /**
  * An allowlist for the {@code Origin} header. It protects browser users from cross-site
@@ -18,11 +20,9 @@ public final class AllowedOrigins {
     private static final String ANY = "*";
     private static final String LOOPBACK = "loopback";
     private static final Pattern LOOPBACK_ORIGIN =
-            Pattern.compile(
-                    "[a-z][a-z0-9+.-]*://(localhost|127(\\.\\d{1,3}){3}|\\[::1])(:\\d+)?",
-                    Pattern.CASE_INSENSITIVE);
+            Pattern.compile("[a-z][a-z0-9+.-]*://(localhost|127(\\.\\d{1,3}){3}|\\[::1])(:\\d+)?");
     private static final Pattern PATTERN_SYNTAX =
-            Pattern.compile("null|[a-z*][a-z0-9+.*-]*://[^/@\\s]+", Pattern.CASE_INSENSITIVE);
+            Pattern.compile("null|[a-z*][a-z0-9+.*-]*://[^/@\\s]+");
 
     private static final int MAX_LOGGED_LENGTH = 200;
     private static final Logger LOG = LoggerFactory.getLogger(AllowedOrigins.class);
@@ -47,7 +47,7 @@ public final class AllowedOrigins {
         List<String> patterns = settings.getStringList(key);
         for (String pattern : patterns) {
             boolean isKeyword = pattern.equals(ANY) || pattern.equals(LOOPBACK);
-            if (!isKeyword && !PATTERN_SYNTAX.matcher(pattern).matches()) {
+            if (!isKeyword && !PATTERN_SYNTAX.matches(pattern.toLowerCase(Locale.ROOT))) {
                 throw settings.invalid(
                         key,
                         "*, loopback, null or origins like https://example.com and"
@@ -62,7 +62,7 @@ public final class AllowedOrigins {
      * limited number of refusals.
      */
     public boolean allows(String origin) {
-        boolean isAllowed = rule.test(origin);
+        boolean isAllowed = rule.test(origin.toLowerCase(Locale.ROOT));
         if (!isAllowed) {
             String logged = origin.substring(0, Math.min(origin.length(), MAX_LOGGED_LENGTH));
             if (WARNINGS.tryAcquire(logged, System.nanoTime())) {
@@ -78,8 +78,8 @@ public final class AllowedOrigins {
     private static Predicate<String> rule(String pattern) {
         return switch (pattern) {
             case ANY -> origin -> true;
-            case LOOPBACK -> LOOPBACK_ORIGIN.asMatchPredicate();
-            default -> glob(pattern).asMatchPredicate();
+            case LOOPBACK -> LOOPBACK_ORIGIN::matches;
+            default -> glob(pattern.toLowerCase(Locale.ROOT))::matches;
         };
     }
 
@@ -87,8 +87,7 @@ public final class AllowedOrigins {
      * Compiles a pattern in which an asterisk matches any characters of the scheme, host or port.
      */
     private static Pattern glob(String pattern) {
-        String regex = Pattern.quote(pattern).replace("*", "\\E[^/@]*\\Q");
-        return Pattern.compile(regex, Pattern.CASE_INSENSITIVE);
+        return Pattern.compile(Pattern.quote(pattern).replace("\\*", "[^/@]*"));
     }
 
     @Override

@@ -192,6 +192,7 @@ class OpeningHandshakeTest {
         "https://*.example.com, https://a.b.example.com, true",
         "https://*.example.com, https://example.com, false",
         "https://*.example.com, https://evil.org/.example.com, false",
+        "*://*.*.Example.com, https://a.b.example.com, true",
         "'https://a.org, https://b.org:*', https://b.org:99, true",
         "'', http://localhost, false",
     })

@@ -15,8 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
 
 /**
  * Converts OpenAPI 3.0 and 3.1 schemas to JSON Schema 2020-12 and collects the schemas that they
@@ -112,9 +110,6 @@ final class SchemaImporter {
                         result.put(keyword, convertKeyword(keyword, value));
                     }
                 });
-        if (isRequest) {
-            removeUnsupportedPattern(result);
-        }
         convertExclusiveBound(result, "exclusiveMinimum", "minimum");
         convertExclusiveBound(result, "exclusiveMaximum", "maximum");
         if (isRequest && schema.get("required") instanceof List<?> required) {
@@ -133,18 +128,6 @@ final class SchemaImporter {
             }
         }
         return result;
-    }
-
-    /** Java does not accept all ECMAScript regular expressions. */
-    private void removeUnsupportedPattern(Map<String, @Nullable Object> schema) {
-        if (schema.get("pattern") instanceof String pattern) {
-            try {
-                Pattern.compile(pattern);
-            } catch (PatternSyntaxException e) {
-                schema.remove("pattern");
-                document.warn("pattern '" + pattern + "'", "not checked: " + e.getDescription());
-            }
-        }
     }
 
     private boolean isReadOnly(Map<?, ?> schema, @Nullable Object name, int depth) {

@@ -1,5 +1,7 @@
 package io.patchbay.gateway.rest.route;
 
+import com.google.re2j.Pattern;
+
 import io.patchbay.support.http.PathPattern;
 import io.patchbay.support.http.PathTrie;
 import io.patchbay.support.http.PathTrie.Match;
@@ -14,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 

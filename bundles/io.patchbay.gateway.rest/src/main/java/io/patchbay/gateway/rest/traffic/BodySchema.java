@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 
 import dev.harrel.jsonschema.JsonNode;
 import dev.harrel.jsonschema.JsonNodeFactory;
+import dev.harrel.jsonschema.MessageProvider;
 import dev.harrel.jsonschema.SchemaNotFoundException;
 import dev.harrel.jsonschema.Validator;
 import dev.harrel.jsonschema.ValidatorFactory;
@@ -15,20 +16,30 @@ import io.patchbay.wamp.format.DecodeBudget;
 import org.jspecify.annotations.Nullable;
 
 import java.net.URI;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
+import java.util.stream.Stream;
 
 /** Validates request bodies against a JSON Schema (draft 2020-12). Thread-safe. */
 public final class BodySchema {
     private static final int MAX_REPORTED_VIOLATIONS = 20;
 
-    /** The estimated heap size of the node, annotations and errors for one validated value. */
-    private static final int NODE_BYTES = 512;
+    private static final int MAX_QUOTED_LENGTH = 200;
+    private static final MessageProvider MESSAGES = MessageProvider.fromLocale(Locale.ROOT);
+
+    /** Keywords whose members are subschemas, regardless of their names. */
+    private static final Set<String> SCHEMA_MAP_KEYWORDS =
+            Set.of("$defs", "definitions", "dependentSchemas", "patternProperties", "properties");
+
+    /** Keywords whose outcome depends on other subschemas, and not only on the value. */
+    private static final Set<String> CONTEXTUAL_KEYWORDS =
+            Set.of("$dynamicRef", "$recursiveRef", "unevaluatedItems", "unevaluatedProperties");
 
     /** Keywords whose values are literal data rather than subschemas. */
     private static final Set<String> LITERAL_KEYWORDS =
@@ -46,6 +57,7 @@ public final class BodySchema {
 
     private final Validator validator;
     private final URI schema;
+    private final boolean isContextFree;
 
     /** The document that contains this schema, which stays cached while it is referenced. */
     private final BodySchema root;
@@ -66,7 +78,9 @@ public final class BodySchema {
                 checkSyntax(document, "");
             }
             schema = validator.registerSchema(document);
-            checkSchema(document, schema, new HashSet<>());
+            var keywords = new HashSet<>();
+            checkSchema(document, schema, new HashSet<>(), keywords);
+            isContextFree = Collections.disjoint(keywords, CONTEXTUAL_KEYWORDS);
         } catch (RuntimeException e) {
             throw new IllegalArgumentException("a JSON Schema: " + e.getMessage(), e);
         }
@@ -76,13 +90,31 @@ public final class BodySchema {
         this.root = root;
         this.validator = root.validator;
         this.schema = schema;
+        this.isContextFree = root.isContextFree;
     }
 
     private static Validator newValidator(boolean checksSchemas) {
         return new ValidatorFactory()
                 .withJsonNodeFactory(new NodeFactory())
+                .withEvaluatorFactory(new SchemaKeywords())
+                .withMessageProvider(BodySchema::message)
                 .withDisabledSchemaValidation(!checksSchemas)
                 .createValidator();
+    }
+
+    /** Formats only the violations that are reported, and shortens the values that they quote. */
+    private static String message(String key, Object... arguments) {
+        SchemaEvaluation evaluation = SchemaEvaluation.current();
+        if (evaluation != null && evaluation.nextMessageIndex() >= MAX_REPORTED_VIOLATIONS) {
+            return "";
+        }
+        return MESSAGES.getMessage(key, Stream.of(arguments).map(BodySchema::shorten).toArray());
+    }
+
+    private static Object shorten(Object argument) {
+        return argument instanceof String text && text.length() > MAX_QUOTED_LENGTH
+                ? text.substring(0, text.offsetByCodePoints(0, MAX_QUOTED_LENGTH / 2)) + "..."
+                : argument;
     }
 
     /** Returns the schema with this name in the document's {@code $defs}, where it must exist. */
@@ -123,10 +155,13 @@ public final class BodySchema {
     /**
      * Detects invalid references and patterns, which the validator would otherwise report as errors
      * in every request body.
+     *
+     * @param keywords receives the keywords in use
      */
-    private void checkSchema(@Nullable Object node, URI base, Set<String> checkedReferences) {
-        if (node instanceof List<?> items) {
-            items.forEach(item -> checkSchema(item, base, checkedReferences));
+    private void checkSchema(
+            @Nullable Object node, URI base, Set<String> checkedReferences, Set<Object> keywords) {
+        if (node instanceof Collection<?> items) {
+            items.forEach(item -> checkSchema(item, base, checkedReferences, keywords));
         } else if (node instanceof Map<?, ?> fields) {
             URI resolvedBase = fields.get("$id") instanceof String id ? base.resolve(id) : base;
             if (fields.get("$ref") instanceof String reference
@@ -134,14 +169,19 @@ public final class BodySchema {
                 checkReference(reference, resolvedBase);
             }
             if (fields.get("pattern") instanceof String pattern) {
-                checkPattern(pattern);
+                SchemaPatterns.compile(pattern);
             }
             if (fields.get("patternProperties") instanceof Map<?, ?> patterns) {
-                patterns.keySet().forEach(pattern -> checkPattern(String.valueOf(pattern)));
+                patterns.keySet()
+                        .forEach(pattern -> SchemaPatterns.compile(String.valueOf(pattern)));
             }
             for (Map.Entry<?, ?> field : fields.entrySet()) {
-                if (!LITERAL_KEYWORDS.contains(field.getKey())) {
-                    checkSchema(field.getValue(), resolvedBase, checkedReferences);
+                keywords.add(field.getKey());
+                if (SCHEMA_MAP_KEYWORDS.contains(field.getKey())
+                        && field.getValue() instanceof Map<?, ?> members) {
+                    checkSchema(members.values(), resolvedBase, checkedReferences, keywords);
+                } else if (!LITERAL_KEYWORDS.contains(field.getKey())) {
+                    checkSchema(field.getValue(), resolvedBase, checkedReferences, keywords);
                 }
             }
         }
@@ -157,49 +197,30 @@ public final class BodySchema {
         }
     }
 
-    private static void checkPattern(String pattern) {
-        try {
-            Pattern.compile(pattern);
-        } catch (PatternSyntaxException e) {
-            throw new IllegalArgumentException(
-                    "pattern '" + pattern + "' is invalid: " + e.getDescription(), e);
-        }
-    }
-
     /**
-     * Charges the memory needed to validate a body. The validator creates a JSON pointer for each
-     * value, which repeats the keys of all enclosing objects.
+     * Returns the violations, or an empty list if the body is valid. A body that takes too long to
+     * validate is invalid.
      *
+     * @param budget charged with the memory that the validation needs
      * @throws io.patchbay.wamp.format.DecodeLimitException if the budget is exceeded
      */
-    public static void chargeValidation(@Nullable Object body, DecodeBudget budget) {
-        chargeValidation(body, 0, budget);
-    }
-
-    private static void chargeValidation(
-            @Nullable Object value, long pointerLength, DecodeBudget budget) {
-        // Escaping can double the length of a pointer, and a character can take two bytes.
-        budget.charge(NODE_BYTES + 4 * pointerLength);
-        if (value instanceof List<?> items) {
-            long length = pointerLength + 1 + Integer.toString(items.size()).length();
-            items.forEach(item -> chargeValidation(item, length, budget));
-        } else if (value instanceof Map<?, ?> fields) {
-            for (Map.Entry<?, ?> field : fields.entrySet()) {
-                long length = pointerLength + 1 + String.valueOf(field.getKey()).length();
-                chargeValidation(field.getValue(), length, budget);
-            }
+    public List<Violation> validate(@Nullable Object body, DecodeBudget budget) {
+        Validator.Result result;
+        try {
+            result =
+                    new SchemaEvaluation(budget, isContextFree)
+                            .run(body, node -> validator.validate(schema, node));
+        } catch (ValidationAbortedException e) {
+            return List.of(new Violation(e.pointer(), String.valueOf(e.getMessage())));
         }
-    }
-
-    /** Returns the violations, or an empty list if the body is valid. */
-    public List<Violation> validate(@Nullable Object body) {
-        Validator.Result result = validator.validate(schema, JsonNodeAdapter.of(body, ""));
-        return result.isValid()
-                ? List.of()
-                : result.getErrors().stream()
-                        .limit(MAX_REPORTED_VIOLATIONS)
-                        .map(error -> new Violation(error.getInstanceLocation(), error.getError()))
-                        .toList();
+        if (!result.isValid() && result.getErrors().isEmpty()) {
+            // The cached result of a reference has no errors.
+            return List.of(new Violation("", "Value does not match the schema"));
+        }
+        return result.getErrors().stream()
+                .limit(MAX_REPORTED_VIOLATIONS)
+                .map(error -> new Violation(error.getInstanceLocation(), error.getError()))
+                .toList();
     }
 
     /** Adapts already parsed values for the validator. */

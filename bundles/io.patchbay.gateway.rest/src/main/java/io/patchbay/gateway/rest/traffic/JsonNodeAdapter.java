@@ -17,13 +17,62 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 
-/** Adapts a parsed JSON value for the JSON Schema validator. Equality is by JSON value. */
-record JsonNodeAdapter(@Nullable Object value, String pointer, SimpleType type)
-        implements JsonNode {
+/** Adapts a parsed JSON value for the JSON Schema validator. Equality is by identity. Immutable. */
+final class JsonNodeAdapter implements JsonNode {
+    private final @Nullable Object value;
+    private final String pointer;
+    private final SimpleType type;
+    private final List<JsonNode> items;
+    private final Map<String, JsonNode> fields;
+
+    private JsonNodeAdapter(
+            @Nullable Object value,
+            String pointer,
+            List<JsonNode> items,
+            Map<String, JsonNode> fields) {
+        this.value = value;
+        this.pointer = pointer;
+        this.type = type(value, pointer);
+        this.items = items;
+        this.fields = fields;
+    }
 
     static JsonNodeAdapter of(@Nullable Object value, String pointer) {
-        return new JsonNodeAdapter(value, pointer, type(value));
+        return of(value, pointer, node -> {});
+    }
+
+    /**
+     * @param onCreated called for each node of the tree; may throw to limit its size
+     * @throws ValidationAbortedException if a number is NaN or infinite
+     */
+    static JsonNodeAdapter of(
+            @Nullable Object value, String pointer, Consumer<JsonNode> onCreated) {
+        List<JsonNode> items = List.of();
+        Map<String, JsonNode> fields = Map.of();
+        if (value instanceof Collection<?> list) {
+            items = new ArrayList<>(list.size());
+            for (Object item : list) {
+                items.add(of(item, JsonPointer.item(pointer, items.size()), onCreated));
+            }
+        } else if (value instanceof Map<?, ?> map) {
+            fields = LinkedHashMap.newLinkedHashMap(map.size());
+            for (Map.Entry<?, ?> field : map.entrySet()) {
+                String name = String.valueOf(field.getKey());
+                fields.put(
+                        name, of(field.getValue(), JsonPointer.member(pointer, name), onCreated));
+            }
+        }
+        var node = new JsonNodeAdapter(value, pointer, items, fields);
+        onCreated.accept(node);
+        return node;
+    }
+
+    /** Returns an array whose only item keeps its JSON Pointer. */
+    static JsonNode arrayOf(JsonNode item) {
+        return new JsonNodeAdapter(List.of(item), item.getJsonPointer(), List.of(item), Map.of());
     }
 
     static JsonNodeAdapter parse(String json) {
@@ -34,12 +83,15 @@ record JsonNodeAdapter(@Nullable Object value, String pointer, SimpleType type)
         }
     }
 
-    private static SimpleType type(@Nullable Object value) {
+    private static SimpleType type(@Nullable Object value, String pointer) {
         return switch (value) {
             case null -> SimpleType.NULL;
             case Boolean bool -> SimpleType.BOOLEAN;
+            case BigInteger integer -> SimpleType.INTEGER;
+            case Number number when !Double.isFinite(number.doubleValue()) ->
+                    throw new ValidationAbortedException(pointer, "Number is not finite");
             case Number number ->
-                    number(number).stripTrailingZeros().scale() <= 0
+                    Math.rint(number.doubleValue()) == number.doubleValue()
                             ? SimpleType.INTEGER
                             : SimpleType.NUMBER;
             case Map<?, ?> map -> SimpleType.OBJECT;
@@ -48,14 +100,28 @@ record JsonNodeAdapter(@Nullable Object value, String pointer, SimpleType type)
         };
     }
 
-    private static BigDecimal number(Number number) {
-        return switch (number) {
-            case BigDecimal decimal -> decimal;
-            case BigInteger integer -> new BigDecimal(integer);
-            case Double real -> BigDecimal.valueOf(real);
-            case Float real -> BigDecimal.valueOf(real);
-            default -> BigDecimal.valueOf(number.longValue());
-        };
+    /** Returns text that is equal for two nodes exactly if their JSON values are equal. */
+    static String canonicalForm(JsonNode node) {
+        var text = new StringBuilder();
+        appendCanonicalForm(node, text);
+        return text.toString();
+    }
+
+    private static void appendCanonicalForm(JsonNode node, StringBuilder text) {
+        text.append(node.getNodeType().getName());
+        switch (node.getNodeType()) {
+            case ARRAY -> node.asArray().forEach(item -> appendCanonicalForm(item, text));
+            case OBJECT ->
+                    new TreeMap<>(node.asObject())
+                            .forEach(
+                                    (name, field) -> {
+                                        text.append(name.length()).append(':').append(name);
+                                        appendCanonicalForm(field, text);
+                                    });
+            case INTEGER -> text.append(node.asInteger());
+            default -> text.append(node.asString().length()).append(':').append(node.asString());
+        }
+        text.append(';');
     }
 
     @Override
@@ -85,49 +151,23 @@ record JsonNodeAdapter(@Nullable Object value, String pointer, SimpleType type)
 
     @Override
     public BigDecimal asNumber() {
-        return value instanceof Number number ? number(number) : BigDecimal.ZERO;
+        return switch (value) {
+            case BigDecimal decimal -> decimal;
+            case BigInteger integer -> new BigDecimal(integer);
+            case Double real -> BigDecimal.valueOf(real);
+            case Float real -> BigDecimal.valueOf(real);
+            case Number integer -> BigDecimal.valueOf(integer.longValue());
+            case null, default -> BigDecimal.ZERO;
+        };
     }
 
     @Override
     public List<JsonNode> asArray() {
-        var items = new ArrayList<JsonNode>();
-        if (value instanceof Collection<?> list) {
-            list.forEach(item -> items.add(of(item, JsonPointer.item(pointer, items.size()))));
-        }
         return items;
     }
 
     @Override
     public Map<String, JsonNode> asObject() {
-        var fields = new LinkedHashMap<String, JsonNode>();
-        if (value instanceof Map<?, ?> map) {
-            for (Map.Entry<?, ?> field : map.entrySet()) {
-                String name = String.valueOf(field.getKey());
-                fields.put(name, of(field.getValue(), JsonPointer.member(pointer, name)));
-            }
-        }
         return fields;
-    }
-
-    /** Compares the values, ignoring their JSON Pointers. */
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof JsonNodeAdapter that
-                && type == that.type
-                && comparableValue().equals(that.comparableValue());
-    }
-
-    @Override
-    public int hashCode() {
-        return comparableValue().hashCode();
-    }
-
-    private Object comparableValue() {
-        return switch (type) {
-            case INTEGER, NUMBER -> asNumber().stripTrailingZeros();
-            case ARRAY -> asArray();
-            case OBJECT -> asObject();
-            default -> asString();
-        };
     }
 }

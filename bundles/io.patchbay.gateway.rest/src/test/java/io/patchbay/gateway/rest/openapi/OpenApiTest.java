@@ -14,6 +14,7 @@ import io.patchbay.gateway.rest.spec.SecurityScheme;
 import io.patchbay.gateway.rest.traffic.BodySchema;
 import io.patchbay.json.Json;
 import io.patchbay.support.spec.UnknownKeyPolicy;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -217,8 +218,14 @@ class OpenApiTest {
                                         "{\"$ref\": \"#/components/schemas/Tool\"}"));
 
         BodySchema schema = put(api).trafficPolicy().schema().orElseThrow();
-        assertThat(schema.validate(Map.of("size", 1L, "parts", List.of(Map.of())))).isEmpty();
-        assertThat(schema.validate(Map.of("parts", List.of(Map.of("size", "large")))))
+        assertThat(
+                        schema.validate(
+                                Map.of("size", 1L, "parts", List.of(Map.of())), new DecodeBudget()))
+                .isEmpty();
+        assertThat(
+                        schema.validate(
+                                Map.of("parts", List.of(Map.of("size", "large"))),
+                                new DecodeBudget()))
                 .extracting(BodySchema.Violation::pointer)
                 .contains("/parts/0/size");
 
@@ -355,7 +362,6 @@ class OpenApiTest {
                     properties:
                       id: {readOnly: true}
                       note: {nullable: true, enum: ['{{text}}', no]}
-                      code: {pattern: '{x'}
         """);
 
         BodySchema schema =
@@ -365,11 +371,10 @@ class OpenApiTest {
                         .orElseThrow();
 
         for (String note : Arrays.asList(null, "{{text}}", "no")) {
-            assertThat(schema.validate(Collections.singletonMap("note", note))).isEmpty();
+            assertThat(schema.validate(Collections.singletonMap("note", note), new DecodeBudget()))
+                    .isEmpty();
         }
-        assertThat(schema.validate(Map.of("note", "other"))).isNotEmpty();
-        assertThat(schema.validate(Map.of())).isNotEmpty();
-        assertThat(importer.warnings())
-                .anyMatch(warning -> warning.startsWith("pattern '{x': not checked"));
+        assertThat(schema.validate(Map.of("note", "other"), new DecodeBudget())).isNotEmpty();
+        assertThat(schema.validate(Map.of(), new DecodeBudget())).isNotEmpty();
     }
 }

@@ -3,15 +3,30 @@ package io.patchbay.gateway.rest.traffic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.patchbay.json.InvalidJsonException;
+import io.patchbay.json.Json;
+import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.DecodeLimitException;
+
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
+@Timeout(value = 120, threadMode = ThreadMode.SEPARATE_THREAD)
 class BodySchemaTest {
+    private static final String RECURSIVE_ALTERNATIVES =
+            "'anyOf': [{'items': {'$ref': '#'}}, {'items': {'$ref': '#'}, 'minItems': 1}]";
+
     private final BodySchema schema =
             new BodySchema(
                     Map.of(
@@ -26,16 +41,25 @@ class BodySchemaTest {
 
     @Test
     void acceptsValidBody() {
-        assertThat(schema.validate(Map.of("name", "saw", "size", 9.0, "kind", 1))).isEmpty();
-        assertThat(schema.validate(Map.of("name", "saw", "tags", List.of("a", "b")))).isEmpty();
+        assertThat(
+                        schema.validate(
+                                Map.of("name", "saw", "size", 9.0, "kind", 1), new DecodeBudget()))
+                .isEmpty();
+        assertThat(
+                        schema.validate(
+                                Map.of("name", "saw", "tags", List.of("a", "b")),
+                                new DecodeBudget()))
+                .isEmpty();
     }
 
     @Test
     void reportsPointerOfEachViolation() {
-        assertThat(schema.validate(Map.of("size", 10L, "tags", List.of(1L, 1.0))))
+        assertThat(
+                        schema.validate(
+                                Map.of("size", 10L, "tags", List.of(1L, 1.0)), new DecodeBudget()))
                 .extracting(BodySchema.Violation::pointer)
                 .contains("", "/size", "/tags");
-        assertThat(schema.validate(List.of())).isNotEmpty();
+        assertThat(schema.validate(List.of(), new DecodeBudget())).isNotEmpty();
     }
 
     @Test
@@ -48,8 +72,9 @@ class BodySchemaTest {
                                 "$defs",
                                 Map.of("Tree", tree("#/$defs/Tree"))));
 
-        assertThat(tree.validate(Map.of("children", List.of(Map.of())))).isEmpty();
-        assertThat(tree.validate(Map.of("children", List.of(1L)))).isNotEmpty();
+        assertThat(tree.validate(Map.of("children", List.of(Map.of())), new DecodeBudget()))
+                .isEmpty();
+        assertThat(tree.validate(Map.of("children", List.of(1L)), new DecodeBudget())).isNotEmpty();
     }
 
     private static Map<String, Object> tree(String reference) {
@@ -62,7 +87,10 @@ class BodySchemaTest {
         "$ref, #/$defs/Tree, cannot be resolved",
         "$ref, other.json, cannot be resolved",
         "$ref, #, is circular",
-        "pattern, [a, is invalid: Unclosed character class"
+        "pattern, [a, missing closing ]",
+        "pattern, (?=a), has no lookaround",
+        "pattern, (a)\\1, has no lookaround",
+        "pattern, '((a{1,999})b){999}', nested repetitions"
     })
     void rejectsInvalidReferenceOrPattern(String name, String value, String expectedMessage) {
         assertThatThrownBy(() -> new BodySchema(Map.of(name, value)))
@@ -75,5 +103,117 @@ class BodySchemaTest {
         assertThatThrownBy(() -> new BodySchema(Map.of("type", "objekt")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("a JSON Schema");
+    }
+
+    private static Object json(String text) throws InvalidJsonException {
+        return Json.read(text.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static List<String> details(String schema, Object body) throws InvalidJsonException {
+        return new BodySchema(json(schema))
+                .validate(body, new DecodeBudget(256 << 20, bytes -> true)).stream()
+                        .map(BodySchema.Violation::detail)
+                        .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    {'pattern': '^[\\\\u0041-\\\\u005a]+$'} | 'AZ' | 'Az'
+                    {'pattern': '^\\\\\\\\u0041$'} | '\\\\u0041' | 'A'
+                    {'pattern': 'b'} | 'abc' | 'ac'
+                    {'pattern': '^a$'} | 1 | 'a\\n'
+                    {'patternProperties': {'^#/': {'type': 'integer'}}} | {'#/a': 1, 'b': ''} | {'#/a': ''}
+                    {'patternProperties': {'^a': true}, 'additionalProperties': false} | {'ab': 1} | {'b': 1}
+                    {'patternProperties': {'^a': true}, 'unevaluatedProperties': false} | {'ab': 1} | {'b': 1}
+                    {'propertyNames': {'enum': ['a'], 'pattern': 'a', 'uniqueItems': true}} | {'a': 1} | {'ab': 1}
+                    {'uniqueItems': true} | [1, '1', [1], [1, 1], [[1], 1], 1.5, null, 'null'] | [100, 1e2]
+                    {'uniqueItems': true} | [{'a': 1}, {'a': 2}] | [{'a': 1, 'b': 2}, {'b': 2, 'a': 1}]
+                    {'enum': [0.5, {'a': [1]}]} | {'a': [1.0]} | {'a': [1, 1]}
+                    {'const': [1, 0.5]} | [1.0, 0.50] | [1]
+                    {'maxLength': 1, 'pattern': '.'} | '😀' | 'ab'
+                    {'properties': {'title': {'type': 'string'}, 'enum': false}} | {'title': ''} | {'title': 1}
+                    {'examples': [{'pattern': '(?=a)'}], 'type': 'string'} | '' | 1
+                    {'$schema': 'http://json-schema.org/draft-07/schema#', 'pattern': 'a'} | 'a' | 'b'
+                    {'allOf': [{'anyOf': [{'$ref': '#/$defs/a'}, true]}, {'$ref': '#/$defs/a'}], '$defs': {'a': {'$ref': '#/$defs/b'}, 'b': {'minItems': 1}}} | [1] | []
+                    {'allOf': [{'$ref': '#/$defs/a'}, {'$ref': '#/$defs/a', 'unevaluatedProperties': false}], '$defs': {'a': {'$ref': '#/$defs/b'}, 'b': {'properties': {'x': true}}}} | {'x': 1} | {'y': 1}
+                    """)
+    void evaluatesKeywords(String schema, String valid, String invalid) throws Exception {
+        assertThat(details(schema, json(valid))).isEmpty();
+        assertThat(details(schema, json(invalid))).isNotEmpty();
+    }
+
+    @Test
+    void rejectsUnsupportedPatternOfPropertyNamedLikeKeyword() {
+        assertThatThrownBy(
+                        () ->
+                                new BodySchema(
+                                        json("{'properties': {'default': {'pattern': '(?!a)'}}}")))
+                .hasMessageContaining("RE2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(doubles = {Double.NaN, Double.POSITIVE_INFINITY})
+    void rejectsNumberThatIsNotFinite(double number) {
+        assertThat(schema.validate(Map.of("size", number), new DecodeBudget()))
+                .containsExactly(new BodySchema.Violation("/size", "Number is not finite"));
+    }
+
+    @Test
+    void reportsOnlyExceededSizeLimit() throws Exception {
+        assertThat(details("{'uniqueItems': true, 'items': false, 'maxItems': 1}", List.of(1, 1)))
+                .containsExactly("Array has more than 1 items");
+        assertThat(details("{'pattern': 'b', 'maxLength': 1}", "a".repeat(1000)))
+                .singleElement()
+                .asString()
+                .endsWith("...\" is longer than 1 characters");
+    }
+
+    /** Without linear algorithms, each of these takes hours or overflows the stack. */
+    @Test
+    void validatesHostileInputInLinearTime() throws Exception {
+        String text = "a".repeat(100_000) + "!";
+        assertThat(details("{'pattern': '^(.*a){12}$'}", text)).hasSize(1);
+        assertThat(details("{'patternProperties': {'^(.*a){12}$': false}}", Map.of(text, 1)))
+                .isEmpty();
+        assertThat(details("{'pattern': '^a+(-a+)*$'}", "a-".repeat(100_000) + "a")).isEmpty();
+
+        List<?> sameHashCode =
+                IntStream.range(0, 100_000).mapToObj(i -> List.of(i, -31 * i)).toList();
+        assertThat(details("{'uniqueItems': true}", sameHashCode)).isEmpty();
+
+        assertThat(details("{" + RECURSIVE_ALTERNATIVES + "}", nestedList(100))).isEmpty();
+    }
+
+    @Test
+    void rejectsValueThatTakesTooLongToValidate() throws Exception {
+        String tooComplex = "Value is too complex to validate against the schema";
+        assertThat(
+                        details(
+                                "{" + RECURSIVE_ALTERNATIVES + ", 'unevaluatedItems': false}",
+                                nestedList(100)))
+                .containsExactly(tooComplex);
+        assertThat(details("{'items': {'multipleOf': 0.01}}", Collections.nCopies(100_000, 1e308)))
+                .containsExactly(tooComplex);
+        assertThat(details("{'if': {'type': 'array'}, 'then': {'$ref': '#'}}", List.of()))
+                .containsExactly("Value is nested too deeply");
+    }
+
+    @Test
+    void chargesViolationsToMemoryBudget() throws Exception {
+        var strict = new BodySchema(json("{'items': {'allOf': [{'const': 1}, {'const': 2}]}}"));
+        var lenient = new BodySchema(json("{'items': {'type': 'integer', 'title': 'Count'}}"));
+        List<Long> body = Collections.nCopies(1000, 0L);
+
+        assertThat(lenient.validate(body, new DecodeBudget(250_000, bytes -> true))).isEmpty();
+        assertThatThrownBy(() -> strict.validate(body, new DecodeBudget(250_000, bytes -> true)))
+                .isInstanceOf(DecodeLimitException.class);
+    }
+
+    private static Object nestedList(int depth) {
+        return depth == 0 ? List.of() : List.of(nestedList(depth - 1));
     }
 }

@@ -1,0 +1,214 @@
+package io.patchbay.gateway.rest.traffic;
+
+import com.google.re2j.Pattern;
+
+import dev.harrel.jsonschema.EvaluationContext;
+import dev.harrel.jsonschema.Evaluator;
+import dev.harrel.jsonschema.Evaluator.Result;
+import dev.harrel.jsonschema.EvaluatorFactory;
+import dev.harrel.jsonschema.JsonNode;
+import dev.harrel.jsonschema.SchemaParsingContext;
+
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Replaces the validator's keywords that take more than linear time, and charges all keywords to
+ * the current {@link SchemaEvaluation}. Thread-safe.
+ */
+final class SchemaKeywords implements EvaluatorFactory {
+    private static final Set<String> SIZE_LIMITS = Set.of("maxLength", "maxItems", "maxProperties");
+
+    /** The validator would store an annotation for each of these and each value. */
+    private static final Set<String> ANNOTATIONS =
+            Set.of(
+                    "title",
+                    "description",
+                    "format",
+                    "default",
+                    "examples",
+                    "readOnly",
+                    "writeOnly");
+
+    private static final Evaluator IGNORED = (context, node) -> Result.success();
+
+    /** Fails without a message, because the size limit reports the violation. */
+    private static final Evaluator SKIPPED = (context, node) -> Result.failure();
+
+    @Override
+    public Optional<Evaluator> create(SchemaParsingContext schema, String name, JsonNode value) {
+        if (ANNOTATIONS.contains(name)) {
+            return Optional.of(IGNORED);
+        }
+        Map<String, JsonNode> siblings = schema.getCurrentSchemaObject();
+        return keyword(schema, name, value).map(keyword -> new Metered(name, keyword, siblings));
+    }
+
+    private static Optional<Evaluator> keyword(
+            SchemaParsingContext schema, String name, JsonNode value) {
+        try {
+            return switch (name) {
+                case "pattern" ->
+                        Optional.of(value).filter(JsonNode::isString).map(SchemaKeywords::pattern);
+                case "patternProperties" -> Optional.of(patternProperties(schema, value));
+                case "uniqueItems" ->
+                        Optional.of(value.asBoolean() ? SchemaKeywords::uniqueItems : IGNORED);
+                case "enum" ->
+                        Optional.of(value)
+                                .filter(JsonNode::isArray)
+                                .map(SchemaKeywords::oneOfValues);
+                default -> standard(schema, name, value);
+            };
+        } catch (IllegalArgumentException e) {
+            // The validator also parses literals such as examples. BodySchema checks the rest.
+            return Optional.of((context, node) -> Result.failure("Schema has an invalid pattern"));
+        }
+    }
+
+    private static Optional<Evaluator> standard(
+            SchemaParsingContext schema, String name, JsonNode value) {
+        return schema.getDialect().getEvaluatorFactory().create(schema, name, value);
+    }
+
+    private static Evaluator pattern(JsonNode value) {
+        Pattern pattern = SchemaPatterns.compile(value.asString());
+        return (context, node) ->
+                !node.isString() || find(pattern, node.asString(), node)
+                        ? Result.success()
+                        : Result.formattedFailure("pattern", node.asString(), value.asString());
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a result has no public accessors
+    private static Evaluator patternProperties(SchemaParsingContext schema, JsonNode value) {
+        var subschemas = new LinkedHashMap<Pattern, Evaluator>();
+        // Unlike a reference, allOf can address a subschema whose pointer contains '#'.
+        value.asObject()
+                .forEach(
+                        (pattern, subschema) ->
+                                subschemas.put(
+                                        SchemaPatterns.compile(pattern),
+                                        standard(
+                                                        schema,
+                                                        "allOf",
+                                                        JsonNodeAdapter.arrayOf(subschema))
+                                                .orElse(IGNORED)));
+        return (context, node) -> {
+            if (!node.isObject()) {
+                return Result.success();
+            }
+            var matched = new HashSet<String>();
+            boolean isValid = true;
+            for (Map.Entry<String, JsonNode> field : node.asObject().entrySet()) {
+                for (Map.Entry<Pattern, Evaluator> subschema : subschemas.entrySet()) {
+                    if (find(subschema.getKey(), field.getKey(), node)) {
+                        matched.add(field.getKey());
+                        Result result = subschema.getValue().evaluate(context, field.getValue());
+                        isValid &= result == Result.success();
+                    }
+                }
+            }
+            return isValid ? Result.success(matched) : Result.failure();
+        };
+    }
+
+    private static boolean find(Pattern pattern, String text, JsonNode node) {
+        SchemaEvaluation evaluation = SchemaEvaluation.current();
+        if (evaluation != null) {
+            evaluation.spendOnMatch(text, node);
+        }
+        return pattern.matcher(text).find();
+    }
+
+    private static Result uniqueItems(EvaluationContext context, JsonNode node) {
+        List<JsonNode> items = node.isArray() ? node.asArray() : List.of();
+        var seen = new HashSet<String>();
+        for (int i = 0; i < items.size(); i++) {
+            if (!seen.add(canonicalForm(items.get(i)))) {
+                return Result.formattedFailure("uniqueItems", i);
+            }
+        }
+        return Result.success();
+    }
+
+    private static Evaluator oneOfValues(JsonNode value) {
+        Set<String> allowed =
+                value.asArray().stream()
+                        .map(JsonNodeAdapter::canonicalForm)
+                        .collect(Collectors.toSet());
+        List<String> names = value.asArray().stream().map(JsonNode::toPrintableString).toList();
+        return (context, node) ->
+                allowed.contains(canonicalForm(node))
+                        ? Result.success()
+                        : Result.formattedFailure("enum", "", names);
+    }
+
+    private static String canonicalForm(JsonNode node) {
+        SchemaEvaluation evaluation = SchemaEvaluation.current();
+        if (evaluation != null) {
+            evaluation.spendOnTree(node);
+        }
+        return JsonNodeAdapter.canonicalForm(node);
+    }
+
+    /** A keyword that is charged, and skipped for a value that exceeds its schema's size limit. */
+    private static final class Metered implements Evaluator {
+        private final Evaluator keyword;
+        private final boolean isReference;
+        private final long maxLength;
+        private final long maxItems;
+        private final long maxProperties;
+
+        Metered(String name, Evaluator keyword, Map<String, JsonNode> siblings) {
+            this.keyword = keyword;
+            this.isReference = name.equals("$ref");
+            // Older drafts ignore the siblings of a reference.
+            Map<String, JsonNode> limits =
+                    isReference || SIZE_LIMITS.contains(name) ? Map.of() : siblings;
+            this.maxLength = limit(limits, "maxLength");
+            this.maxItems = limit(limits, "maxItems");
+            this.maxProperties = limit(limits, "maxProperties");
+        }
+
+        private static long limit(Map<String, JsonNode> keywords, String name) {
+            JsonNode limit = keywords.get(name);
+            return limit != null && limit.isInteger()
+                    ? (long) limit.asNumber().doubleValue()
+                    : Long.MAX_VALUE;
+        }
+
+        @Override
+        public Result evaluate(EvaluationContext context, JsonNode node) {
+            SchemaEvaluation evaluation = SchemaEvaluation.current();
+            if (evaluation == null) {
+                return keyword.evaluate(context, node);
+            }
+            if (isReference) {
+                return evaluation.evaluateReference(keyword, context, node);
+            }
+            return evaluation.evaluate(isTooLarge(node) ? SKIPPED : keyword, context, node);
+        }
+
+        private boolean isTooLarge(JsonNode node) {
+            return switch (node.getNodeType()) {
+                case STRING -> {
+                    String text = node.asString();
+                    yield text.length() > maxLength
+                            && text.codePointCount(0, text.length()) > maxLength;
+                }
+                case ARRAY -> node.asArray().size() > maxItems;
+                case OBJECT -> node.asObject().size() > maxProperties;
+                default -> false;
+            };
+        }
+
+        @Override
+        public int getOrder() {
+            return keyword.getOrder();
+        }
+    }
+}
