@@ -178,6 +178,17 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
         } else {
             NettyChannels.logFailure("HTTP", channel, cause);
         }
+        closeWithError(cause instanceof Http2Exception e ? e.error() : Http2Error.INTERNAL_ERROR);
+    }
+
+    /**
+     * Closes the connection, or resets the HTTP/2 stream with an error code. Closing a stream sends
+     * CANCEL, which Netty does not count towards the limit on resets (CVE-2025-55163).
+     */
+    private void closeWithError(Http2Error error) {
+        if (channel instanceof Http2StreamChannel) {
+            channel.writeAndFlush(new DefaultHttp2ResetFrame(error));
+        }
         channel.close();
     }
 
@@ -329,7 +340,7 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
     /** Rejects the request after an unrecoverable error and closes the connection. */
     private void reject(HttpResponseStatus status) {
         if (phase == Phase.WRITING || phase == Phase.DRAINING) {
-            channel.close();
+            closeWithError(Http2Error.PROTOCOL_ERROR);
         } else {
             generation++; // ignore the route's response to the aborted body
             abortRequest("Request rejected with status " + status);
