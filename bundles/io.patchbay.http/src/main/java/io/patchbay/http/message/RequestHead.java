@@ -13,6 +13,7 @@ import io.patchbay.api.http.HttpExchange;
 import io.patchbay.api.http.TargetUri;
 import io.patchbay.api.transport.ConnectionInfo;
 
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A parsed request line and headers, with their validation.
@@ -162,6 +164,39 @@ public record RequestHead(
                 EMPTY,
                 client.connection(),
                 exchange);
+    }
+
+    /**
+     * Returns the requested host if it is not allowed and the request could come from a browser on
+     * this machine. That excludes TLS, because a browser verifies the host's certificate, and Unix
+     * domain sockets. The head must have passed validation.
+     */
+    public Optional<String> findDisallowedHost(
+            ConnectionInfo peer,
+            ForwardedHeaders forwardedHeaders,
+            AllowedHosts allowedHosts,
+            boolean isBoundToLoopback) {
+        if (peer.secure()) {
+            return Optional.empty();
+        }
+        ForwardedHeaders.Client client = resolveClient(peer, forwardedHeaders);
+        // A page can add forwarding headers, and must not reach a loopback listener that way.
+        boolean isLocal =
+                isLoopback(client.connection())
+                        || (isBoundToLoopback
+                                && isLoopback(peer)
+                                && !forwardedHeaders.isTrusted(peer));
+        return isLocal
+                ? Stream.of(authority.orElseThrow().host(), client.authority().host())
+                        .filter(host -> !allowedHosts.allows(host))
+                        .findFirst()
+                : Optional.empty();
+    }
+
+    private static boolean isLoopback(ConnectionInfo connection) {
+        return connection.remote() instanceof InetSocketAddress inet
+                && inet.getAddress() != null
+                && inet.getAddress().isLoopbackAddress();
     }
 
     /** Returns the original client behind any trusted proxies. The head need not be valid. */

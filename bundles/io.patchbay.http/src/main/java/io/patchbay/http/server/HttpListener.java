@@ -30,6 +30,7 @@ import org.osgi.service.metatype.annotations.Option;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -152,6 +153,13 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
                                 + " report a client's address. `unix` trusts all peers of the Unix domain"
                                 + " socket.")
         String proxy_trusted() default "";
+
+        @AttributeDefinition(
+                description =
+                        "Comma-separated domain names that clients on the same machine may request without TLS,"
+                                + " such as `example.com`, `*.example.com` or `*`. IP addresses,"
+                                + " `localhost` and names without a dot are always allowed.")
+        String allowed_hosts() default "";
 
         @AttributeDefinition(
                 description =
@@ -461,6 +469,9 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
         if (acceptedBy.settings().tls().isEmpty()) {
             channel.config().setRecvByteBufAllocator(loops.loop(channel.eventLoop()).readBuffers());
         }
+        boolean isBoundToLoopback =
+                channel.parent().localAddress() instanceof InetSocketAddress bound
+                        && bound.getAddress().isLoopbackAddress();
         var listenerContext =
                 new ListenerContext(
                         loops,
@@ -469,6 +480,7 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
                         budget,
                         currentSettings,
                         overLimit,
+                        isBoundToLoopback,
                         () -> acceptedBy.connectionInfo(channel, "http"));
         ProtocolNegotiator.install(channel, listenerContext);
     }

@@ -3,6 +3,7 @@ package io.patchbay.http.server;
 import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.http.message.AllowedHosts;
 import io.patchbay.http.message.ForwardedHeaders;
 import io.patchbay.net.ListenerSettings;
 
@@ -21,6 +22,7 @@ record HttpSettings(
         HttpLimits limits,
         long bodyMemoryLimitBytes,
         ForwardedHeaders forwardedHeaders,
+        AllowedHosts allowedHosts,
         Map<String, String> headers) {
 
     private static final int MIN_BYTES = 128;
@@ -46,6 +48,7 @@ record HttpSettings(
                 limits,
                 settings.getLong("body.memory.limit.bytes", 0, Long.MAX_VALUE),
                 new ForwardedHeaders(listener.proxies(), useRfc7239),
+                AllowedHosts.of(settings, "allowed.hosts"),
                 headers(settings, listener.tls().isPresent()));
     }
 

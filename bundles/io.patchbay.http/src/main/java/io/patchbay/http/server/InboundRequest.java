@@ -18,6 +18,7 @@ import io.patchbay.http.stream.IncomingBody;
 import io.patchbay.http.stream.RequestBodyAggregator;
 import io.patchbay.http.stream.RequestMemoryAccount;
 import io.patchbay.net.ChannelMemoryAccount;
+import io.patchbay.support.log.LogThrottle;
 import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.support.plugin.PluginGuard;
 
@@ -37,6 +38,13 @@ import java.util.concurrent.TimeUnit;
  */
 final class InboundRequest {
     private static final Logger LOG = LoggerFactory.getLogger(InboundRequest.class);
+    private static final LogThrottle HOST_WARNINGS = new LogThrottle(1, 5);
+
+    private static final HttpResponseStatus HOST_NOT_ALLOWED =
+            new HttpResponseStatus(
+                    HttpResponseStatus.MISDIRECTED_REQUEST.code(),
+                    "Local clients may not request this host. Add it to the listener's"
+                            + " allowed.hosts, or a proxy on the same machine to proxy.trusted");
 
     /** The largest unread body that is drained to keep the connection alive. */
     private static final int MAX_DRAIN_BYTES = 64 * 1024;
@@ -149,6 +157,7 @@ final class InboundRequest {
         try {
             rejection =
                     head.rejection(listenerContext.limits().headersMax())
+                            .or(this::checkHost)
                             .or(this::selectHandler)
                             .orElse(null);
         } catch (RuntimeException e) {
@@ -166,6 +175,23 @@ final class InboundRequest {
     /** Returns the error status if the request was rejected. */
     Optional<HttpResponseStatus> rejection() {
         return Optional.ofNullable(rejection);
+    }
+
+    private Optional<HttpResponseStatus> checkHost() {
+        HttpSettings settings = listenerContext.settings();
+        Optional<String> host =
+                head.findDisallowedHost(
+                        listenerContext.connectionInfo().get(),
+                        settings.forwardedHeaders(),
+                        settings.allowedHosts(),
+                        listenerContext.isBoundToLoopback());
+        if (host.isPresent() && HOST_WARNINGS.tryAcquire(host.get(), System.nanoTime())) {
+            LOG.warn(
+                    "Listener {} refused a local request for host {}. Add the host to allowed.hosts, or a proxy on this machine to proxy.trusted",
+                    settings.listener().name(),
+                    host.get());
+        }
+        return host.map(name -> HOST_NOT_ALLOWED);
     }
 
     private Optional<HttpResponseStatus> selectHandler() {

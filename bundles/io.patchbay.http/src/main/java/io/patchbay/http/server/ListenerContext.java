@@ -12,6 +12,7 @@ import java.util.function.Supplier;
  *
  * @param settings the settings at the time the connection was accepted
  * @param overLimit whether to respond with 503 because the connection limit is exceeded
+ * @param isBoundToLoopback whether the accepting socket listens only on a loopback address
  * @param connectionInfo supplies the connection info; called on the connection's event loop
  */
 record ListenerContext(
@@ -21,6 +22,7 @@ record ListenerContext(
         RequestBodyBudget budget,
         HttpSettings settings,
         boolean overLimit,
+        boolean isBoundToLoopback,
         Supplier<ConnectionInfo> connectionInfo) {
 
     /** Caches the connection info, which is expensive to compute with TLS. */

@@ -1,6 +1,7 @@
 package io.patchbay.http.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.http.HttpResponse;
@@ -12,17 +13,23 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +39,11 @@ import java.util.concurrent.TimeUnit;
 class Http2ConnectionHandlerTest {
     private static final int DATA = 0;
     private static final int HEADERS = 1;
+    private static final int SETTINGS = 4;
+    private static final int END_STREAM = 1;
+    private static final int END_HEADERS = 4;
+    private static final byte[] PREFACE =
+            "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
     /** {@code :status: 400} in the static table of RFC 7541. */
     private static final byte STATUS_400 = (byte) 0x8c;
@@ -184,7 +196,7 @@ class Http2ConnectionHandlerTest {
         try (var plain = new ListenerFixture();
                 var socket = new Socket("127.0.0.1", open(plain))) {
             socket.setSoTimeout(60_000);
-            socket.getOutputStream().write(encodeRequest("/echo"));
+            socket.getOutputStream().write(encodeRequest("/echo", "x"));
             var in = new DataInputStream(socket.getInputStream());
 
             assertThat(dataFrame(in)).isEqualTo("GET /echo {} ");
@@ -198,11 +210,61 @@ class Http2ConnectionHandlerTest {
         try (var plain = new ListenerFixture();
                 var socket = new Socket("127.0.0.1", open(plain))) {
             socket.setSoTimeout(60_000);
-            socket.getOutputStream().write(encodeRequest("/echo HTTP/1.1"));
+            socket.getOutputStream().write(encodeRequest("/echo HTTP/1.1", "x"));
 
             byte[] head = frame(new DataInputStream(socket.getInputStream()), HEADERS);
 
             assertThat(head).startsWith(STATUS_400);
+        }
+    }
+
+    @Test
+    void checksAuthorityOfLocalClient() throws Exception {
+        try (var plain = new ListenerFixture();
+                var socket = new Socket("127.0.0.1", open(plain))) {
+            socket.setSoTimeout(60_000);
+            socket.getOutputStream().write(encodeRequest("/echo", "evil.example"));
+
+            assertThat(dataFrame(new DataInputStream(socket.getInputStream()))).contains("421");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "RST_STREAM, 4, 3, 0, 00000008",
+        "zero WINDOW_UPDATE, 4, 8, 0, 00000000",
+        "overflowing WINDOW_UPDATE, 4, 8, 0, 7fffffff",
+        "short PRIORITY, 4, 2, 0, 00",
+        "DATA after the end, 5, 0, 0, 00",
+        "HEADERS after the end, 5, 1, 5, 0001610162",
+        "trailers without the end, 4, 1, 4, 0001610162",
+        "pseudo-header in trailers, 4, 1, 5, 82",
+    })
+    void closesConnectionAfterManyResets(
+            String name, int requestFlags, int type, int flags, String payload) throws Exception {
+        try (var plain = new ListenerFixture("idle.timeout.ms", "600000");
+                var socket = new Socket("127.0.0.1", open(plain))) {
+            plain.mount("/never", request -> new CompletableFuture<>());
+            socket.setSoTimeout(30_000);
+            var bytes = new ByteArrayOutputStream();
+            bytes.write(PREFACE);
+            bytes.write(encodeFrame(SETTINGS, 0, 0, new byte[0]));
+            for (int stream = 1; stream < 1000; stream += 2) {
+                bytes.write(encodeFrame(HEADERS, requestFlags, stream, head("/never", "x")));
+                bytes.write(encodeFrame(type, flags, stream, HexFormat.of().parseHex(payload)));
+            }
+
+            Throwable failure =
+                    catchThrowable(
+                            () -> {
+                                socket.getOutputStream().write(bytes.toByteArray());
+                                socket.getInputStream().readAllBytes();
+                            });
+
+            // A close with unread input resets the TCP connection.
+            assertThat(failure == null || failure instanceof SocketException)
+                    .as("closed, but got %s", failure)
+                    .isTrue();
         }
     }
 
@@ -214,16 +276,31 @@ class Http2ConnectionHandlerTest {
     /**
      * Encodes the preface, empty SETTINGS and a request using the HPACK static table (RFC 7541).
      */
-    private static byte[] encodeRequest(String path) throws IOException {
-        var bytes = new java.io.ByteArrayOutputStream();
-        bytes.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-        bytes.write(new byte[] {0, 0, 0, 4, 0, 0, 0, 0, 0});
-        int headers = 2 + 2 + path.length() + 3;
-        bytes.write(new byte[] {0, 0, (byte) headers, 1, 5, 0, 0, 0, 1});
-        bytes.write(new byte[] {(byte) 0x82, (byte) 0x86, 0x04, (byte) path.length()});
-        bytes.write(path.getBytes(StandardCharsets.US_ASCII));
-        bytes.write(new byte[] {0x01, 1, 'x'});
+    private static byte[] encodeRequest(String path, String authority) throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        bytes.write(PREFACE);
+        bytes.write(encodeFrame(SETTINGS, 0, 0, new byte[0]));
+        bytes.write(encodeFrame(HEADERS, END_HEADERS | END_STREAM, 1, head(path, authority)));
         return bytes.toByteArray();
+    }
+
+    private static byte[] head(String path, String authority) {
+        return ("\202\206\4"
+                        + (char) path.length()
+                        + path
+                        + "\1"
+                        + (char) authority.length()
+                        + authority)
+                .getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    private static byte[] encodeFrame(int type, int flags, int stream, byte[] payload) {
+        return ByteBuffer.allocate(9 + payload.length)
+                .putInt(payload.length << 8 | type)
+                .put((byte) flags)
+                .putInt(stream)
+                .put(payload)
+                .array();
     }
 
     private static String dataFrame(DataInputStream in) throws IOException {

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 /** Tests the target, cookies and query parameters passed to a route. */
 @Timeout(60)
 class HttpTargetTest {
-    private final ListenerFixture fixture = new ListenerFixture();
+    private final ListenerFixture fixture = new ListenerFixture("allowed.hosts", "example.com");
     private final CompletableFuture<HttpRequest> received = new CompletableFuture<>();
 
     @AfterEach

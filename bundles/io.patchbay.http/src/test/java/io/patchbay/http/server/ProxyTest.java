@@ -80,7 +80,7 @@ class ProxyTest {
             })
     void usesXForwardedHeadersFromTrustedProxy(String header, String client, String target)
             throws IOException {
-        configure("proxy.trusted", "127.0.0.1, 10.0.0.0/8");
+        configure("proxy.trusted", "127.0.0.1, 10.0.0.0/8", "allowed.hosts", "api.example.com");
 
         HttpRequest request = send("", header + "\r\n");
 
