@@ -38,7 +38,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -152,17 +151,6 @@ public final class Handshake {
     /** Returns whether a CHALLENGE is outstanding. */
     boolean waitsForClient() {
         return challenged;
-    }
-
-    /**
-     * Returns whether the client is AutobahnPython, which names no agent but has its own feature.
-     * On Twisted, it retries after ABORT, but exits after a clean close before WELCOME.
-     */
-    boolean retriesOnlyAfterAbort() {
-        return hello.details().asMap().get("roles") instanceof Map<?, ?> roles
-                && roles.get("caller") instanceof Map<?, ?> caller
-                && caller.get("features") instanceof Map<?, ?> announced
-                && announced.containsKey("payload_encryption_cryptobox");
     }
 
     /** Stops waiting for the realms to load. */

@@ -184,13 +184,26 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
         if (!(message instanceof Hello hello)) {
             throw unexpected(message, "before a session was established");
         }
-        wantsCloseReason = Boolean.TRUE.equals(hello.details().asMap().get(WANTS_CLOSE_REASON));
+        Map<String, ?> details = hello.details().asMap();
+        wantsCloseReason =
+                Boolean.TRUE.equals(details.get(WANTS_CLOSE_REASON)) || isAutobahnPython(details);
         if (!reserveMemory(hello.details())) {
             return;
         }
         state = State.ESTABLISHING;
         handshake = handshakeService.newHandshake(this, hello);
         handshake.start();
+    }
+
+    /**
+     * Recognizes AutobahnPython, which names no agent, by its own feature. It retries after GOODBYE
+     * and ABORT. On Twisted, it exits after a clean close before WELCOME.
+     */
+    private static boolean isAutobahnPython(Map<String, ?> details) {
+        return details.get("roles") instanceof Map<?, ?> roles
+                && roles.get("caller") instanceof Map<?, ?> caller
+                && caller.get("features") instanceof Map<?, ?> features
+                && features.containsKey("payload_encryption_cryptobox");
     }
 
     private void authenticate(Message message) {
@@ -326,8 +339,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
             context.counters().protocolViolations.log(info().remote(), message, loop().nanoTime());
         }
         LOG.debug("Aborting connection from {} with {}: {}", info().remote(), reason, message);
-        boolean needsAbort = handshake != null && handshake.retriesOnlyAfterAbort();
-        if (needsAbort || !closeIfTemporary(category, message)) {
+        if (!closeIfTemporary(category, message)) {
             output.send(new Abort(Dict.of("message", message), reason, Payload.EMPTY));
         }
         finish(isViolation ? CloseReason.PROTOCOL_VIOLATION : CloseReason.REFUSED);

@@ -2,11 +2,14 @@ package io.patchbay.transport.rawsocket;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.net.NettyConnection;
 import io.patchbay.net.NettyLoop;
 import io.patchbay.net.TrafficCounters;
 import io.patchbay.net.TransportCounters;
+
+import java.util.Set;
 
 /** An established RawSocket connection. Confined to the event loop. */
 final class RawSocketConnection extends NettyConnection {
@@ -15,6 +18,9 @@ final class RawSocketConnection extends NettyConnection {
      * drained.
      */
     private static final int MAX_PENDING_PONGS_BYTES = 64 * 1024;
+
+    private static final Set<CloseReason> RECONNECT_REASONS =
+            Set.of(CloseReason.RESTARTING, CloseReason.TRY_AGAIN_LATER, CloseReason.TOO_SLOW);
 
     private final TrafficCounters.PerLoop traffic;
     private final RawSocketFrameReader reader;
@@ -49,6 +55,17 @@ final class RawSocketConnection extends NettyConnection {
         writeFrame(RawSocketFrameHeader.PONG, length).writeBytes(payload, offset, length);
         if (pendingBytes() > MAX_PENDING_PONGS_BYTES) {
             setPausedByTransport(true);
+        }
+    }
+
+    /**
+     * Sends an unsolicited PONG to a client that should reconnect. AutobahnJS ignores the end of
+     * the stream, but closes its side after such a PONG. Other clients discard it.
+     */
+    @Override
+    protected void writeCloseFrame(CloseReason reason) {
+        if (RECONNECT_REASONS.contains(reason)) {
+            writeFrame(RawSocketFrameHeader.PONG, 1).writeByte(0);
         }
     }
 
