@@ -28,6 +28,11 @@ final class ClientMemory {
         return Math.clamp(NodeMemory.SHARED.limit() / 8, 2 * MIB, 64 * MIB);
     }
 
+    /** Returns the size of the largest batch that is read. A batch can hold many small records. */
+    static int batchBytes(int maxRecordBytes) {
+        return Math.max(maxRecordBytes, recordBytes());
+    }
+
     long bytes() {
         return account.bytes();
     }

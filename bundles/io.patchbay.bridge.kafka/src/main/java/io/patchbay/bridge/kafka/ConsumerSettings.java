@@ -133,6 +133,14 @@ record ConsumerSettings(
                 partitions * number(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG));
     }
 
+    /** Creates the limit for a fetch response, whose first batch may exceed the fetch size. */
+    ResponseLimit newResponseLimit() {
+        return new ResponseLimit(
+                number(ConsumerConfig.FETCH_MAX_BYTES_CONFIG)
+                        + ClientMemory.batchBytes(maxRecordBytes),
+                "raise max_message_size if the topic has batches of this size");
+    }
+
     private long number(String key) {
         return Long.parseLong(String.valueOf(config.get(key)).strip());
     }
@@ -145,8 +153,8 @@ record ConsumerSettings(
         }
     }
 
-    KafkaConsumer<byte[], byte[]> open() {
+    KafkaConsumer<byte[], byte[]> open(ResponseLimit limit) {
         var bytes = new ByteArrayDeserializer();
-        return KafkaClientFactory.create(() -> new KafkaConsumer<>(config, bytes, bytes));
+        return KafkaClientFactory.create(limit, () -> new KafkaConsumer<>(config, bytes, bytes));
     }
 }

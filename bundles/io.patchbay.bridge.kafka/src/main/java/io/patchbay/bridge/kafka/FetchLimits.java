@@ -107,6 +107,7 @@ final class FetchLimits {
         @Override
         public RecordBatch next() {
             var batch = (RecordBatch) batches.next();
+            CompressedBatchValidator.validate(batch, ClientMemory.batchBytes(maxRecordBytes));
             return batch.isControlBatch()
                     ? batch
                     : MethodOverride.of(

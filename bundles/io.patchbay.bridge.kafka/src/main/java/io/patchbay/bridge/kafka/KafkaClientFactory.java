@@ -9,6 +9,16 @@ import java.util.function.Supplier;
 final class KafkaClientFactory {
     private KafkaClientFactory() {}
 
+    /** Creates a client or a thread. The threads that it starts inherit the limit. */
+    static <T> T create(ResponseLimit limit, Supplier<T> factory) {
+        ResponseLimit.CURRENT.set(limit);
+        try {
+            return create(factory);
+        } finally {
+            ResponseLimit.CURRENT.remove();
+        }
+    }
+
     static <T> T create(Supplier<T> factory) {
         Thread thread = Thread.currentThread();
         ClassLoader previousLoader = thread.getContextClassLoader();

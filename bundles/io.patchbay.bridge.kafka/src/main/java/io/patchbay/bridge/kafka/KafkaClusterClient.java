@@ -38,6 +38,7 @@ final class KafkaClusterClient implements AutoCloseable {
     private final Map<String, Object> clientConfig;
     private final boolean autoCreateTopics;
 
+    private final ResponseLimit responseLimit = ResponseLimit.forMetadata();
     private final KafkaHealthCheck healthCheck;
 
     /**
@@ -55,7 +56,9 @@ final class KafkaClusterClient implements AutoCloseable {
         }
         this.healthCheck =
                 new KafkaHealthCheck(
-                        () -> KafkaClientFactory.create(() -> Admin.create(clientConfig)),
+                        () ->
+                                KafkaClientFactory.create(
+                                        responseLimit, () -> Admin.create(clientConfig)),
                         MAX_FAILED_PROBES);
     }
 
@@ -70,6 +73,11 @@ final class KafkaClusterClient implements AutoCloseable {
     /** Returns the Kafka configuration shared by all clients of this cluster. */
     Map<String, Object> clientConfig() {
         return clientConfig;
+    }
+
+    /** Returns the limit for the admin client and the producers. */
+    ResponseLimit responseLimit() {
+        return responseLimit;
     }
 
     /**
@@ -101,7 +109,9 @@ final class KafkaClusterClient implements AutoCloseable {
             if (KafkaErrorClassifier.unwrap(e) instanceof UnknownTopicOrPartitionException) {
                 throw new UnknownTopicOrPartitionException("no such topic among " + topics);
             }
-            throw new IOException(KafkaErrorClassifier.describe(e), e);
+            throw new IOException(
+                    responseLimit.recentError().orElseGet(() -> KafkaErrorClassifier.describe(e)),
+                    e);
         }
     }
 
@@ -111,7 +121,8 @@ final class KafkaClusterClient implements AutoCloseable {
     }
 
     Optional<String> currentError() {
-        return healthCheck.currentError();
+        Optional<String> probeError = healthCheck.currentError();
+        return responseLimit.recentError().or(() -> probeError);
     }
 
     @Override

@@ -8,6 +8,7 @@ import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.RecordBatchTooLargeException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.SerializationException;
+import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnsupportedForMessageFormatException;
@@ -44,8 +45,14 @@ final class KafkaErrorClassifier {
     /** Returns a description of the failure for logs and status output. */
     static String describe(Throwable failure) {
         Throwable cause = unwrap(failure);
+        if (cause instanceof SslAuthenticationException && cause.getCause() != null) {
+            return "the TLS handshake failed: %s; check that the port is a Kafka listener with TLS, and the certificates"
+                    .formatted(cause.getCause().getMessage());
+        }
+        // A listener for another protocol often closes the connection without an answer.
         return cause instanceof TimeoutException
-                ? "timed out waiting for a Kafka broker"
+                ? "timed out waiting for a Kafka broker; check that it is running, and that the"
+                        + " port is a Kafka listener that matches the tls and sasl settings"
                 : String.valueOf(cause.getMessage());
     }
 

@@ -34,7 +34,7 @@ final class KafkaSink implements Sink {
         this.settings = settings;
         this.partitionSelector = partitionSelector;
         this.cluster = cluster;
-        this.session = settings.open();
+        this.session = settings.open(cluster.responseLimit());
     }
 
     @Override
@@ -42,7 +42,7 @@ final class KafkaSink implements Sink {
         if (session.needsReplacement(record)) {
             session.close();
             checkedTopics.clear();
-            session = settings.open();
+            session = settings.open(cluster.responseLimit());
             session.setTopicFixed(isTopicFixed);
         }
         if (!checkedTopics.contains(record.topic())) {

@@ -16,6 +16,8 @@ import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RebalanceInProgressException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.header.Header;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,11 +31,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /**
  * Consumes records for one mapping as a member of a consumer group, on a dedicated thread. Only
@@ -52,6 +56,7 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
 
     private final ConsumerSettings settings;
     private final KafkaConsumer<byte[], byte[]> consumer;
+    private final ResponseLimit responseLimit;
     private final FetchLimits limits;
     private final RecordHandler handler;
     private final Map<TopicPartition, OffsetTracker> offsetTrackers = new HashMap<>();
@@ -64,26 +69,33 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     /** The newly assigned partitions whose start position must be looked up by time. */
     private final Set<TopicPartition> unpositioned = new HashSet<>();
 
+    /** The positions in the last assignment, which outlive a loss of membership. */
+    private final Map<TopicPartition, Long> positions = new HashMap<>();
+
     private long nextUnblock;
-    private long nextCommit = System.nanoTime();
+    private long nextTasks = System.nanoTime();
+    private boolean isMember;
     private boolean hasFetched;
     private boolean isPaused;
     private volatile long lag;
     private volatile String currentError = "";
+    private volatile String taskError = "";
     private volatile boolean isPauseRequested;
     private volatile boolean isClosed;
     private volatile boolean hasFailed;
 
     KafkaSource(ConsumerSettings settings, RecordHandler handler) {
         this.settings = settings;
-        this.consumer = settings.open();
+        this.responseLimit = settings.newResponseLimit();
+        this.consumer = settings.open(responseLimit);
         this.limits =
                 new FetchLimits(
                         settings.maxRecordBytes(),
                         ClientMemory.fetchBytes(),
                         settings.skipCorruptRecords());
         this.handler = handler;
-        this.thread = Thread.ofPlatform().daemon().name("kafka-" + settings.name()).unstarted(this);
+        Thread.Builder builder = Thread.ofPlatform().daemon().name("kafka-" + settings.name());
+        this.thread = KafkaClientFactory.create(responseLimit, () -> builder.unstarted(this));
         thread.setContextClassLoader(KafkaSource.class.getClassLoader());
     }
 
@@ -131,12 +143,9 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     }
 
     private void pollOnce() {
+        runDueTasks();
         ConsumerRecords<byte[], byte[]> records;
         try {
-            if (System.nanoTime() - nextCommit >= 0) {
-                runPeriodicTasks();
-            }
-            seekToBeginTime();
             applyPause();
             limits.startPoll();
             records = consumer.poll(isPaused ? Duration.ZERO : POLL_TIMEOUT);
@@ -154,11 +163,55 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
         }
     }
 
-    private void runPeriodicTasks() {
-        commit(offsetTrackers.keySet());
-        lag = measureLag();
+    /**
+     * Runs the work between two polls. No failure may skip the next poll, because only a poll makes
+     * a consumer rejoin its group.
+     */
+    private void runDueTasks() {
+        if (System.nanoTime() - nextTasks < 0) {
+            return;
+        }
+        taskError =
+                Stream.of(
+                                runTask(
+                                        "commit Kafka offsets",
+                                        () -> commit(offsetTrackers.keySet())),
+                                runTask("find the begin time in Kafka", this::seekToBeginTime))
+                        .flatMap(Optional::stream)
+                        .findFirst()
+                        .orElse("");
+        try {
+            updateLag();
+            updateMemory();
+        } catch (KafkaException e) {
+            LOG.debug("Mapping {}: failed to query the partitions", settings.name(), e);
+        }
+        retryBlockedPartitions();
+        nextTasks = System.nanoTime() + COMMIT_INTERVAL_NS;
+    }
+
+    /** Runs a task and returns its error, if any. */
+    private Optional<String> runTask(String description, Runnable task) {
+        try {
+            task.run();
+            return Optional.empty();
+        } catch (RebalanceInProgressException e) {
+            return Optional.empty(); // the next polls complete the rebalance
+        } catch (KafkaException e) {
+            String cause = "failed to " + description + ": " + KafkaErrorClassifier.describe(e);
+            if (taskError.isEmpty()) {
+                LOG.warn("Mapping {}: {}; retrying", settings.name(), cause);
+            }
+            return Optional.of(cause);
+        }
+    }
+
+    private void updateMemory() {
         memory.set(hasFetched || lag > 0 ? estimateFetchBuffers() : 0);
         hasFetched = false;
+    }
+
+    private void retryBlockedPartitions() {
         if (!blockedPartitions.isEmpty() && System.nanoTime() - nextUnblock >= 0) {
             // Only a new assignment makes the consumer discard the fetch that it failed to read.
             nextUnblock = System.nanoTime() + UNBLOCK_INTERVAL_NS;
@@ -242,17 +295,33 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
         unpositioned.clear();
     }
 
-    private long measureLag() {
-        if (isPaused || !blockedPartitions.isEmpty()) {
+    /** Updates the lag. It keeps its last value while the broker cannot be asked. */
+    private void updateLag() {
+        boolean isFetching =
+                isMember && !isPaused && blockedPartitions.isEmpty() && currentError.isEmpty();
+        long fetchedLag = 0;
+        for (TopicPartition partition : consumer.assignment()) {
+            OptionalLong known = consumer.currentLag(partition);
+            isFetching &= known.isPresent();
+            fetchedLag += known.orElse(0);
             try {
-                // Without fetches, the consumer does not learn that the log has grown.
-                consumer.endOffsets(consumer.assignment(), LAG_TIMEOUT);
-            } catch (KafkaException e) {
-                LOG.debug("Mapping {}: failed to query the end offsets", settings.name(), e);
+                positions.put(partition, consumer.position(partition, Duration.ZERO));
+            } catch (TimeoutException e) {
+                LOG.trace(
+                        "Mapping {}: partition {} has no position yet", settings.name(), partition);
             }
         }
-        return consumer.assignment().stream()
-                .mapToLong(partition -> consumer.currentLag(partition).orElse(0))
+        // Without fetches, the consumer does not learn that the log has grown.
+        lag = isFetching ? fetchedLag : queryLag();
+    }
+
+    private long queryLag() {
+        return consumer.endOffsets(positions.keySet(), LAG_TIMEOUT).entrySet().stream()
+                .mapToLong(
+                        end ->
+                                Math.max(
+                                        0,
+                                        end.getValue() - positions.getOrDefault(end.getKey(), 0L)))
                 .sum();
     }
 
@@ -276,10 +345,12 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
 
     @Override
     public Optional<String> currentError() {
-        String error = currentError;
-        return error.isEmpty()
-                ? blockedPartitions.values().stream().findFirst()
-                : Optional.of(error);
+        Optional<String> error =
+                Stream.of(currentError, taskError).filter(text -> !text.isEmpty()).findFirst();
+        return responseLimit
+                .recentError()
+                .or(() -> error)
+                .or(() -> blockedPartitions.values().stream().findFirst());
     }
 
     @Override
@@ -313,7 +384,10 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
             if (isPaused) {
                 consumer.pause(consumer.assignment());
             } else {
-                consumer.resume(consumer.assignment());
+                consumer.resume(
+                        consumer.assignment().stream()
+                                .filter(partition -> !unpositioned.contains(partition))
+                                .toList());
             }
         }
     }
@@ -381,7 +455,6 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     }
 
     private void commit(Collection<TopicPartition> partitions) {
-        nextCommit = System.nanoTime() + COMMIT_INTERVAL_NS;
         var offsets = new HashMap<TopicPartition, OffsetAndMetadata>();
         offsetTrackers.forEach(
                 (partition, tracker) -> {
@@ -425,8 +498,11 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
 
     @Override
     public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+        isMember = true;
+        positions.keySet().retainAll(consumer.assignment());
         blockedPartitions.keySet().retainAll(consumer.assignment());
         if (settings.beginMillis() != null) {
+            nextTasks = System.nanoTime();
             unpositioned.addAll(partitions);
         }
         if (isPaused || settings.beginMillis() != null) {
@@ -442,6 +518,7 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
 
     @Override
     public void onPartitionsLost(Collection<TopicPartition> partitions) {
+        isMember = false;
         partitions.forEach(offsetTrackers::remove);
         partitions.forEach(unpositioned::remove);
     }

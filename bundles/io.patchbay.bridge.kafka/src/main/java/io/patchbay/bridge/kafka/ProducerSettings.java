@@ -85,10 +85,10 @@ final class ProducerSettings {
     }
 
     /** Creates a producer session. Blocks on the broker if transactions are enabled. */
-    ProducerSession open() {
+    ProducerSession open(ResponseLimit limit) {
         var bytes = new ByteArraySerializer();
         Producer<byte[], byte[]> kafkaProducer =
-                KafkaClientFactory.create(() -> new KafkaProducer<>(config, bytes, bytes));
+                KafkaClientFactory.create(limit, () -> new KafkaProducer<>(config, bytes, bytes));
         if (!config.containsKey(ProducerConfig.TRANSACTIONAL_ID_CONFIG)) {
             return new ProducerSession(kafkaProducer);
         }

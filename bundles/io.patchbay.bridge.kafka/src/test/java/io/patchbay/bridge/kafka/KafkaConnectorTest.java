@@ -20,6 +20,8 @@ import io.patchbay.itests.brokers.TokenServer;
 import io.patchbay.testkit.RecordingRecordHandler;
 import io.patchbay.wamp.Dict;
 
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -464,6 +466,59 @@ class KafkaConnectorTest {
 
         assertThat(handler.payloads().stream().distinct().filter(text -> !text.equals("before")))
                 .containsExactlyElementsOf(sent);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rejoinsAfterLosingMembershipWithUncommittedOffsets(boolean isPaused) throws Exception {
+        String topic = KafkaFixture.createTopic(1);
+        String group = "patchbay-in-" + topic;
+        var handler = new RecordingRecordHandler(false);
+        // Without a heartbeat, it is the commit that notices the loss.
+        Map<String, Object> settings =
+                Map.of(
+                        "endpoints",
+                        KafkaFixture.BROKER.plainEndpoint(),
+                        "properties",
+                        Map.of("heartbeat.interval.ms", 100_000, "session.timeout.ms", 300_000));
+        String large = "x".repeat(600_000); // makes the response buffer grow
+
+        try (Admin admin =
+                        Admin.create(
+                                Map.of("bootstrap.servers", KafkaFixture.BROKER.plainEndpoint()));
+                BrokerConnection connection = KafkaFixture.connect(settings);
+                Sink sink = connection.sink("out", options());
+                Source source =
+                        connection.source("in-" + topic, 0, options("topics", topic), handler)) {
+            send(sink, KafkaFixture.record(topic, "k", "first"));
+            handler.awaitRecords(1);
+            if (isPaused) {
+                source.pause();
+            }
+
+            admin.removeMembersFromConsumerGroup(group, new RemoveMembersFromConsumerGroupOptions())
+                    .all()
+                    .get();
+            handler.acks.getFirst().complete(null);
+
+            await().atMost(Duration.ofMinutes(1))
+                    .until(
+                            () ->
+                                    !admin.describeConsumerGroups(List.of(group))
+                                            .all()
+                                            .get()
+                                            .get(group)
+                                            .members()
+                                            .isEmpty());
+            send(sink, KafkaFixture.record(topic, "k", large));
+            if (isPaused) {
+                await().atMost(Duration.ofMinutes(1)).until(() -> source.lag() == 2);
+                source.resume();
+            }
+            handler.awaitPayload(large);
+            await().atMost(Duration.ofMinutes(1)).until(() -> source.currentError().isEmpty());
+            handler.acks.forEach(ack -> ack.complete(null));
+        }
     }
 
     @Test

@@ -1,0 +1,107 @@
+package io.patchbay.bridge.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.bridge.Source;
+import io.patchbay.api.config.ConfigReader;
+import io.patchbay.testkit.RecordingRecordHandler;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Tests each kind of Kafka client against a port whose answer is not a Kafka response. */
+class WrongPortTest {
+    private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    private final Map<String, Object> settings =
+            new HashMap<>(Map.of("endpoints", "127.0.0.1:" + server.getLocalPort()));
+
+    WrongPortTest() throws IOException {}
+
+    @AfterEach
+    void stop() throws IOException {
+        server.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "15030300020250, none, answered with TLS",
+        "15030300020250, plain, answered with TLS",
+        "485454502f312e31, none, answered with HTTP",
+        "5353482d322e30, scram-sha-256, answered with SSH",
+        "20020001, none, answered with MQTT",
+        "7fffffff, plain, a response of 2147483647 bytes",
+        "80000000, none, a response of 2147483648 bytes"
+    })
+    void everyClientRejectsTheAnswerWithHint(String answer, String sasl, String hint) {
+        answerWith(answer);
+        settings.putAll(Map.of("sasl", sasl, "username", "joe", "password", "secret"));
+        Map<String, Object> config = KafkaClientSettings.of("test", ConfigReader.of(settings));
+
+        try (BrokerConnection connection = connect()) {
+            awaitError(connection::currentError, hint);
+        }
+
+        ResponseLimit limit = ResponseLimit.forMetadata();
+        ProducerSession producer =
+                new ProducerSettings("out", ConfigReader.of(Map.of()), config).open(limit);
+        try {
+            awaitError(limit::recentError, hint);
+        } finally {
+            producer.producer.close(Duration.ZERO);
+        }
+
+        var consumer = ConsumerSettings.of("in", 0, ConfigReader.of(Map.of("topics", "a")), config);
+        try (Source source = new KafkaSource(consumer, new RecordingRecordHandler(true)).start()) {
+            awaitError(source::currentError, hint);
+        }
+    }
+
+    @Test
+    void reportsPlaintextAnswerToTlsHandshake() {
+        answerWith("485454502f312e31");
+        settings.put("tls", true);
+
+        try (BrokerConnection connection = connect()) {
+            awaitError(connection::currentError, "a Kafka listener with TLS");
+        }
+    }
+
+    private BrokerConnection connect() {
+        return new KafkaConnector().open("test", ConfigReader.of(settings));
+    }
+
+    private static void awaitError(Supplier<Optional<String>> error, String hint) {
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(error.get()).get().asString().contains(hint));
+    }
+
+    private void answerWith(String hex) {
+        Thread.ofVirtual()
+                .start(
+                        () -> {
+                            while (!server.isClosed()) {
+                                try (Socket client = server.accept()) {
+                                    client.getInputStream().read(new byte[16_384]);
+                                    client.getOutputStream().write(HexFormat.of().parseHex(hex));
+                                } catch (IOException e) {
+                                    // The client or the test has ended.
+                                }
+                            }
+                        });
+    }
+}
