@@ -128,6 +128,9 @@ final class InboundPacketStream extends InputStream {
         }
         var body = new byte[length];
         source.readFully(body);
+        if (isMqtt5) {
+            PacketDecoder.validatePropertyLength(type, body);
+        }
         if (type == CONNACK && isMqtt5) {
             PacketDecoder.clampReceiveMaximum(body);
         } else if (type == DISCONNECT && length > 0) {
@@ -140,7 +143,7 @@ final class InboundPacketStream extends InputStream {
 
     /** Reads the fixed header and returns its Remaining Length. */
     private int readFixedHeader() throws IOException {
-        fixedHeader[0] = source.readByte();
+        fixedHeader[0] = fixedHeaderLength == 0 ? readFirstByte() : source.readByte();
         int length = 0;
         for (int i = 1; i < fixedHeader.length; i++) {
             fixedHeader[i] = source.readByte();
@@ -151,6 +154,16 @@ final class InboundPacketStream extends InputStream {
             }
         }
         throw new IOException("the broker sent a malformed packet length");
+    }
+
+    private byte readFirstByte() throws IOException {
+        int first = source.read();
+        if (first != CONNACK << 4) {
+            throw new IOException(
+                    (first < 0 ? "the server closed the connection" : "the answer is not MQTT")
+                            + "; check the port, and whether it needs TLS or WebSocket");
+        }
+        return (byte) first;
     }
 
     /** Waits for capacity or reads once, and delivers the message if it is complete. */

@@ -134,6 +134,33 @@ final class PacketDecoder {
         }
     }
 
+    /**
+     * Checks that the properties of an MQTT 5 control packet fit into it. Paho allocates their
+     * declared length, which can be 256 MiB.
+     */
+    static void validatePropertyLength(int packetType, byte[] packet) throws IOException {
+        int offset =
+                switch (packetType) {
+                    case 13 -> packet.length; // PINGRESP
+                    case 14, 15 -> 1; // DISCONNECT, AUTH
+                    case 2, 9, 11 -> 2; // CONNACK, SUBACK, UNSUBACK
+                    case 4, 5, 6, 7 -> 3; // the acknowledgements of PUBLISH
+                    default ->
+                            throw new IOException("the broker sent a packet of type " + packetType);
+                };
+        if (offset >= packet.length) {
+            return;
+        }
+        var decoder = new PacketDecoder(packet);
+        try {
+            decoder.body.position(offset);
+            int length = decoder.variableInt();
+            decoder.body.limit(decoder.body.position() + length);
+        } catch (BufferUnderflowException | IllegalArgumentException e) {
+            throw new IOException("the broker sent properties that exceed their packet", e);
+        }
+    }
+
     /** Skips the value of a property by its type (MQTT 5, table 2-4). */
     private void skipProperty(int id) {
         switch (id) {

@@ -9,8 +9,10 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
@@ -48,7 +50,13 @@ final class SocketTransport implements MqttTransport {
             parameters.setEndpointIdentificationAlgorithm("HTTPS");
             secure.setSSLParameters(parameters);
             secure.setSoTimeout(timeoutMs);
-            secure.startHandshake();
+            try {
+                secure.startHandshake();
+            } catch (SSLException | SocketException e) {
+                throw new IOException(
+                        "the TLS handshake failed (check that the port uses TLS, and the certificates): "
+                                + e.getMessage());
+            }
             secure.setSoTimeout(0);
             socket = secure;
         }

@@ -6,10 +6,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
+import java.net.CookieHandler;
+import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
 import java.net.http.WebSocket;
 import java.net.http.WebSocketHandshakeException;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -52,9 +57,35 @@ final class WebSocketTransport implements MqttTransport, WebSocket.Listener {
 
     private synchronized HttpClient newClient() throws IOException {
         checkOpen();
-        HttpClient.Builder builder = HttpClient.newBuilder();
+        HttpClient.Builder builder = HttpClient.newBuilder().cookieHandler(new BodyLimit());
         client = (tls == null ? builder : builder.sslContext(tls)).build();
         return client;
+    }
+
+    /**
+     * Fails a rejected handshake whose body may be large, which the JDK would buffer completely. A
+     * cookie handler is the only callback that sees the headers before the body is read.
+     */
+    private static final class BodyLimit extends CookieHandler {
+        private static final int MAX_BYTES = 64 * 1024;
+
+        @Override
+        public Map<String, List<String>> get(URI uri, Map<String, List<String>> headers) {
+            return Map.of();
+        }
+
+        @Override
+        public void put(URI uri, Map<String, List<String>> fields) throws IOException {
+            HttpHeaders headers = HttpHeaders.of(fields, (name, value) -> true);
+            boolean isUpgrade = headers.firstValue("sec-websocket-accept").isPresent();
+            long length = headers.firstValueAsLong("content-length").orElse(isUpgrade ? 0 : -1);
+            if (length < 0
+                    || length > MAX_BYTES
+                    || headers.firstValue("transfer-encoding").isPresent()) {
+                throw new IOException(
+                        "the server did not upgrade to WebSocket; check the port, path and credentials");
+            }
+        }
     }
 
     private void checkOpen() throws IOException {

@@ -14,6 +14,8 @@ import io.patchbay.wamp.Dict;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -86,6 +88,46 @@ class MisbehavingBrokerTest {
                 Sink sink = connection.sink("out", ConfigReader.of(Map.of()))) {
             for (int attempt = 0; attempt < 3; attempt++) {
                 assertThat(send(sink)).isInstanceOf(SendResult.Retry.class);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "tcp, 5, 2006 0000 ffffff7f, exceed their packet", // 256 MiB of properties
+        "tcp, 5, 1503 0300 020250, not MQTT",
+        "tcp, 3.1.1, 4854 5450, not MQTT",
+        "ws, 5, 485454502f312e3120323030204f4b0d0a613a620d0a0d0a, did not upgrade" // 200 without a
+        // length
+    })
+    void reportsAnswerThatIsNoValidConnack(
+            String scheme, String version, String answer, String hint) throws Exception {
+        try (var other = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            Thread.ofVirtual().start(() -> answerAll(other, HEX.parseHex(answer.replace(" ", ""))));
+            String endpoint =
+                    (scheme.equals("ws") ? "ws://" : "") + "127.0.0.1:" + other.getLocalPort();
+            var settings = ConfigReader.of(Map.of("endpoint", endpoint, "version", version));
+
+            try (BrokerConnection connection = new MqttConnector().open("test", settings)) {
+                await().atMost(Duration.ofMinutes(1))
+                        .untilAsserted(
+                                () ->
+                                        assertThat(connection.currentError())
+                                                .get()
+                                                .asString()
+                                                .contains(hint));
+            }
+        }
+    }
+
+    private static void answerAll(ServerSocket listener, byte[] answer) {
+        while (!listener.isClosed()) {
+            try (Socket client = listener.accept()) {
+                client.getInputStream().read(new byte[4096]);
+                client.getOutputStream().write(answer);
+                client.getInputStream().readAllBytes();
+            } catch (IOException e) {
+                // The client or the test has ended.
             }
         }
     }

@@ -169,7 +169,7 @@ class MqttConnectorTest {
 
             await().atMost(Duration.ofMinutes(1))
                     .until(() -> sendAll(sink, pending.subList(10, 50)).isEmpty());
-            handler.awaitRecords(50);
+            handler.awaitPayload("event 49"); // a count would include redeliveries
             await().atMost(Duration.ofMinutes(1)).until(() -> connection.currentError().isEmpty());
         }
 
