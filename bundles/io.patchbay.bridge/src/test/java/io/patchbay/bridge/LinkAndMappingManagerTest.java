@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -495,7 +496,24 @@ class LinkAndMappingManagerTest {
     }
 
     @Test
-    void reopensSourceWhoseThreadHasDied() throws Exception {
+    void replacesSinkThatKeepsFailing() throws Exception {
+        timeout = Duration.ofSeconds(1);
+        sendResult = CompletableFuture.completedFuture(SendResult.retry("stuck"));
+        onSinkClose = () -> sendResult = CompletableFuture.completedFuture(SendResult.ACCEPTED);
+        apply(ordersMapping("exact", TOPIC, ""));
+
+        realm.publish(TOPIC, 1).join();
+
+        await(() -> bridges.mapping("orders").orElseThrow().stats.delivered.sum() == 1);
+        assertThat(sinkNames).hasSizeGreaterThan(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void replacesSourceThatHasStoppedOrKeepsFailing(boolean hasStopped) throws Exception {
+        if (!hasStopped) {
+            timeout = Duration.ofSeconds(1);
+        }
         var opened = new AtomicInteger();
         var closed = new AtomicInteger();
         Source source =
@@ -508,12 +526,14 @@ class LinkAndMappingManagerTest {
 
                     @Override
                     public boolean hasFailed() {
-                        return opened.get() == 1;
+                        return hasStopped && opened.get() == 1;
                     }
 
                     @Override
                     public Optional<String> currentError() {
-                        return hasFailed() ? Optional.of("the thread has died") : Optional.empty();
+                        return opened.get() == 1
+                                ? Optional.of("the thread has died")
+                                : Optional.empty();
                     }
 
                     @Override

@@ -10,7 +10,8 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>All methods are called sequentially, not always on the same thread. They may block, which
  * delays only that mapping. The bridge calls {@link #send} for a batch of records, then {@link
- * #flush}, and then waits for the results.
+ * #flush}, and then waits for the results. It replaces a sink whose sends or health checks have
+ * only failed for a minute while the connection reports no error.
  */
 @ConsumerType
 @FunctionalInterface

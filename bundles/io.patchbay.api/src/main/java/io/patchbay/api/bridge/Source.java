@@ -30,7 +30,8 @@ public interface Source extends AutoCloseable {
     /**
      * Returns the error that currently prevents consumption, for display to operators, or empty if
      * there is none. The text must not contain secrets. Connection errors are reported by {@link
-     * BrokerConnection#currentError} instead. Called from any thread; must not block.
+     * BrokerConnection#currentError} instead. The bridge replaces a source that reports errors for
+     * a minute while the connection reports none. Called from any thread; must not block.
      */
     default Optional<String> currentError() {
         return Optional.empty();

@@ -50,6 +50,9 @@ public final class InboundMapping extends RunningMapping {
     private volatile boolean isStopping;
     private volatile List<Source> activeSources = List.of();
 
+    /** The lag of failed sources, which is reported until they have been replaced. */
+    private volatile long lagAtFailure;
+
     public InboundMapping(
             MappingSpec spec, ConnectionSupervisor link, BridgeContext context, MappingStats stats)
             throws IOException {
@@ -183,6 +186,7 @@ public final class InboundMapping extends RunningMapping {
                 spec().unknownKeys().check(options);
             }
             activeSources = List.copyOf(sources);
+            lagAtFailure = 0;
             clearError();
             while (canUseLink() && !hasRevokedShards && shards.equals(assignedShards())) {
                 link.awaitSignal(1_000_000_000);
@@ -200,9 +204,10 @@ public final class InboundMapping extends RunningMapping {
     }
 
     /** Throws if a source or publisher has stopped, so that all of them are opened again. */
-    private static void requireAlive(List<Source> sources, List<InboundPublisher> publishers) {
+    private void requireAlive(List<Source> sources, List<InboundPublisher> publishers) {
         for (Source source : sources) {
             if (source.hasFailed()) {
+                lagAtFailure = lag();
                 throw new ConnectorException(
                         source.currentError().orElse("the source has stopped"), null);
             }
@@ -238,7 +243,9 @@ public final class InboundMapping extends RunningMapping {
 
     @Override
     public long lag() {
-        return activeSources.stream().mapToLong(Source::lag).sum();
+        return Math.max(
+                spec().isPaused() ? 0 : lagAtFailure,
+                activeSources.stream().mapToLong(Source::lag).sum());
     }
 
     @Override

@@ -36,6 +36,9 @@ public abstract class RunningMapping implements AutoCloseable {
     private static final long STOP_TIMEOUT_MILLIS = 10_000;
     private static final long RECENT_ERROR_MILLIS = 60_000;
 
+    /** A failure after this much processing starts again with the shortest backoff. */
+    private static final long STABLE_NANOS = 60_000_000_000L;
+
     /** How long deliveries must keep failing before the mapping is reported as failing. */
     private static final long FAILING_THRESHOLD_MILLIS = 5000;
 
@@ -137,6 +140,7 @@ public abstract class RunningMapping implements AutoCloseable {
             if (connection == null) {
                 continue;
             }
+            long startNanos = System.nanoTime();
             try (var forwarder = DeadLetterForwarder.start(this, connection)) {
                 activeForwarder = forwarder;
                 processConnection(connection);
@@ -151,7 +155,8 @@ public abstract class RunningMapping implements AutoCloseable {
             } catch (Exception | Error e) {
                 recordFailure(ErrorMessages.describe(e), e);
                 // Nothing signals the arrival of a serializer, so that delay must not grow.
-                attempts = isSerializerUnavailable(e) ? 1 : attempts + 1;
+                boolean wasStable = System.nanoTime() - startNanos > STABLE_NANOS;
+                attempts = isSerializerUnavailable(e) || wasStable ? 1 : attempts + 1;
                 if (canUseLink()) {
                     backOff(Backoff.RECONNECT.jitteredDelayNanos(attempts));
                 }

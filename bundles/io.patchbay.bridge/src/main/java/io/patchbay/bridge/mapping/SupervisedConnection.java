@@ -79,8 +79,13 @@ public final class SupervisedConnection implements BrokerConnection {
             throws Exception {
         ConnectorExecutor executor = executor(mapping.spec().name() + "/" + role);
         BooleanSupplier isStopping = () -> !mapping.canUseLink();
-        Sink sink = executor.call("sink", isStopping, () -> connection.sink(name, options));
-        return new SupervisedSink(sink, executor, isStopping);
+        Callable<Sink> open =
+                () -> executor.call("sink", isStopping, () -> connection.sink(name, options));
+        return new SupervisedSink(open, executor, isStopping, newFailureTimer());
+    }
+
+    private FailureTimer newFailureTimer() {
+        return new FailureTimer(linkExecutor.timeout, () -> currentError().isEmpty());
     }
 
     /** Creates a source; see {@link BrokerConnection#source}. */
@@ -167,6 +172,7 @@ public final class SupervisedConnection implements BrokerConnection {
     private final class SupervisedSource implements Source {
         private final Source source;
         private final ConnectorExecutor executor;
+        private final FailureTimer failureTimer = newFailureTimer();
         private volatile Optional<String> failure = Optional.empty();
 
         SupervisedSource(Source source, ConnectorExecutor executor) {
@@ -202,10 +208,14 @@ public final class SupervisedConnection implements BrokerConnection {
             }
         }
 
+        /** Also detects a lasting error. Must be called periodically, on the mapping's thread. */
         @Override
         public boolean hasFailed() {
             try {
-                return failure.isPresent() || statusExecutor.query("hasFailed", source::hasFailed);
+                failureTimer.record(currentError().isPresent());
+                return failure.isPresent()
+                        || failureTimer.isExpired()
+                        || statusExecutor.query("hasFailed", source::hasFailed);
             } catch (ConnectorException e) {
                 return false; // currentError reports a status call that hangs
             }

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
@@ -30,13 +31,20 @@ public final class SupervisedSink implements Sink {
     private static final long HEALTH_INTERVAL_NANOS = 5_000_000_000L;
     private static final long SLOW_BATCH_NANOS = 20_000_000;
 
-    private final Sink sink;
+    /** Takes the place of a closed sink, so that it is not closed twice. */
+    private static final Sink CLOSED =
+            record -> CompletableFuture.completedStage(SendResult.retry("the sink is closed"));
+
+    private final Callable<Sink> opener;
+    private final FailureTimer failureTimer;
     private final ConnectorExecutor executor;
     private final BooleanSupplier isStopping;
 
     /** The results in send order, starting with the oldest outstanding one. */
     private final Queue<CompletableFuture<SendResult>> outstanding = new ArrayDeque<>();
 
+    private Sink sink;
+    private boolean isTopicFixed;
     private long oldestSinceNanos;
     private long lastActivityNanos = System.nanoTime();
     private String healthError = "";
@@ -46,8 +54,15 @@ public final class SupervisedSink implements Sink {
 
     private record Send(BridgeRecord record, CompletableFuture<SendResult> result) {}
 
-    SupervisedSink(Sink sink, ConnectorExecutor executor, BooleanSupplier isStopping) {
-        this.sink = sink;
+    SupervisedSink(
+            Callable<Sink> opener,
+            ConnectorExecutor executor,
+            BooleanSupplier isStopping,
+            FailureTimer failureTimer)
+            throws Exception {
+        this.opener = opener;
+        this.failureTimer = failureTimer;
+        this.sink = opener.call();
         this.executor = executor;
         this.isStopping = isStopping;
     }
@@ -139,15 +154,22 @@ public final class SupervisedSink implements Sink {
     public String checkResults() {
         long now = System.nanoTime();
         while (!outstanding.isEmpty() && outstanding.element().isDone()) {
-            outstanding.remove();
+            CompletableFuture<SendResult> result = outstanding.remove();
+            failureTimer.record(
+                    result.isCompletedExceptionally()
+                            || result.resultNow() instanceof SendResult.Retry);
             oldestSinceNanos = now;
             lastActivityNanos = now;
             healthError = "";
         }
         if (outstanding.isEmpty()) {
             if (now - lastActivityNanos > HEALTH_INTERVAL_NANOS) {
+                boolean wasUnhealthy = !healthError.isEmpty();
                 healthError = checkHealth().orElse("");
                 lastActivityNanos = System.nanoTime();
+                if (!healthError.isEmpty() || wasUnhealthy) {
+                    failureTimer.record(!healthError.isEmpty());
+                }
             }
             return healthError;
         }
@@ -161,6 +183,31 @@ public final class SupervisedSink implements Sink {
         }
         throwIfFailed();
         return error;
+    }
+
+    /**
+     * Replaces the connector's sink if it keeps failing. The caller's retry counts and backoff stay
+     * as they are. To preserve order, the caller must have processed all results.
+     *
+     * @return whether the sink was replaced
+     * @throws ConnectorException if no new sink can be opened
+     */
+    public boolean replaceIfFailing() {
+        if (!failureTimer.isExpired()) {
+            return false;
+        }
+        close();
+        sink = CLOSED;
+        try {
+            sink = opener.call();
+        } catch (Exception e) {
+            throw new ConnectorException(ErrorMessages.describe(e), e);
+        }
+        failureTimer.record(false);
+        if (isTopicFixed) {
+            useFixedTopic();
+        }
+        return true;
     }
 
     @Override
@@ -183,6 +230,7 @@ public final class SupervisedSink implements Sink {
 
     @Override
     public void useFixedTopic() {
+        isTopicFixed = true;
         executor.query("useFixedTopic", Executors.callable(sink::useFixedTopic));
     }
 

@@ -258,6 +258,10 @@ public final class OutboundMapping extends RunningMapping {
             dispatcher.run(
                     () -> {
                         overdueResult = sink.checkResults();
+                        if (dispatcher.isIdle() && sink.replaceIfFailing()) {
+                            LOG.info(
+                                    "Mapping {}: replaced a sink that kept failing", spec().name());
+                        }
                         // The sink may have opened before the name of the node was known.
                         return !canUseLink() || !sinkName.equals(sinkName());
                     });

@@ -110,6 +110,11 @@ final class OutboxDispatcher {
         }
     }
 
+    /** Returns whether the results of all sends have been processed. */
+    boolean isIdle() {
+        return inFlight == 0;
+    }
+
     /** Runs the dispatch loop until the stop condition is true. */
     void run(BooleanSupplier shouldStop) throws IOException {
         while (!shouldStop.getAsBoolean()) {
