@@ -202,7 +202,7 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
                         (realm, credentialOwner, password) -> {},
                         (realm, username) -> {},
                         LoginService.ThrottleSettings.DEFAULT,
-                        System::nanoTime);
+                        nanos::get);
         repository = new SecurityRepository(new MemoryStore());
         directory =
                 new StoredRealmDirectory(

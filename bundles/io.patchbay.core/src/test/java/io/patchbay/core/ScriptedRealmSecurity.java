@@ -1,6 +1,6 @@
 package io.patchbay.core;
 
-import io.patchbay.api.auth.CredentialType;
+import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.Principal;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.permission.SessionPermissions;
@@ -8,6 +8,7 @@ import io.patchbay.api.realm.Conventions;
 import io.patchbay.api.realm.DisclosurePolicy;
 import io.patchbay.api.realm.JoinDecision;
 import io.patchbay.api.realm.LoginAttempt;
+import io.patchbay.api.realm.LoginRejectedException;
 import io.patchbay.api.realm.RealmQuotas;
 import io.patchbay.api.realm.RealmRules;
 import io.patchbay.api.realm.RealmSecurity;
@@ -23,10 +24,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /** A realm security policy with one user, whose decisions the test controls. */
 public final class ScriptedRealmSecurity implements RealmSecurity, LoginAttempt {
@@ -100,18 +102,20 @@ public final class ScriptedRealmSecurity implements RealmSecurity, LoginAttempt 
     }
 
     @Override
-    public Optional<JoinDecision.Rejected> rejection(String method) {
-        return Optional.ofNullable(rejection);
+    public <T> CompletionStage<T> throttle(
+            String method, Executor loop, Supplier<CompletionStage<T>> step) {
+        if (rejection != null) {
+            return CompletableFuture.failedStage(new LoginRejectedException(rejection));
+        }
+        return step.get()
+                .whenComplete(
+                        (result, failure) ->
+                                failures += result instanceof AuthOutcome.Rejected ? 1 : 0);
     }
 
     @Override
     public boolean allowsMethod(String method) {
         return methods.contains(method);
-    }
-
-    @Override
-    public boolean hasCredentials(String method, Set<CredentialType> required) {
-        return required.stream().allMatch(principal::has);
     }
 
     @Override
@@ -128,10 +132,5 @@ public final class ScriptedRealmSecurity implements RealmSecurity, LoginAttempt 
     @Override
     public boolean confirmJoin(Identity admitted) {
         return true;
-    }
-
-    @Override
-    public void recordFailure(String method) {
-        failures++;
     }
 }

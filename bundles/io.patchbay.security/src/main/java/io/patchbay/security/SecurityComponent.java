@@ -187,8 +187,9 @@ public final class SecurityComponent
         @AttributeDefinition(
                 description =
                         "Maximum number of addresses, and of authids, that are tracked for"
-                                + " throttling. Those with few failures are evicted first.")
-        int login_throttle_entries_max() default 100_000;
+                                + " throttling. The least recently used are evicted first. Each unit"
+                                + " allows up to 400 bytes.")
+        int login_throttle_entries_max() default 50_000;
 
         @AttributeDefinition(
                 description =
@@ -317,7 +318,13 @@ public final class SecurityComponent
                 new OAuthTokenIssuer(
                         directory, executor, repository, signingKeys, settings.tokens(), clock);
         this.procedures =
-                SecurityProcedures.all(executor, passwordHasher, directory, tickets, tokens);
+                SecurityProcedures.all(
+                        executor,
+                        passwordHasher,
+                        () -> loginService.throttle(),
+                        directory,
+                        tickets,
+                        tokens);
         executor.addListener(this::publish);
         this.sessionCloser = new SessionCloser(directory, repository);
         executor.addListener(sessionCloser);

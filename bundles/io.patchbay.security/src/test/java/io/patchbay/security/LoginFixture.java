@@ -1,5 +1,10 @@
 package io.patchbay.security;
 
+import io.patchbay.api.auth.AuthOutcome;
+import io.patchbay.api.realm.JoinDecision;
+import io.patchbay.api.realm.LoginAttempt;
+import io.patchbay.api.realm.LoginRejectedException;
+import io.patchbay.api.session.WampException;
 import io.patchbay.security.authentication.LoginService;
 import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.security.dynamic.DynamicAuthenticator;
@@ -9,6 +14,7 @@ import io.patchbay.security.password.PasswordHashExecutor;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A test fixture that provides a login service with a manually advanced clock. */
@@ -52,5 +58,24 @@ public final class LoginFixture {
 
     public void advance(Duration time) {
         nanoTime.addAndGet(time.toNanos());
+    }
+
+    /** Makes a wrong guess, which is not counted if the client is throttled. */
+    public static void fail(LoginAttempt attempt, String method) {
+        attempt.throttle(
+                method,
+                Runnable::run,
+                () -> CompletableFuture.completedStage(new AuthOutcome.Rejected()));
+    }
+
+    /** Returns why the client is throttled, if it is. */
+    public static Optional<JoinDecision.Rejected> rejection(LoginAttempt attempt, String method) {
+        return attempt.throttle(method, Runnable::run, () -> CompletableFuture.completedStage(true))
+                .handle(
+                        (done, failure) ->
+                                Optional.ofNullable(WampException.unwrap(failure))
+                                        .map(cause -> ((LoginRejectedException) cause).rejection()))
+                .toCompletableFuture()
+                .join();
     }
 }

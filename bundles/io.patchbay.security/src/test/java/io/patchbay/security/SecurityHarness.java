@@ -1,5 +1,8 @@
 package io.patchbay.security;
 
+import static io.patchbay.security.LoginFixture.fail;
+import static io.patchbay.security.LoginFixture.rejection;
+
 import io.patchbay.api.auth.Principal;
 import io.patchbay.api.auth.TokenKind;
 import io.patchbay.api.management.ManagementCall;
@@ -96,6 +99,7 @@ final class SecurityHarness implements SessionTerminator, AutoCloseable {
         SecurityProcedures.all(
                         executor,
                         new RealmPasswordHasher(fixture.hashExecutor()),
+                        logins::throttle,
                         directory,
                         tickets,
                         tokens)
@@ -133,7 +137,7 @@ final class SecurityHarness implements SessionTerminator, AutoCloseable {
     /** Logs in by {@code password}, {@code trust}, {@code ticket} or {@code oauth2}. */
     Optional<Session> login(Uri realm, String authid, String method, String secret) {
         LoginAttempt attempt = begin(realm, authid);
-        if (!attempt.allowsMethod(method) || attempt.rejection(method).isPresent()) {
+        if (!attempt.allowsMethod(method) || rejection(attempt, method).isPresent()) {
             return Optional.empty();
         }
         Principal principal = done(attempt.principal(method, 0, Dict.EMPTY));
@@ -152,7 +156,7 @@ final class SecurityHarness implements SessionTerminator, AutoCloseable {
                                                                             secret)));
                 };
         if (proven.isEmpty()) {
-            attempt.recordFailure(method);
+            fail(attempt, method);
         }
         return proven.flatMap(identity -> join(realm, attempt, identity));
     }

@@ -1,5 +1,7 @@
 package io.patchbay.security;
 
+import static io.patchbay.security.LoginFixture.fail;
+import static io.patchbay.security.LoginFixture.rejection;
 import static io.patchbay.security.SecurityHarness.done;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -318,7 +320,10 @@ class TenantIsolationTest {
 
         private List<Boolean> throttled(Tenant tenant) {
             return NAMES.stream()
-                    .map(name -> node.begin(tenant.realm(), name).rejection("password").isPresent())
+                    .map(
+                            name ->
+                                    rejection(node.begin(tenant.realm(), name), "password")
+                                            .isPresent())
                     .toList();
         }
 
@@ -456,7 +461,7 @@ class TenantIsolationTest {
                 case TRUST -> node.login(tenant.realm(), name, "trust", "");
                 case GUESS -> {
                     for (int i = 0; i < 20; i++) {
-                        node.begin(tenant.realm(), name).recordFailure("password");
+                        fail(node.begin(tenant.realm(), name), "password");
                     }
                 }
                 case ISSUE -> userSessions(step).forEach(session -> issue(tenant, session));

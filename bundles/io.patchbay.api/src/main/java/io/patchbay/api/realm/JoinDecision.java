@@ -13,6 +13,11 @@ public sealed interface JoinDecision {
     Rejected AUTHENTICATION_FAILED =
             new Rejected(WampError.AUTHENTICATION_FAILED, "authentication failed");
 
+    /** The rejection of a client whose credentials are not checked because of earlier failures. */
+    Rejected THROTTLED =
+            new Rejected(
+                    WampError.AUTHENTICATION_FAILED, "too many attempts failed, try again later");
+
     /** The client is admitted with the given identity. */
     record Admitted(Identity identity) implements JoinDecision {}
 

@@ -1,15 +1,16 @@
 package io.patchbay.api.realm;
 
-import io.patchbay.api.auth.CredentialType;
 import io.patchbay.api.auth.Principal;
 import io.patchbay.api.session.Identity;
 import io.patchbay.wamp.Dict;
 
 import org.osgi.annotation.versioning.ProviderType;
 
-import java.util.Optional;
-import java.util.Set;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
  * The state of one client's attempt to join a realm. Confined to the client's event loop; no method
@@ -18,16 +19,33 @@ import java.util.concurrent.CompletionStage;
 @ProviderType
 public interface LoginAttempt {
     /**
-     * Returns why the client must not use the selected method now, or empty if authentication may
-     * proceed. Called before each step of the method.
+     * Runs a step of the selected method under login throttling. The step counts as a failure while
+     * it runs, so it may have to wait for concurrent ones. It remains one if it yields {@link
+     * io.patchbay.api.auth.AuthOutcome.Rejected} or {@link LoginRejectedException}, even if the
+     * client has left.
+     *
+     * @param loop the client's event loop, on which the step starts
+     * @return the result of the step, on any thread; fails with {@link LoginRejectedException},
+     *     without running the step, if the client is throttled
      */
-    Optional<JoinDecision.Rejected> rejection(String method);
+    <T> CompletionStage<T> throttle(
+            String method, Executor loop, Supplier<CompletionStage<T>> step);
 
-    /** Returns whether the client may use the given authentication method. */
+    /**
+     * Returns whether any client may use the method on this connection. The result does not depend
+     * on the claimed user, whose sources are checked with its credentials.
+     */
     boolean allowsMethod(String method);
 
-    /** Returns whether the claimed user has the credentials that a method requires. */
-    boolean hasCredentials(String method, Set<CredentialType> required);
+    /**
+     * Selects a method, independently of the claimed user. The stage may complete on any thread.
+     *
+     * @param methods at least one allowed method, in the client's order of preference
+     * @param details {@code HELLO.Details}
+     */
+    default CompletionStage<String> selectMethod(List<String> methods, Dict details) {
+        return CompletableFuture.completedStage(methods.getFirst());
+    }
 
     /** Returns whether the method can identify a client whose HELLO has no {@code authid}. */
     default boolean resolvesAuthid(String method) {
@@ -70,9 +88,6 @@ public interface LoginAttempt {
      *     must end
      */
     boolean confirmJoin(Identity admitted);
-
-    /** Records that the client failed to authenticate with the method. */
-    void recordFailure(String method);
 
     /**
      * Returns the most likely reason why authentication with the method failed. It reveals whether

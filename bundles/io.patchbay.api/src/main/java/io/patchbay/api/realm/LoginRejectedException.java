@@ -1,6 +1,9 @@
 package io.patchbay.api.realm;
 
-/** Fails a login stage with the reason that a dynamic authenticator gave. Has no stack trace. */
+/**
+ * Fails a login stage with {@link JoinDecision#THROTTLED} or the reason that a dynamic
+ * authenticator gave. Has no stack trace.
+ */
 public final class LoginRejectedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

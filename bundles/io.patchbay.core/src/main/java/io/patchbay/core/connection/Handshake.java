@@ -11,7 +11,6 @@ import io.patchbay.api.realm.LoginRejectedException;
 import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.WampException;
-import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.core.connection.HandshakeService.NamedMethod;
 import io.patchbay.core.quota.QuotaExceededException;
 import io.patchbay.core.quota.SessionQuota;
@@ -40,10 +39,10 @@ import org.slf4j.LoggerFactory;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -184,23 +183,32 @@ public final class Handshake {
         LoginAttempt attempt = current.login(details.string("authid"), client.info());
         realm = found;
         login = attempt;
-        List<String> deploying = methodsAwaitingDeployment();
-        Optional<NamedMethod> chosen = selectMethod(attempt);
+        List<NamedMethod> allowed = allowedMethods(attempt);
         // A missing method must neither end the client's retries nor make it use a weaker one.
-        if (deploying.stream().anyMatch(name -> chosen.isEmpty() || attempt.allowsMethod(name))) {
+        if (methodsAwaitingDeployment().stream()
+                .anyMatch(name -> allowed.isEmpty() || attempt.allowsMethod(name))) {
             abort(WampError.UNAVAILABLE, "an offered authentication method is not deployed yet");
-        } else if (chosen.isEmpty()) {
+            return;
+        }
+        if (allowed.isEmpty()) {
             abort(
                     WampError.NO_MATCHING_AUTH_METHOD,
                     "realm '%s' allows none of the offered authentication methods for this connection"
                             .formatted(found.uri()));
-        } else if (!chosen.get().method().requiredCredentials().isEmpty()
-                && !details.has("authid")
-                && !attempt.resolvesAuthid(chosen.get().canonicalName())) {
-            handleFailure(new InvalidOptionException("authid", null, "a username"));
-        } else {
-            startAuthentication(chosen.get(), attempt);
+            return;
         }
+        List<String> usable =
+                allowed.stream()
+                        .filter(named -> details.has("authid") || !needsAuthid(named, attempt))
+                        .map(NamedMethod::canonicalName)
+                        .toList();
+        if (usable.isEmpty()) {
+            handleFailure(new InvalidOptionException("authid", null, "a username"));
+            return;
+        }
+        runAsyncStep(
+                () -> attempt.selectMethod(usable, details),
+                selected -> startAuthentication(firstNamed(allowed, selected), attempt));
     }
 
     /** Returns the offered methods that are missing while bundles are being deployed. */
@@ -213,38 +221,32 @@ public final class Handshake {
                         .toList();
     }
 
-    /**
-     * Selects the first allowed method for which the user has credentials. Falls back to the first
-     * allowed method to prevent user enumeration.
-     */
-    private Optional<NamedMethod> selectMethod(LoginAttempt attempt) {
-        Uri uri = requestedRealm;
-        ConnectionInfo connection = client.info();
-        List<NamedMethod> candidates =
-                offeredMethods.stream()
-                        .distinct()
-                        .map(service::method)
-                        .flatMap(Optional::stream)
-                        .filter(candidate -> attempt.allowsMethod(candidate.canonicalName()))
-                        .filter(candidate -> candidate.method().supports(uri, connection))
-                        .toList();
-        Predicate<NamedMethod> hasCredentials =
-                named ->
-                        attempt.hasCredentials(
-                                named.canonicalName(), named.method().requiredCredentials());
-        return candidates.stream()
-                .filter(hasCredentials)
+    private List<NamedMethod> allowedMethods(LoginAttempt attempt) {
+        return offeredMethods.stream()
+                .distinct()
+                .map(service::method)
+                .flatMap(Optional::stream)
+                .filter(candidate -> attempt.allowsMethod(candidate.canonicalName()))
+                .filter(candidate -> candidate.method().supports(requestedRealm, client.info()))
+                .toList();
+    }
+
+    private static boolean needsAuthid(NamedMethod named, LoginAttempt attempt) {
+        return !named.method().requiredCredentials().isEmpty()
+                && !attempt.resolvesAuthid(named.canonicalName());
+    }
+
+    private static NamedMethod firstNamed(List<NamedMethod> methods, String canonicalName) {
+        return methods.stream()
+                .filter(named -> named.canonicalName().equals(canonicalName))
                 .findFirst()
-                .or(() -> candidates.stream().findFirst());
+                .orElseThrow();
     }
 
     private void startAuthentication(NamedMethod chosen, LoginAttempt attempt) {
         method = chosen.canonicalName();
         offeredName = chosen.name();
-        if (abortIfRejected()) {
-            return;
-        }
-        runAsyncStep(
+        runThrottledStep(
                 () -> attempt.principal(method, id, hello.details(), hello.hasRealm()),
                 principal -> startAuthentication(chosen, principal));
     }
@@ -252,7 +254,7 @@ public final class Handshake {
     private void startAuthentication(NamedMethod chosen, Principal principal) {
         var request =
                 new AuthRequest(requestedRealm, id, hello.details(), client.info(), principal);
-        runAsyncStep(
+        runThrottledStep(
                 () -> {
                     AuthExchange started = chosen.method().begin(request);
                     exchange = started;
@@ -272,22 +274,22 @@ public final class Handshake {
             throw new ProtocolViolationException("received AUTHENTICATE without a CHALLENGE");
         }
         challenged = false;
-        if (abortIfRejected()) {
-            return;
-        }
-        runAsyncStep(
+        runThrottledStep(
                 () -> current.authenticate(message.signature(), message.extra()),
                 this::handleOutcome);
     }
 
     /**
-     * Checks the login and aborts if it is rejected, for example because concurrent failures
-     * triggered throttling.
+     * Runs a step that may check a secret, unless the client leaves while it waits for its turn.
      */
-    private boolean abortIfRejected() {
-        Optional<Rejected> rejection = Objects.requireNonNull(login).rejection(method);
-        rejection.ifPresent(this::reject);
-        return rejection.isPresent();
+    private <T> void runThrottledStep(Supplier<CompletionStage<T>> step, Consumer<T> onSuccess) {
+        LoginAttempt attempt = Objects.requireNonNull(login);
+        Supplier<CompletionStage<T>> stepIfActive =
+                () ->
+                        client.isEstablishing(this)
+                                ? step.get()
+                                : CompletableFuture.failedStage(new CancellationException());
+        runAsyncStep(() -> attempt.throttle(method, client.loop(), stepIfActive), onSuccess);
     }
 
     /**
@@ -342,17 +344,12 @@ public final class Handshake {
                 challenged = true;
                 client.challenge(new Message.Challenge(offeredName, challenge.extra()));
             }
-            case AuthOutcome.Rejected rejected -> {
-                Objects.requireNonNull(login).recordFailure(method);
-                reject(JoinDecision.AUTHENTICATION_FAILED);
-            }
+            case AuthOutcome.Rejected rejected -> reject(JoinDecision.AUTHENTICATION_FAILED);
         }
     }
 
     private void join(Identity authenticated) {
-        if (abortIfRejected()) {
-            return;
-        }
+
         switch (Objects.requireNonNull(login).authorizeJoin(authenticated, hello.details())) {
             case JoinDecision.Admitted admitted -> admit(admitted.identity());
             case JoinDecision.Redirected redirected -> redirect(redirected, authenticated);
@@ -457,8 +454,10 @@ public final class Handshake {
         Throwable cause = WampException.unwrap(failure);
         if (cause instanceof WampException wampException) {
             abort(wampException.error(), "authentication is temporarily unavailable");
+        } else if (cause instanceof LoginRejectedException rejected
+                && rejected.rejection().equals(JoinDecision.THROTTLED)) {
+            reject(JoinDecision.THROTTLED);
         } else if (cause instanceof LoginRejectedException rejected) {
-            Objects.requireNonNull(login).recordFailure(method);
             reportFailure(
                     "rejected by the dynamic authenticator: " + rejected.rejection().reason());
             client.abortWithApplicationError(

@@ -48,17 +48,17 @@ class LoginTest {
     }
 
     @Test
-    void selectsFirstMethodWithCredentials() {
+    void selectsFirstInstalledMethod() {
         security(CredentialType.KEY);
 
-        assertThat(welcomedAuthid("secret", "key", "trust")).isEqualTo("by key");
+        assertThat(welcomedAuthid("key", "trust")).isEqualTo("by key");
         assertThat(welcomedAuthid("trust", "key")).isEqualTo("by trust");
         assertThat(welcomedAuthid("unheard-of", "key", "key")).isEqualTo("by key");
     }
 
     @Test
-    void fallsBackToFirstMethodWithoutCredentials() {
-        security();
+    void ignoresCredentialsOfUserWhenSelectingMethod() {
+        security(CredentialType.KEY);
         TestClient client = hello("secret", "key");
 
         assertThat(client.next(Message.Challenge.class).method()).isEqualTo("secret");
@@ -92,11 +92,11 @@ class LoginTest {
         ScriptedRealmSecurity security = security(CredentialType.PASSWORD);
         TestClient client = hello("secret");
         client.next(Message.Challenge.class);
-        security.reject(JoinDecision.AUTHENTICATION_FAILED);
+        security.reject(JoinDecision.THROTTLED);
 
         client.send(new Message.Authenticate("secret", Dict.EMPTY));
 
-        assertRejected(client, WampError.AUTHENTICATION_FAILED, "authentication failed");
+        assertRejected(client, WampError.AUTHENTICATION_FAILED, JoinDecision.THROTTLED.message());
     }
 
     @Test

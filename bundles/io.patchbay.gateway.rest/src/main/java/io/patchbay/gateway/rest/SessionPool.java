@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -58,7 +57,7 @@ final class SessionPool implements AutoCloseable {
 
     /** Identifies a pooled session. Holds an HMAC of the credentials instead of the secret. */
     private record PoolKey(
-            Uri realm, String address, String credentialDigest, Optional<EventLoopExecutor> loop) {}
+            Uri realm, String address, String digest, Optional<EventLoopExecutor> loop) {}
 
     SessionPool(LocalSessions sessions, Duration ttl, LongSupplier clock) {
         this.sessions = sessions;
@@ -75,14 +74,16 @@ final class SessionPool implements AutoCloseable {
             HttpCredentials credentials,
             ConnectionInfo connection,
             Optional<EventLoopExecutor> loop) {
-        var poolKey =
-                new PoolKey(
-                        realm,
-                        String.valueOf(connection.address()),
-                        digest(credentials, connection),
-                        loop);
+        String digest = digest(credentials, credentials.secret(), connection);
+        // Passwords of one user share an entry, so that a wrong guess evicts the session. Otherwise
+        // a throttled client could go on guessing until it hits a pooled password.
+        String entry =
+                isToken(credentials) || credentials.secret().isEmpty()
+                        ? digest
+                        : digest(credentials, "", connection);
+        var poolKey = new PoolKey(realm, String.valueOf(connection.address()), entry, loop);
         PooledSession existing = pool.get(poolKey);
-        if (existing != null && existing.tryRetain()) {
+        if (existing != null && existing.key.equals(digest) && existing.tryRetain()) {
             inUse.increment();
             return existing;
         }
@@ -91,7 +92,7 @@ final class SessionPool implements AutoCloseable {
         }
         var created =
                 new PooledSession(
-                        poolKey.credentialDigest,
+                        digest,
                         sessions.join(
                                 realm, credentials.hello(), credentials.secret(), connection, loop),
                         clock.getAsLong() + ttlNanos(credentials));
@@ -111,13 +112,14 @@ final class SessionPool implements AutoCloseable {
     }
 
     private long ttlNanos(HttpCredentials credentials) {
-        List<String> methods = credentials.hello().strings("authmethods");
-        return Collections.disjoint(methods, TOKEN_METHODS)
-                ? ttlNanos
-                : Math.min(ttlNanos, TOKEN_TTL_NANOS);
+        return isToken(credentials) ? Math.min(ttlNanos, TOKEN_TTL_NANOS) : ttlNanos;
     }
 
-    private String digest(HttpCredentials credentials, ConnectionInfo connection) {
+    private static boolean isToken(HttpCredentials credentials) {
+        return !Collections.disjoint(credentials.hello().strings("authmethods"), TOKEN_METHODS);
+    }
+
+    private String digest(HttpCredentials credentials, String secret, ConnectionInfo connection) {
         if (credentials == HttpCredentials.ANONYMOUS) {
             return "";
         }
@@ -125,7 +127,7 @@ final class SessionPool implements AutoCloseable {
             Mac mac = Hashes.newHmacSha256(key);
             mac.update(String.valueOf(credentials.hello()).getBytes(StandardCharsets.UTF_8));
             mac.update((byte) 0);
-            mac.update(credentials.secret().getBytes(StandardCharsets.UTF_8));
+            mac.update(secret.getBytes(StandardCharsets.UTF_8));
             for (String cookie : connection.cookies().values()) {
                 mac.update((byte) 0);
                 mac.update(cookie.getBytes(StandardCharsets.UTF_8));

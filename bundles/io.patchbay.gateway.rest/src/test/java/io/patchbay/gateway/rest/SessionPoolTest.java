@@ -104,6 +104,25 @@ class SessionPoolTest {
         assertThat(acquire(method) == first).isEqualTo(isReused);
     }
 
+    @Test
+    void wrongGuessEvictsSessionOfSameUser() {
+        SessionPool.PooledSession joe = acquire("joe", "secret");
+        acquire("ann", "guess");
+        assertThat(acquire("joe", "secret")).isSameAs(joe);
+
+        assertThat(acquire("joe", "guess")).isNotSameAs(joe);
+        assertThat(acquire("joe", "secret")).isNotSameAs(joe);
+    }
+
+    private SessionPool.PooledSession acquire(String user, String password) {
+        Dict hello = Dict.of("authmethods", List.of("password")).with("authid", user);
+        return pool.acquire(
+                Uri.of("com.example"),
+                new HttpCredentials(hello, password),
+                CONNECTION,
+                Optional.empty());
+    }
+
     private static <T> T fake(Class<T> type, Function<String, Object> results) {
         return type.cast(
                 Proxy.newProxyInstance(

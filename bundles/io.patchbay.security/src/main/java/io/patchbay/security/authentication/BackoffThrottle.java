@@ -1,11 +1,14 @@
 package io.patchbay.security.authentication;
 
 import io.patchbay.security.cache.LruMap;
+import io.patchbay.support.crypto.Hashes;
 import io.patchbay.support.retry.Backoff;
 
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
@@ -16,7 +19,7 @@ import java.util.function.LongSupplier;
  * map. Thread-safe.
  */
 final class BackoffThrottle {
-    private static final int MAX_KEY_LENGTH = 512;
+    private static final int KEY_BYTES = 15;
 
     /** IPv6 addresses are grouped by /64, the smallest network assigned to a client. */
     private static final int NETWORK_BYTES = 8;
@@ -46,10 +49,26 @@ final class BackoffThrottle {
                 .formatHex(Arrays.copyOf(bytes, Math.min(bytes.length, NETWORK_BYTES)));
     }
 
-    /** Returns the throttle key for an authid, whether or not the user exists. */
-    static String key(String origin, String authid) {
-        String key = origin + '\0' + authid.toLowerCase(Locale.ROOT);
-        return key.length() <= MAX_KEY_LENGTH ? key : key.substring(0, MAX_KEY_LENGTH);
+    /** Returns a key of fixed size for a case-insensitive name within a scope. */
+    static String key(String scope, String name) {
+        String text = scope + '\0' + name.toLowerCase(Locale.ROOT);
+        byte[] digest = Hashes.sha256(text.getBytes(StandardCharsets.UTF_8));
+        return Base64.getEncoder().encodeToString(Arrays.copyOf(digest, KEY_BYTES));
+    }
+
+    /** Returns how many failures would start the next delay, or 0 during a delay. */
+    synchronized int remainingAttempts(String key) {
+        if (threshold == 0) {
+            return Integer.MAX_VALUE;
+        }
+        return isThrottled(key) ? 0 : Math.max(1, threshold - count(key, nanoTime.getAsLong()));
+    }
+
+    private int count(String key, long now) {
+        FailureState state = entries.get(key);
+        return state == null || now - state.blockedUntilNanos > backoff.max().toNanos()
+                ? 0
+                : state.count;
     }
 
     synchronized boolean isThrottled(String key) {
@@ -62,11 +81,7 @@ final class BackoffThrottle {
             return;
         }
         long now = nanoTime.getAsLong();
-        FailureState previous = entries.get(key);
-        int count =
-                previous == null || now - previous.blockedUntilNanos > backoff.max().toNanos()
-                        ? 1
-                        : previous.count + 1;
+        int count = count(key, now) + 1;
         long delayNanos = count < threshold ? 0 : backoff.delayNanos(count - threshold + 1);
         entries.put(key, new FailureState(count, now + delayNanos));
     }

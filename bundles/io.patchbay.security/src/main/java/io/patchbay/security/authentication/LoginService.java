@@ -3,7 +3,6 @@ package io.patchbay.security.authentication;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.realm.LoginAttempt;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.security.cache.LruMap;
 import io.patchbay.security.dynamic.DynamicAuthenticator;
 import io.patchbay.security.password.DummyPasswordRecords;
 import io.patchbay.security.password.PasswordHashExecutor;
@@ -12,8 +11,6 @@ import io.patchbay.security.realm.StoredRealmSecurity;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Collections;
-import java.util.Set;
 import java.util.function.LongSupplier;
 
 /** Starts and throttles login attempts for all realms. Thread-safe. */
@@ -24,16 +21,7 @@ public final class LoginService implements LoginAttemptFactory {
     final DummyPasswordRecords dummyRecords;
     final PasswordVerifiedListener passwordListener;
     final LoginListener loginListener;
-    final BackoffThrottle addressThrottle;
-    final BackoffThrottle authidThrottle;
-
-    /**
-     * The origin and authid pairs whose last login succeeded. They are exempt from the address
-     * throttle, so that other clients behind the same address do not delay them.
-     */
-    final Set<String> successfulLogins;
-
-    final LoginFailureMetrics counters = new LoginFailureMetrics();
+    private final LoginThrottle throttle;
 
     /**
      * The login throttling limits.
@@ -46,9 +34,9 @@ public final class LoginService implements LoginAttemptFactory {
      */
     public record ThrottleSettings(
             int maxFailuresPerAddress, int maxFailuresPerAuthid, int maxDelayS, int maxEntries) {
-        public static final ThrottleSettings DEFAULT = new ThrottleSettings(20, 5, 60, 100_000);
+        public static final ThrottleSettings DEFAULT = new ThrottleSettings(20, 5, 60, 50_000);
 
-        private BackoffThrottle newThrottle(int threshold, LongSupplier nanoTime) {
+        BackoffThrottle newThrottle(int threshold, LongSupplier nanoTime) {
             return new BackoffThrottle(threshold, maxDelayS, maxEntries, nanoTime);
         }
     }
@@ -74,11 +62,11 @@ public final class LoginService implements LoginAttemptFactory {
         this.dummyRecords = dummyRecords;
         this.passwordListener = passwordListener;
         this.loginListener = loginListener;
-        this.addressThrottle = settings.newThrottle(settings.maxFailuresPerAddress(), nanoTime);
-        this.successfulLogins =
-                Collections.synchronizedSet(
-                        Collections.newSetFromMap(new LruMap<>(settings::maxEntries)));
-        this.authidThrottle = settings.newThrottle(settings.maxFailuresPerAuthid(), nanoTime);
+        this.throttle = new LoginThrottle(settings, nanoTime);
+    }
+
+    public LoginThrottle throttle() {
+        return throttle;
     }
 
     public PasswordHashExecutor hashExecutor() {
@@ -92,7 +80,7 @@ public final class LoginService implements LoginAttemptFactory {
     }
 
     public void collect(MetricSource.Sink sink) {
-        counters.collect(sink);
+        throttle.collect(sink);
         hashExecutor.collect(sink);
     }
 }

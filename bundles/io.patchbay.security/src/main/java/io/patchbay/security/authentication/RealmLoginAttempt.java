@@ -1,5 +1,6 @@
 package io.patchbay.security.authentication;
 
+import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.CredentialType;
 import io.patchbay.api.auth.Principal;
 import io.patchbay.api.realm.JoinDecision;
@@ -7,6 +8,7 @@ import io.patchbay.api.realm.LoginAttempt;
 import io.patchbay.api.realm.LoginRejectedException;
 import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
+import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.dynamic.DynamicAuthenticator;
 import io.patchbay.security.password.PasswordRecord;
@@ -16,8 +18,8 @@ import io.patchbay.security.realm.StoredRealmSecurity;
 import io.patchbay.security.record.AuthenticatorConfig;
 import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
 
@@ -25,18 +27,19 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** One client's attempt to authenticate and join a realm. */
 final class RealmLoginAttempt implements LoginAttempt {
-    private static final JoinDecision.Rejected THROTTLED =
-            new JoinDecision.Rejected(
-                    WampError.AUTHENTICATION_FAILED, "too many attempts failed, try again later");
-
     /** The methods that verify a signed token, which cannot be guessed. */
     private static final Set<String> TOKEN_METHODS = Set.of("ticket", "cookie", "oauth2", "jwt");
+
+    /** The methods that identify a client by a key that cannot be guessed, if it has no authid. */
+    private static final Set<String> KEY_METHODS = Set.of("cryptosign", "tls");
 
     private static final String NO_SOURCE =
             "no source allows this user and method from this address";
@@ -57,10 +60,10 @@ final class RealmLoginAttempt implements LoginAttempt {
     /** The method that the handshake selected. A plug-in's identity may name another one. */
     private volatile @Nullable String selectedMethod;
 
+    private volatile LoginThrottle.@Nullable Client throttleClient;
     private volatile boolean isDeniedBySource;
 
     private final TokenAuthenticator tokenAuthenticator;
-    private final Principal principal;
 
     RealmLoginAttempt(
             LoginService service,
@@ -76,19 +79,17 @@ final class RealmLoginAttempt implements LoginAttempt {
             loadAccount(authid);
         }
         this.tokenAuthenticator = new TokenAuthenticator(service.tokenResolver, security.uri());
-        this.principal = resolvePrincipal();
     }
 
     private void loadAccount(String name) {
         AccountSnapshot loaded = AccountSnapshot.of(security, name);
         snapshot = loaded;
-        account =
-                loaded.account()
-                        .filter(Account::isEnabled)
-                        .filter(found -> policy.allowsUser(found.username(), connection));
+        account = loaded.account().filter(Account::isEnabled);
     }
 
-    private Principal resolvePrincipal() {
+    /** Treats a user without a source for the method as unknown. */
+    private Principal resolvePrincipal(String method) {
+        account = account.filter(found -> policy.hasSource(method, found.username(), connection));
         if (account.isPresent()) {
             return new StoredUserPrincipal(account.get(), unknownUser(), this::onPasswordVerified);
         }
@@ -109,75 +110,64 @@ final class RealmLoginAttempt implements LoginAttempt {
                 service.hashExecutor(), security.uri(), name, dummy, tokenAuthenticator);
     }
 
-    /** Applies login throttling. Only failures from the client's own origin can delay it. */
     @Override
-    public Optional<JoinDecision.Rejected> rejection(String method) {
-        if (!isGuessable(method) || (authid == null && authenticator(method).isEmpty())) {
-            return Optional.empty();
+    public <T> CompletionStage<T> throttle(
+            String method, Executor loop, Supplier<CompletionStage<T>> step) {
+        if (isGuessable(method)) {
+            return throttleClient().check(loop, step, RealmLoginAttempt::isFailure);
         }
-        if (addressKey().filter(service.addressThrottle::isThrottled).isPresent()
-                && (authid == null || !service.successfulLogins.contains(authidKey(authid)))) {
-            service.counters.throttledByAddress.increment();
-            return Optional.of(THROTTLED);
-        }
-        if (authid != null && service.authidThrottle.isThrottled(authidKey(authid))) {
-            service.counters.throttledByAuthid.increment();
-            return Optional.of(THROTTLED);
-        }
-        return Optional.empty();
+        return step.get()
+                .whenComplete(
+                        (result, failure) -> {
+                            if (isFailure(result, failure)) {
+                                recordFailure(method);
+                            }
+                        });
+    }
+
+    /** An unexpected exception counts, because a method may throw only for wrong secrets. */
+    private static boolean isFailure(@Nullable Object result, @Nullable Throwable failure) {
+        return switch (WampException.unwrap(failure)) {
+            case null -> result instanceof AuthOutcome.Rejected;
+            case WampException unavailable -> false;
+            case InvalidOptionException malformed -> false;
+            case CancellationException abandoned -> false;
+            default -> true;
+        };
     }
 
     private boolean isGuessable(String method) {
-        return !TOKEN_METHODS.contains(method)
-                || authenticator(method).isPresent()
-                || (method.equals(TICKET) && policy.acceptsStaticTickets());
+        if (authenticator(method).isPresent()) {
+            return true;
+        }
+        if (TOKEN_METHODS.contains(method)) {
+            return method.equals(TICKET) && policy.acceptsStaticTickets();
+        }
+        return !method.equals(PrincipalNames.ANONYMOUS)
+                && (authid != null || !KEY_METHODS.contains(method));
     }
 
-    /**
-     * Returns the key of the realm, listener and client address. The listener is included so that
-     * the clients of a local proxy cannot block the admin listener.
-     */
-    private String originKey() {
-        return security.uri()
-                + " "
-                + connection.listener()
-                + ' '
-                + connection.address().map(BackoffThrottle::key).orElse("");
+    private LoginThrottle.Client throttleClient() {
+        LoginThrottle.Client client = throttleClient;
+        if (client == null) {
+            String accountId = account.map(Account::id).orElse("");
+            client = service.throttle().client(security.uri(), connection, authid, accountId);
+            throttleClient = client;
+        }
+        return client;
     }
 
-    private Optional<String> addressKey() {
-        return connection.address().map(address -> originKey());
-    }
-
-    private String authidKey(String name) {
-        return BackoffThrottle.key(originKey(), name);
-    }
-
-    /**
-     * Checks the method against the realm's sources. An unknown user may try any method that some
-     * user could use from this address.
-     */
     @Override
     public boolean allowsMethod(String method) {
-        if (!policy.acceptsMethod(method)) {
-            return false;
-        }
-        if (method.equals(PrincipalNames.ANONYMOUS)) {
-            return policy.hasSource(method, PrincipalNames.ANONYMOUS, connection);
-        }
-        return account.map(found -> policy.hasSource(method, found.username(), connection))
-                .orElseGet(() -> policy.allowsAnyUser(method, connection));
+        return policy.acceptsMethod(method)
+                && (method.equals(PrincipalNames.ANONYMOUS)
+                        ? policy.hasSource(method, PrincipalNames.ANONYMOUS, connection)
+                        : policy.allowsAnyUser(method, connection));
     }
 
-    /**
-     * Checks for the required credentials. With a dynamic authenticator they are assumed to exist,
-     * since only calling it would tell.
-     */
     @Override
-    public boolean hasCredentials(String method, Set<CredentialType> required) {
-        return authenticator(method).isPresent()
-                || (authid == null && method.equals(CRYPTOSIGN))
-                || required.stream().allMatch(principal::has);
+    public CompletionStage<String> selectMethod(List<String> methods, Dict details) {
+        return new MethodSelector(security, policy, connection).select(methods, details);
     }
 
     @Override
@@ -205,22 +195,25 @@ final class RealmLoginAttempt implements LoginAttempt {
         if (authid == null
                 && method.equals(CRYPTOSIGN)
                 && details.dict("authextra").get("pubkey") instanceof String key) {
-            return security.keyOwner(key)
+            return security.keyOwners(key)
                     .thenCompose(
-                            owner -> {
-                                owner.ifPresent(this::loadAccount);
-                                return principal(resolvePrincipal(), method, request);
+                            owners -> {
+                                if (owners.size() == 1) {
+                                    loadAccount(owners.getFirst());
+                                }
+                                return principal(method, details, request);
                             });
         }
-        return principal(principal, method, request);
+        return principal(method, details, request);
     }
 
     /** Chooses between the stored user, which may be a dummy, and the dynamic authenticator. */
     private CompletionStage<Principal> principal(
-            Principal user, String method, Supplier<DynamicAuthenticator.Request> request) {
+            String method, Dict details, Supplier<DynamicAuthenticator.Request> request) {
+        Principal user = resolvePrincipal(method);
         AuthenticatorConfig config = authenticator(method).orElse(null);
         if (config == null
-                || (config.allowsStoredUsers() && hasStoredCredential(user, method))
+                || (config.allowsStoredUsers() && hasStoredCredential(user, method, details))
                 || (method.equals("tls") && connection.peerCertificates().isEmpty())) {
             boolean isStatic = method.equals(TICKET) && policy.acceptsStaticTickets();
             return CompletableFuture.completedStage(
@@ -252,14 +245,17 @@ final class RealmLoginAttempt implements LoginAttempt {
         };
     }
 
-    private boolean hasStoredCredential(Principal user, String method) {
+    private boolean hasStoredCredential(Principal user, String method, Dict details) {
         return account.isPresent()
                 && switch (method) {
                     case "password", "wamp-scram" -> user.has(CredentialType.PASSWORD);
                     case TICKET ->
                             policy.acceptsStaticTickets() && user.has(CredentialType.PASSWORD);
                     case "wampcra" -> user.has(CredentialType.CRA);
-                    case CRYPTOSIGN -> user.has(CredentialType.KEY);
+                    // Only an authenticator accepts a HELLO without the key; an error would reveal
+                    // the user.
+                    case CRYPTOSIGN ->
+                            user.has(CredentialType.KEY) && details.dict("authextra").has("pubkey");
                     case "tls" -> true;
                     default -> false;
                 };
@@ -297,18 +293,16 @@ final class RealmLoginAttempt implements LoginAttempt {
             // The authentication method has resolved the authid.
             snapshot = AccountSnapshot.of(security, authenticated.authid());
         }
+        Identity identity = bindToAccount(withSourceRole(authenticated));
+        // Checked first, because an error about roles would reveal that the user exists.
+        isDeniedBySource = !isSourceAllowed(identity);
         JoinDecision decision =
-                security.authorizeJoin(bindToAccount(withSourceRole(authenticated)), details);
+                isDeniedBySource
+                        ? JoinDecision.AUTHENTICATION_FAILED
+                        : security.authorizeJoin(identity, details);
         if (decision instanceof JoinDecision.Admitted admitted) {
-            Identity identity = admitted.identity();
-            if (isSourceAllowed(identity)) {
-                recordSuccess(identity);
-                return decision;
-            }
-            isDeniedBySource = true;
-            decision = JoinDecision.AUTHENTICATION_FAILED;
-        }
-        if (decision.equals(JoinDecision.AUTHENTICATION_FAILED)) {
+            recordSuccess(admitted.identity());
+        } else if (decision.equals(JoinDecision.AUTHENTICATION_FAILED)) {
             recordFailure(authenticated.authmethod());
         }
         return decision;
@@ -369,10 +363,8 @@ final class RealmLoginAttempt implements LoginAttempt {
     }
 
     private void recordSuccess(Identity identity) {
-        if (authid != null && isGuessable(identity.authmethod()) && provesAuthid(identity)) {
-            service.authidThrottle.reset(authidKey(identity.authid()));
-            service.authidThrottle.reset(authidKey(authid));
-            service.successfulLogins.add(authidKey(authid));
+        if (isGuessable(method(identity)) && provesAuthid(identity)) {
+            throttleClient().recordSuccess();
         }
     }
 
@@ -381,9 +373,15 @@ final class RealmLoginAttempt implements LoginAttempt {
      * throttle, which would let a client continue to guess another user's password.
      */
     private boolean provesAuthid(Identity identity) {
-        return !identity.authmethod().equals(PrincipalNames.ANONYMOUS)
-                && account.map(found -> found.username().equalsIgnoreCase(identity.authid()))
-                        .orElse(true);
+        return authid != null
+                && !identity.authmethod().equals(PrincipalNames.ANONYMOUS)
+                && account.map(Account::username)
+                        .orElse(authid)
+                        .equalsIgnoreCase(identity.authid());
+    }
+
+    private String method(Identity identity) {
+        return Objects.requireNonNullElse(selectedMethod, identity.authmethod());
     }
 
     /**
@@ -391,11 +389,12 @@ final class RealmLoginAttempt implements LoginAttempt {
      * An external identity needs a source for {@code all}, or for the user with the same name.
      */
     private boolean isSourceAllowed(Identity identity) {
-        if (identity.authprovider().equals(Identity.REALM_USER)) {
-            return policy.hasSource(identity.authmethod(), identity.authid(), connection);
-        }
-        String method = Objects.requireNonNullElse(selectedMethod, identity.authmethod());
         Optional<String> username = security.account(identity.authid()).map(Account::username);
+        if (identity.authprovider().equals(Identity.REALM_USER) || identity.authrole().isEmpty()) {
+            return policy.hasSource(
+                    identity.authmethod(), username.orElse(PrincipalNames.ALL), connection);
+        }
+        String method = method(identity);
         if (method.equals(PrincipalNames.ANONYMOUS)) {
             return identity.authrole().equals(PrincipalNames.ANONYMOUS)
                     || username.map(name -> policy.allowsUser(name, connection)).orElse(true);
@@ -403,16 +402,11 @@ final class RealmLoginAttempt implements LoginAttempt {
         return policy.hasSource(method, username.orElse(PrincipalNames.ALL), connection);
     }
 
-    @Override
-    public void recordFailure(String method) {
-        service.counters.failed.increment();
-        if (!isGuessable(method)) {
-            return;
-        }
-        addressKey().ifPresent(service.addressThrottle::recordFailure);
-        if (authid != null) {
-            service.authidThrottle.recordFailure(authidKey(authid));
-            service.successfulLogins.remove(authidKey(authid));
+    private void recordFailure(String method) {
+        if (isGuessable(method)) {
+            throttleClient().recordFailure();
+        } else {
+            service.throttle().failed.increment();
         }
     }
 

@@ -23,22 +23,25 @@ public final class DummyPasswordRecords {
     }
 
     public PasswordRecord record(String realm, String authid, PasswordOptions options) {
-        SaltGenerator salts = SaltGenerator.derived(key, "decoy" + '\0' + realm + '\0' + authid);
+        SaltGenerator secrets = SaltGenerator.derived(key, "decoy" + '\0' + realm + '\0' + authid);
+        // Real salts are either random or computable, so neither kind may prove that a user exists.
+        boolean looksDeclared = secrets.next()[0] < 0;
+        SaltGenerator salts = looksDeclared ? SaltGenerator.ofDeclaredUser(realm, authid) : secrets;
         var scram =
                 new ScramKey(
                         options.kdf().wireName(),
                         salts.next(),
                         options.iterations(),
                         options.memoryKib(),
-                        nextKey(salts),
-                        nextKey(salts));
+                        nextKey(secrets),
+                        nextKey(secrets));
         int iterations =
                 options.craIterations() <= 0
                         ? PasswordOptions.DEFAULT_CRA_ITERATIONS
                         : options.craIterations();
         Base64.Encoder base64 = Base64.getEncoder();
         String salt = base64.encodeToString(salts.next());
-        String secret = base64.encodeToString(nextKey(salts));
+        String secret = base64.encodeToString(nextKey(secrets));
         CraKey cra =
                 options.craIterations() == PasswordOptions.CRA_VERBATIM
                         ? CraKey.unsalted(secret)

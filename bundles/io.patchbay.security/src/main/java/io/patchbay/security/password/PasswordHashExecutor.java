@@ -34,9 +34,6 @@ public final class PasswordHashExecutor implements AutoCloseable {
     public static final int MAX_PASSWORD_LENGTH = 254;
 
     private static final int KEEP_ALIVE_S = 10;
-    private static final byte[] STATIC_SALT_KEY =
-            "io.patchbay.security.password.static".getBytes(StandardCharsets.UTF_8);
-
     private final SaltGenerator randomSalts = SaltGenerator.random();
     private final LongAdder hashCount = new LongAdder();
     private final LongAdder overloaded = new LongAdder();
@@ -88,7 +85,12 @@ public final class PasswordHashExecutor implements AutoCloseable {
      */
     public CompletionStage<PasswordRecord> hash(
             Uri realm, String password, PasswordOptions options) {
-        return submit(realm, () -> PasswordRecord.of(password, options, randomSalts));
+        return submit(
+                realm,
+                () -> {
+                    hashCount.increment();
+                    return PasswordRecord.of(password, options, randomSalts);
+                });
     }
 
     /**
@@ -98,8 +100,7 @@ public final class PasswordHashExecutor implements AutoCloseable {
     public PasswordRecord hashDeterministic(
             String realm, String username, String password, PasswordOptions options) {
         hashCount.increment();
-        return PasswordRecord.of(
-                password, options, SaltGenerator.derived(STATIC_SALT_KEY, realm + '\0' + username));
+        return PasswordRecord.of(password, options, SaltGenerator.ofDeclaredUser(realm, username));
     }
 
     /** Verifies a password. Blocks the calling thread. */
@@ -113,17 +114,21 @@ public final class PasswordHashExecutor implements AutoCloseable {
      */
     public CompletionStage<Boolean> verify(Uri realm, PasswordRecord password, String candidate) {
         if (candidate.length() > MAX_PASSWORD_LENGTH) { // the length is client-controlled
-            return submit(realm, () -> password.matches("") && false);
-        }
-        if (cache.contains(password, candidate)) {
-            cacheHits.increment();
-            return CompletableFuture.completedStage(true);
+            return submit(realm, () -> matches(password, "") && false);
         }
         return submit(realm, () -> verifyAndCache(password, candidate));
     }
 
+    /**
+     * Runs on the pool even for a cached password. Otherwise a full queue would reject only wrong
+     * guesses, without their being counted.
+     */
     private boolean verifyAndCache(PasswordRecord password, String candidate) {
-        boolean valid = password.matches(candidate);
+        if (cache.contains(password, candidate)) {
+            cacheHits.increment();
+            return true;
+        }
+        boolean valid = matches(password, candidate);
         if (valid) {
             cache.add(password, candidate);
         }
@@ -152,7 +157,6 @@ public final class PasswordHashExecutor implements AutoCloseable {
     }
 
     private void runNext() {
-        hashCount.increment();
         Objects.requireNonNull(queue.poll()).run();
     }
 
@@ -188,13 +192,10 @@ public final class PasswordHashExecutor implements AutoCloseable {
         byte[] salt = key.salt().getBytes(StandardCharsets.UTF_8);
         return submit(
                 realm,
-                () ->
-                        Base64.getEncoder()
-                                .encode(
-                                        Kdf.pbkdf2(
-                                                password,
-                                                salt,
-                                                key.iterations(),
-                                                key.keyLength())));
+                () -> {
+                    hashCount.increment();
+                    return Base64.getEncoder()
+                            .encode(Kdf.pbkdf2(password, salt, key.iterations(), key.keyLength()));
+                });
     }
 }

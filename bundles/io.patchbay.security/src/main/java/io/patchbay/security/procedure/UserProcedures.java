@@ -3,8 +3,12 @@ package io.patchbay.security.procedure;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.permission.Action;
+import io.patchbay.api.realm.LoginRejectedException;
 import io.patchbay.api.session.Session;
+import io.patchbay.api.session.WampException;
+import io.patchbay.security.authentication.LoginThrottle;
 import io.patchbay.security.operation.GrantOperations;
+import io.patchbay.security.operation.OperationRejectedException;
 import io.patchbay.security.operation.Outcome;
 import io.patchbay.security.operation.UserOperations;
 import io.patchbay.security.record.PrincipalNames;
@@ -15,6 +19,8 @@ import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,7 +28,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** The {@code bondy.user.*} procedures. */
-record UserProcedures(UserOperations users, GrantOperations grants) {
+record UserProcedures(
+        UserOperations users, GrantOperations grants, Supplier<LoginThrottle> throttle) {
     private static final Uri UPDATE = Uri.of("bondy.user.update");
 
     void addTo(ProcedureTable table) {
@@ -83,13 +90,40 @@ record UserProcedures(UserOperations users, GrantOperations grants) {
         String username = name(call);
         String password = call.stringArg("password");
         String oldPassword = call.optionalStringArg("old_password");
-        Supplier<CompletionStage<Void>> change =
+        Supplier<CompletionStage<Void>> operation =
                 () -> forCaller(call).changePassword(call.realm(), username, password, oldPassword);
+        Supplier<CompletionStage<Void>> change =
+                oldPassword == null ? operation : () -> throttled(call, operation);
         if (oldPassword != null
                 && TicketProcedures.isCaller(call, PrincipalNames.normalize(username))) {
             return change.get();
         }
         return requireUpdatePermission(call.caller()).thenCompose(allowed -> change.get());
+    }
+
+    /** Counts a wrong old password like a failed login as that user from the caller's address. */
+    private CompletionStage<Void> throttled(
+            ManagementCall call, Supplier<CompletionStage<Void>> change) {
+        return throttle.get()
+                .client(call.realm(), call.caller().connection(), name(call), "")
+                .check(
+                        Thread::startVirtualThread,
+                        change,
+                        (done, failure) -> isWrongPassword(failure))
+                .exceptionallyCompose(
+                        failure ->
+                                CompletableFuture.failedStage(
+                                        WampException.unwrap(failure)
+                                                        instanceof LoginRejectedException e
+                                                ? ManagementError.exception(
+                                                        ManagementError.TOO_MANY_REQUESTS,
+                                                        e.rejection().message())
+                                                : failure));
+    }
+
+    private static boolean isWrongPassword(@Nullable Throwable failure) {
+        return WampException.unwrap(failure) instanceof OperationRejectedException rejection
+                && rejection.error().equals(OperationRejectedException.BAD_SIGNATURE);
     }
 
     /** Checks that the caller could also set the password through {@code bondy.user.update}. */

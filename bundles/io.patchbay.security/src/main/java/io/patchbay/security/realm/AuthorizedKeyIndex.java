@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,6 +18,9 @@ import java.util.function.Supplier;
  * needed, because most realms never need it. Thread-safe.
  */
 final class AuthorizedKeyIndex {
+    /** Bounds the work of a login with a key that many users share. */
+    private static final int MAX_OWNERS = 16;
+
     private final Supplier<List<String>> usernames;
     private final Function<String, List<String>> currentKeys;
     private final Map<String, Set<String>> ownersByKey = new ConcurrentHashMap<>();
@@ -35,18 +37,13 @@ final class AuthorizedKeyIndex {
         this.currentKeys = currentKeys;
     }
 
-    /** Returns the user with the key, or empty if there is none or more than one. */
-    CompletionStage<Optional<String>> owner(String key) {
+    /** Returns up to {@link #MAX_OWNERS} of the users with the key. */
+    CompletionStage<List<String>> owners(String key) {
         return build().thenApply(
-                        done -> {
-                            List<String> owners =
-                                    ownersByKey.getOrDefault(key, Set.of()).stream()
-                                            .limit(2)
-                                            .toList();
-                            return owners.size() == 1
-                                    ? owners.stream().findFirst()
-                                    : Optional.empty();
-                        });
+                        done ->
+                                ownersByKey.getOrDefault(key, Set.of()).stream()
+                                        .limit(MAX_OWNERS)
+                                        .toList());
     }
 
     private CompletableFuture<Void> build() {

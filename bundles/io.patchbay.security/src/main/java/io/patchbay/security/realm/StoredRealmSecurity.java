@@ -98,9 +98,12 @@ public final class StoredRealmSecurity implements RealmSecurity {
                 .orElse(List.of());
     }
 
-    /** Returns the name of the only enabled user with the hex-encoded public key. */
-    public CompletionStage<Optional<String>> keyOwner(String key) {
-        return keyIndex.owner(PrincipalNames.normalize(key));
+    /**
+     * Returns the names of the enabled users with the hex-encoded public key, or some if there are
+     * many.
+     */
+    public CompletionStage<List<String>> keyOwners(String key) {
+        return keyIndex.owners(PrincipalNames.normalize(key));
     }
 
     /**

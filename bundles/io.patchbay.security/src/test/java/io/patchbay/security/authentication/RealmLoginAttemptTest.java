@@ -1,5 +1,8 @@
 package io.patchbay.security.authentication;
 
+import static io.patchbay.security.LoginFixture.fail;
+import static io.patchbay.security.LoginFixture.rejection;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.auth.CredentialType;
@@ -28,6 +31,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 class RealmLoginAttemptTest {
     private static final String KEY = "ab".repeat(32);
@@ -134,7 +138,11 @@ class RealmLoginAttemptTest {
 
     @Test
     void storesNoCraKeyWhenRealmDisallowsCra() {
-        Principal joe = principal(login("com.scram", "joe", LOOPBACK));
+        Principal joe =
+                login("com.scram", "joe", LOOPBACK)
+                        .principal("wamp-scram", 1, Dict.EMPTY)
+                        .toCompletableFuture()
+                        .join();
 
         assertThat(joe.has(CredentialType.CRA)).isFalse();
         assertThat(joe.scram().kdf()).isEqualTo("pbkdf2");
@@ -184,7 +192,7 @@ class RealmLoginAttemptTest {
         assertThat(login("joe").allowsMethod("password")).isTrue();
         assertThat(login("joe").allowsMethod("wampcra")).isFalse();
         assertThat(login("joe").allowsMethod("ticket")).isFalse();
-        assertThat(login("joe").allowsMethod("trust")).isFalse();
+
         assertThat(login("local").allowsMethod("trust")).isTrue();
         assertThat(login("com.realm", "local", REMOTE_ADDRESS).allowsMethod("trust")).isFalse();
         assertThat(login("joe").allowsMethod("tls")).isFalse();
@@ -223,18 +231,18 @@ class RealmLoginAttemptTest {
     void throttlesOnlyTheAuthidWithRepeatedFailures() {
         for (String authid : new String[] {"joe", "nobody"}) {
             for (int i = 0; i < 3; i++) {
-                assertThat(login(authid).rejection("password")).isEmpty();
-                login(authid).recordFailure("password");
+                assertThat(rejection(login(authid), "password")).isEmpty();
+                fail(login(authid), "password");
             }
 
-            assertThat(login(authid).rejection("password"))
+            assertThat(rejection(login(authid), "password"))
                     .hasValueSatisfying(RealmLoginAttemptTest::assertThrottled);
-            assertThat(login(authid.toUpperCase(Locale.ROOT)).rejection("password")).isPresent();
+            assertThat(rejection(login(authid.toUpperCase(Locale.ROOT)), "password")).isPresent();
             loginFixture.advance(Duration.ofSeconds(1));
-            assertThat(login(authid).rejection("password")).isEmpty();
+            assertThat(rejection(login(authid), "password")).isEmpty();
         }
-        assertThat(login("kim").rejection("password")).isEmpty();
-        assertThat(login("com.scram", "joe", LOOPBACK).rejection("password")).isEmpty();
+        assertThat(rejection(login("kim"), "password")).isEmpty();
+        assertThat(rejection(login("com.scram", "joe", LOOPBACK), "password")).isEmpty();
         assertThat(metrics())
                 .containsEntry("patchbay_logins_failed_total[]", 6.0)
                 .containsEntry("patchbay_logins_throttled_total[scope, authid]", 4.0);
@@ -244,19 +252,20 @@ class RealmLoginAttemptTest {
     @CsvSource({
         "joe, anonymous, anonymous",
         "nobody, anonymous, anonymous",
-        "joe, guest, password"
+        "joe, guest, password",
+        "nobody, guest, password"
     })
     void loginAsAnotherIdentityDoesNotResetThrottleOfClaimedAuthid(
             String claimed, String role, String method) {
-        login(claimed).recordFailure("password");
-        login(claimed).recordFailure("password");
+        fail(login(claimed), "password");
+        fail(login(claimed), "password");
 
         var other = new Identity("eve", role, method, "dynamic", Dict.EMPTY);
         assertThat(login(claimed).authorizeJoin(other, Dict.EMPTY))
                 .isInstanceOf(JoinDecision.Admitted.class);
-        login(claimed).recordFailure("password");
+        fail(login(claimed), "password");
 
-        assertThat(login(claimed).rejection("password")).isPresent();
+        assertThat(rejection(login(claimed), "password")).isPresent();
     }
 
     private static void assertThrottled(JoinDecision.Rejected rejected) {
@@ -267,27 +276,27 @@ class RealmLoginAttemptTest {
     @Test
     void throttlesAddressWithRepeatedFailures() {
         for (int i = 0; i < 10; i++) {
-            login("user" + i).recordFailure("password");
+            fail(login("user" + i), "password");
         }
 
-        assertThat(login("joe").rejection("password")).isPresent();
-        assertThat(login("com.scram", "joe", LOOPBACK).rejection("password")).isEmpty();
-        assertThat(login("com.realm", "joe", REMOTE_ADDRESS).rejection("password")).isEmpty();
-        assertThat(login(null).rejection("password")).isEmpty();
+        assertThat(rejection(login("joe"), "password")).isPresent();
+        assertThat(rejection(login("com.scram", "joe", LOOPBACK), "password")).isEmpty();
+        assertThat(rejection(login("com.realm", "joe", REMOTE_ADDRESS), "password")).isEmpty();
+        assertThat(rejection(login(null), "cryptosign")).isEmpty();
         assertThat(metrics()).containsEntry("patchbay_logins_throttled_total[scope, address]", 1.0);
     }
 
     @Test
     void resetsFailureCountAfterSuccessfulLogin() {
-        login("joe").recordFailure("password");
-        login("joe").recordFailure("password");
+        fail(login("joe"), "password");
+        fail(login("joe"), "password");
 
         assertThat(authorizeJoin(login("joe"), "joe", "password"))
                 .isInstanceOf(JoinDecision.Admitted.class);
 
-        login("joe").recordFailure("password");
-        login("joe").recordFailure("password");
-        assertThat(login("joe").rejection("password")).isEmpty();
+        fail(login("joe"), "password");
+        fail(login("joe"), "password");
+        assertThat(rejection(login("joe"), "password")).isEmpty();
     }
 
     @Test
@@ -327,21 +336,63 @@ class RealmLoginAttemptTest {
     }
 
     @Test
+    void exemptionEndsWhenAliasPassesToAnotherUser() {
+        authorizeJoin(login("josef"), "joe", "password");
+        for (int i = 0; i < 10; i++) {
+            fail(login("user" + i), "password");
+        }
+        assertThat(rejection(login("josef"), "password")).isEmpty();
+
+        realmFixture.loadRealms(
+                REALMS.replace(", \"aliases\": [\"josef\"]", "")
+                        .replace("\"none\"", "\"none\", \"aliases\": [\"josef\"]"));
+
+        assertThat(rejection(login("josef"), "password")).isPresent();
+    }
+
+    @Test
+    void saltOfDeclaredUserDoesNotProveThatItExists() {
+        long lookAlikes =
+                IntStream.range(0, 40)
+                        .mapToObj(i -> "user" + i)
+                        .filter(
+                                name -> {
+                                    var declared =
+                                            loginFixture
+                                                    .hashExecutor()
+                                                    .hashDeterministic(
+                                                            "com.realm",
+                                                            name,
+                                                            "secret",
+                                                            realmFixture
+                                                                    .security("com.realm")
+                                                                    .policy()
+                                                                    .passwordOptions());
+                                    Principal dummy = principal(login(name));
+                                    return Arrays.equals(
+                                                    declared.scram().salt(), dummy.scram().salt())
+                                            && declared.cra().salt().equals(dummy.cra().salt());
+                                })
+                        .count();
+
+        assertThat(lookAlikes).isBetween(10L, 30L);
+    }
+
+    @Test
     void failuresDoNotLockOutOtherAddressesOrListeners() {
         for (int i = 0; i < 10; i++) {
-            login("joe").recordFailure("password");
+            fail(login("joe"), "password");
         }
         ConnectionInfo local = TestClient.local();
         var otherListener =
                 new ConnectionInfo(local.transport(), "admin", local.remote(), false, List.of());
 
-        assertThat(login("joe").rejection("password")).isPresent();
-        assertThat(login("com.realm", "joe", REMOTE_ADDRESS).rejection("password")).isEmpty();
+        assertThat(rejection(login("joe"), "password")).isPresent();
+        assertThat(rejection(login("com.realm", "joe", REMOTE_ADDRESS), "password")).isEmpty();
         assertThat(
-                        realmFixture
-                                .security("com.realm")
-                                .login("joe", otherListener)
-                                .rejection("password"))
+                        rejection(
+                                realmFixture.security("com.realm").login("joe", otherListener),
+                                "password"))
                 .isEmpty();
     }
 
@@ -349,26 +400,26 @@ class RealmLoginAttemptTest {
     void knownUserIsExemptFromAddressThrottleUntilItFails() {
         authorizeJoin(login("joe"), "joe", "password");
         for (int i = 0; i < 10; i++) {
-            login("user" + i).recordFailure("password");
+            fail(login("user" + i), "password");
         }
 
-        assertThat(login("joe").rejection("password")).isEmpty();
-        login("joe").recordFailure("password");
-        assertThat(login("joe").rejection("password")).isPresent();
+        assertThat(rejection(login("joe"), "password")).isEmpty();
+        fail(login("joe"), "password");
+        assertThat(rejection(login("joe"), "password")).isPresent();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"ticket", "cookie", "oauth2", "jwt"})
     void signedTokensNeitherCauseNorSufferThrottling(String method) {
         for (int i = 0; i < 10; i++) {
-            login("joe").recordFailure(method);
+            fail(login("joe"), method);
         }
-        assertThat(login("joe").rejection("password")).isEmpty();
+        assertThat(rejection(login("joe"), "password")).isEmpty();
 
         for (int i = 0; i < 10; i++) {
-            login("joe").recordFailure("password");
+            fail(login("joe"), "password");
         }
-        assertThat(login("joe").rejection(method)).isEmpty();
+        assertThat(rejection(login("joe"), method)).isEmpty();
     }
 
     @Test

@@ -1,5 +1,8 @@
 package io.patchbay.security.authentication;
 
+import static io.patchbay.security.LoginFixture.fail;
+import static io.patchbay.security.LoginFixture.rejection;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.auth.CraKey;
@@ -77,10 +80,10 @@ class StoredCredentialsTest {
         load("\"static_tickets\": true,", JOE);
 
         for (int i = 0; i < LoginService.ThrottleSettings.DEFAULT.maxFailuresPerAuthid(); i++) {
-            attempt("joe").recordFailure("ticket");
+            fail(attempt("joe"), "ticket");
         }
 
-        assertThat(attempt("joe").rejection("ticket")).isPresent();
+        assertThat(rejection(attempt("joe"), "ticket")).isPresent();
     }
 
     @Test

@@ -78,6 +78,20 @@ class PasswordHashExecutorTest {
     }
 
     @Test
+    void rejectsCachedPasswordLikeWrongOneWhenOverloaded() {
+        var cache = new VerifiedPasswordCache(new VerifiedPasswordCache.Limits(2, 30), () -> 0);
+        var cachingExecutor =
+                new PasswordHashExecutor(new PasswordHashExecutor.Limits(1, 2), cache);
+        PasswordRecord password = PasswordRecord.of("secret", FAST_OPTIONS, SaltGenerator.random());
+        assertThat(verify(cachingExecutor, password, "secret")).isTrue();
+
+        cachingExecutor.close(); // rejects tasks like a full queue
+
+        assertThat(cachingExecutor.verify(REALM, password, "secret").toCompletableFuture())
+                .isCompletedExceptionally();
+    }
+
+    @Test
     void limitsVerificationCacheSize() {
         var cache =
                 new VerifiedPasswordCache(
