@@ -1,5 +1,6 @@
 package io.patchbay.security;
 
+import io.patchbay.api.auth.ExternalIds;
 import io.patchbay.api.auth.FederatedLogins;
 import io.patchbay.security.operation.OperationRejectedException;
 import io.patchbay.security.ticket.TicketIssuer;
@@ -45,7 +46,11 @@ public final class FederatedLoginService implements FederatedLogins {
 
     @Override
     public CompletionStage<Optional<String>> issueTicket(
-            Uri realm, String authid, List<String> roles, long lifetimeS) {
+            Uri realm, String issuer, String subject, List<String> roles, long lifetimeS) {
+        String authid = ExternalIds.of(issuer, subject).orElse(null);
+        if (authid == null) {
+            return CompletableFuture.completedStage(Optional.empty());
+        }
         TicketIssuer tickets = security.tickets();
         try {
             CompletionStage<TicketIssuer.IssuedTicket> issued =

@@ -136,7 +136,7 @@ class JwtIT {
             eventually().until(() -> (long) authenticate(port, token(key)).get(0) == Wamp.WELCOME);
 
             Map<?, ?> welcome = (Map<?, ?>) authenticate(port, token(key)).get(2);
-            assertThat(welcome.get("authid")).isEqualTo("joe");
+            assertThat(welcome.get("authid")).isEqualTo(ISSUER + "#joe");
             assertThat(welcome.get("authrole")).isEqualTo("ops");
             assertThat(welcome.get("authmethod")).isEqualTo("jwt");
             assertThat(authenticate(port, token(key("k1"))).get(2))

@@ -27,14 +27,16 @@ public interface FederatedLogins {
      * Issues a ticket for joining the realm with the {@code ticket} or {@code cookie}
      * authentication method. The ticket must be kept secret.
      *
-     * @param roles the roles of the session, in which case the realm need not know the user; or an
-     *     empty list to log in as the realm user {@code authid}
+     * @param issuer the identifier of the provider
+     * @param subject the provider's stable, case-sensitive identifier of the user
+     * @param roles the roles of the session, whose authid is then the {@linkplain ExternalIds
+     *     external ID}; or an empty list to log in as the realm user that is linked to that ID
      * @param lifetimeS the lifetime in seconds, or 0 for the realm's ticket lifetime
-     * @return the ticket, or empty if {@code roles} is empty and the user does not exist or is
-     *     disabled
+     * @return the ticket; empty if the ID is invalid, or if {@code roles} is empty and no enabled
+     *     user is linked
      */
     CompletionStage<Optional<String>> issueTicket(
-            Uri realm, String authid, List<String> roles, long lifetimeS);
+            Uri realm, String issuer, String subject, List<String> roles, long lifetimeS);
 
     /** Revokes a ticket. */
     CompletionStage<Void> revoke(Uri realm, String ticket);

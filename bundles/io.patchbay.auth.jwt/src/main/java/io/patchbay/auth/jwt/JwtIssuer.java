@@ -82,13 +82,17 @@ public final class JwtIssuer implements ReadyCheck {
                                 + " `Ed25519`. The last two require Ed25519 keys.")
         String algorithms() default "RS256,ES256,EdDSA";
 
-        @AttributeDefinition(description = "Claim that contains the authid.")
+        @AttributeDefinition(
+                description =
+                        "Claim that identifies the subject. Users must be unable to choose its"
+                                + " value. The authid is `issuer#value`.")
         String authid_claim() default "sub";
 
         @AttributeDefinition(
                 description =
                         "Claim that contains the roles, as a list or a space-separated string;"
-                                + " `a.b` selects a nested claim. If empty, the realm assigns the roles.")
+                                + " `a.b` selects a nested claim. If empty, the subject must be linked"
+                                + " to a user.")
         String roles_claim() default "";
 
         @AttributeDefinition(

@@ -1,5 +1,6 @@
 package io.patchbay.auth.jwt;
 
+import io.patchbay.api.auth.ExternalIds;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.support.jwt.IssuerClient;
 import io.patchbay.support.jwt.IssuerMetadata;
@@ -53,6 +54,9 @@ record JwtIssuerSettings(
 
     private static IssuerClient.Options connection(ConfigReader settings) {
         String issuer = requiredString(settings, "issuer", "the value of the iss claim");
+        if (ExternalIds.isExternal(issuer)) {
+            throw settings.invalid("issuer", "a value without \"#\"");
+        }
         int cacheTtlS = settings.getInt("jwks.cache.ttl.s", 1, MAX_DURATION_S);
         int intervalS = settings.getInt("jwks.rate.limit.interval.s", 1, MAX_DURATION_S);
         if (intervalS >= cacheTtlS) {

@@ -10,14 +10,15 @@ import java.util.List;
 /**
  * The subject and roles of a verified JWT.
  *
- * @param roles the roles granted by the token; empty if the realm determines them
+ * @param authid the external ID of the subject
+ * @param roles the roles granted by the token; empty to log in as the user linked to the ID
  * @param expiresAt the time at which the session ends, in seconds since the epoch
  */
-record JwtSubject(String authid, List<String> roles, long expiresAt) {
+record JwtSubject(String subject, String authid, List<String> roles, long expiresAt) {
     /** Returns whether HELLO either has no authid or names this subject. */
     boolean matchesAuthid(AuthRequest request) {
         return !request.details().has("authid")
-                || authid.equalsIgnoreCase(request.principal().username())
+                || subject.equals(request.details().string("authid"))
                 || authid.equals(request.details().string("authid"));
     }
 

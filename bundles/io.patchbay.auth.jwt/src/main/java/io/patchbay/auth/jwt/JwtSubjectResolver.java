@@ -4,6 +4,7 @@ import com.nimbusds.jose.proc.BadJOSEException;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 
+import io.patchbay.api.auth.ExternalIds;
 import io.patchbay.api.session.WampException;
 import io.patchbay.support.http.BoundedHttpClient;
 import io.patchbay.support.jwt.IssuerClient;
@@ -32,7 +33,7 @@ import java.util.Optional;
  */
 final class JwtSubjectResolver {
     private static final Logger LOG = LoggerFactory.getLogger(JwtSubjectResolver.class);
-    private static final int MAX_AUTHID_LENGTH = 254;
+
     private static final int MAX_ROLES = 100;
 
     private final JwtIssuerSettings settings;
@@ -77,9 +78,9 @@ final class JwtSubjectResolver {
     }
 
     private Optional<JwtSubject> subject(JWTClaimsSet claims) {
-        if (!(claims.getClaim(settings.authidClaim()) instanceof String authid)
-                || authid.isEmpty()
-                || authid.length() > MAX_AUTHID_LENGTH) {
+        String subject = claims.getClaim(settings.authidClaim()) instanceof String text ? text : "";
+        String authid = ExternalIds.of(settings.issuer(), subject).orElse(null);
+        if (authid == null) {
             return Optional.empty();
         }
         long expiresAt = claims.getExpirationTime().toInstant().getEpochSecond();
@@ -89,12 +90,12 @@ final class JwtSubjectResolver {
             expiresAt += settings.clockSkewS();
         }
         if (settings.rolesClaim().isEmpty()) {
-            return Optional.of(new JwtSubject(authid, List.of(), expiresAt));
+            return Optional.of(new JwtSubject(subject, authid, List.of(), expiresAt));
         }
         List<String> roles = roles(claims);
         return roles.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new JwtSubject(authid, roles, expiresAt));
+                : Optional.of(new JwtSubject(subject, authid, roles, expiresAt));
     }
 
     private List<String> roles(JWTClaimsSet claims) {

@@ -174,7 +174,7 @@ class JwtAuthTest {
 
         Identity joe = assertAccepted(outcome(signed(claims())));
 
-        assertThat(joe.authid()).isEqualTo("joe");
+        assertThat(joe.authid()).isEqualTo("https://id.example.com#joe");
         assertThat(joe.authmethod()).isEqualTo("jwt");
         assertThat(joe.authprovider()).isEqualTo(Identity.REALM_USER);
         assertThat(joe.roles()).isEmpty();
@@ -187,7 +187,7 @@ class JwtAuthTest {
         Identity kim =
                 assertAccepted(outcome(signed(claims().subject("kim")), "realm2", Dict.EMPTY));
 
-        assertThat(kim.authid()).isEqualTo("kim");
+        assertThat(kim.authid()).isEqualTo("https://id.example.com#kim");
     }
 
     @Test
@@ -363,9 +363,9 @@ class JwtAuthTest {
                                                         claims().subject("4711")
                                                                 .claim(
                                                                         "preferred_username",
-                                                                        "Joe"))))
+                                                                        "joe"))))
                                 .authid())
-                .isEqualTo("Joe");
+                .isEqualTo("https://id.example.com#joe");
     }
 
     @Test

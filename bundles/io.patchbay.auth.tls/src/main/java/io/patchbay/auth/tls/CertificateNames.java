@@ -2,6 +2,7 @@ package io.patchbay.auth.tls;
 
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -23,6 +24,8 @@ final class CertificateNames {
         var names = new ArrayList<String>();
         addCommonNames(certificate, names);
         addAlternativeNames(certificate, names);
+        // In lower case, a character such as the Kelvin sign would become another user's letter.
+        names.removeIf(name -> !Normalizer.isNormalized(name, Normalizer.Form.NFC));
         return names;
     }
 

@@ -11,6 +11,7 @@ import org.osgi.service.component.annotations.Component;
 
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -47,7 +48,7 @@ public final class TlsAuth implements AuthMethod {
             return names.stream().findFirst();
         }
         String username = request.principal().username();
-        return names.stream().anyMatch(username::equalsIgnoreCase)
+        return names.stream().anyMatch(name -> name.toLowerCase(Locale.ROOT).equals(username))
                 ? Optional.of(username)
                 : Optional.empty();
     }

@@ -55,6 +55,12 @@ class TlsAuthTest {
     }
 
     @Test
+    void rejectsNameThatOnlyFoldsToUsername() {
+        assertThat(outcome(Dict.of("authid", "al\u0131ce"), "al\u0131ce", alice))
+                .isEqualTo(REJECTED);
+    }
+
+    @Test
     void rejectsClientWithoutCertificate() {
         assertThat(outcome(Dict.of("authid", "alice"), "alice")).isEqualTo(REJECTED);
         assertThat(outcome(Dict.EMPTY, "")).isEqualTo(REJECTED);

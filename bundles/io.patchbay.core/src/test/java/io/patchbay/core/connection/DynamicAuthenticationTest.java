@@ -235,6 +235,24 @@ class DynamicAuthenticationTest {
                 Map.of("role", "patchbay.trusted"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"ann", "ANN", "annie", "https://id.example.com#4711"})
+    void clientCannotChooseNameOfAnotherUserUnlessAuthenticatorAssignsIt(String name) {
+        String ann =
+                "{\"username\": \"ann\", \"aliases\": [\"annie\"], \"authorized_keys\": [\"%s\"]}, "
+                        .formatted("ab".repeat(32));
+        kit.realms(REALM.replace("\"users\": [", "\"users\": [" + ann));
+        TestClient chosen = challenged(name);
+        authenticate(chosen, "let me in");
+        backend.yield(nextInvocation().request(), "staff");
+        assertGenericFailure(chosen);
+
+        TestClient assigned = challenged(name);
+        authenticate(assigned, "let me in");
+        backend.yield(nextInvocation().request(), Map.of("role", "staff", "authid", name));
+        assigned.next(Message.Welcome.class);
+    }
+
     @Test
     void rejectsDisabledUserRegardlessOfResult() {
         TestClient client = challenged("tom");

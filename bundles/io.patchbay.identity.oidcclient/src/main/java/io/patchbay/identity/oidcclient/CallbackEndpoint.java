@@ -76,10 +76,8 @@ record CallbackEndpoint(OidcProviders providers, LoginCookies cookies, OidcClien
             IssuerMetadata metadata,
             String token,
             Map<String, Object> claims) {
-        boolean hasRequiredClaims =
-                claims.containsKey(provider.authidClaim())
-                        && provider.roleClaims().stream().anyMatch(claims::containsKey);
-        if (hasRequiredClaims || !metadata.has("userinfo_endpoint")) {
+        boolean hasRoleClaim = provider.roleClaims().stream().anyMatch(claims::containsKey);
+        if (hasRoleClaim || !metadata.has("userinfo_endpoint")) {
             return CompletableFuture.completedStage(claims);
         }
 
@@ -100,7 +98,7 @@ record CallbackEndpoint(OidcProviders providers, LoginCookies cookies, OidcClien
 
     /**
      * Issues a ticket with the roles asserted by the provider. Without a role claim, the subject
-     * must be a user of the realm.
+     * must be linked to a user of the realm.
      */
     private CompletionStage<HttpResponse> issueTicket(
             HttpRequest request, OidcProvider provider, String target, Map<String, Object> claims) {
@@ -108,12 +106,13 @@ record CallbackEndpoint(OidcProviders providers, LoginCookies cookies, OidcClien
         if (roles.filter(List::isEmpty).isPresent()) {
             throw noAccount();
         }
-        String authid = provider.authid(claims);
+        String issuer = provider.issuer().toString();
+        String subject = String.valueOf(claims.get("sub"));
         long lifetimeS = provider.ticketLifetimeS();
         HttpResponse redirect = redirect(target);
         return providers
                 .logins()
-                .issueTicket(providers.realm(), authid, roles.orElse(List.of()), lifetimeS)
+                .issueTicket(providers.realm(), issuer, subject, roles.orElse(List.of()), lifetimeS)
                 .thenApply(ticket -> ticket.orElseThrow(CallbackEndpoint::noAccount))
                 .thenApply(ticket -> cookies.setTicket(redirect, request, provider, ticket));
     }

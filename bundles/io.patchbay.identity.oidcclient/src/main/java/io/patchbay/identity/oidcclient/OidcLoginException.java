@@ -4,10 +4,12 @@ import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.WampException;
 import io.patchbay.support.jwt.IssuerException;
+import io.patchbay.support.log.LogThrottle;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 import java.util.concurrent.CompletableFuture;
 
@@ -16,6 +18,8 @@ final class OidcLoginException extends RuntimeException {
     private static final long serialVersionUID = 1;
     private static final Logger LOG = LoggerFactory.getLogger(OidcLoginException.class);
 
+    private static final LogThrottle LOG_THROTTLE = new LogThrottle(10, 100);
+
     private final int status;
 
     OidcLoginException(int status, String message) {
@@ -23,7 +27,7 @@ final class OidcLoginException extends RuntimeException {
     }
 
     OidcLoginException(int status, String message, @Nullable Throwable cause) {
-        super(message, cause);
+        super(message, cause, false, false);
         this.status = status;
     }
 
@@ -41,17 +45,33 @@ final class OidcLoginException extends RuntimeException {
     private static HttpResponse response(Throwable failure) {
         Throwable cause = WampException.unwrap(failure);
         if (cause instanceof OidcLoginException error) {
-            LOG.info("OpenID Connect login failed: {}", error.getMessage(), error.getCause());
+            Throwable detail = error.getCause();
+            log(
+                    Level.INFO,
+                    String.valueOf(error.getMessage()),
+                    detail == null ? null : detail.getMessage());
             return page(error.status, String.valueOf(error.getMessage()));
         }
         if (cause instanceof IssuerException error) {
-            LOG.info("OpenID Connect login failed: {}", error.getMessage());
+            log(Level.INFO, "The request to the identity provider failed", error.getMessage());
             return error.status() == 400
                     ? page(403, "The identity provider rejected the login")
                     : page(502, "The request to the identity provider failed");
         }
-        LOG.error("OpenID Connect login failed unexpectedly; responding with status 502", cause);
+        log(Level.ERROR, "Unexpected error", cause);
         return page(502, "Login is currently unavailable");
+    }
+
+    /**
+     * Limits the rate per reason and omits stack traces, because any client can cause a failure.
+     */
+    private static void log(Level level, String reason, @Nullable Object detail) {
+        if (LOG_THROTTLE.tryAcquire(reason, System.nanoTime())) {
+            LOG.atLevel(level)
+                    .log(
+                            "OpenID Connect login failed: {}",
+                            detail == null ? reason : reason + ": " + detail);
+        }
     }
 
     private static HttpResponse page(int status, String text) {

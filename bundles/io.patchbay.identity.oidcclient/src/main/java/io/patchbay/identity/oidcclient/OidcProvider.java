@@ -16,7 +16,6 @@ import java.util.Optional;
  *
  * @param clientSecret the client secret; empty for a public client
  * @param redirectUri the callback URI; empty to derive it from the request
- * @param authidClaim the claim that contains the authid; {@code sub} is used if it is absent
  * @param roleClaims the claims that may contain the roles; the first one present is used
  * @param roleMapping roles by claim value; if not empty, unmapped values are ignored
  * @param ticketLifetimeS the ticket lifetime in seconds; 0 for the maximum
@@ -28,7 +27,6 @@ record OidcProvider(
         String clientSecret,
         String redirectUri,
         List<String> scopes,
-        String authidClaim,
         List<String> roleClaims,
         Map<String, String> roleMapping,
         long ticketLifetimeS,
@@ -68,7 +66,6 @@ record OidcProvider(
                 secret.get(),
                 getString(config, "redirect_uri", ""),
                 toStringList(config.get("scopes"), List.of("openid", "profile", "email")),
-                getString(config, "authid_claim", "preferred_username"),
                 List.of(
                         getString(config, "role_claim", "roles"),
                         getString(config, "role_claim_fallback", "role")),
@@ -94,13 +91,9 @@ record OidcProvider(
                 : defaultValue;
     }
 
-    /** Extracts the authid from the claims. */
-    String authid(Map<String, Object> claims) {
-        Object claimValue = claims.get(authidClaim);
-        return String.valueOf(claimValue instanceof String name ? name : claims.get("sub"));
-    }
-
-    /** Extracts and maps the roles, or returns empty if no role claim is present. */
+    /**
+     * Extracts and maps the roles, or returns empty if there is neither a role claim nor a mapping.
+     */
     Optional<List<String>> roles(Map<String, Object> claims) {
         for (String claim : roleClaims) {
             Object claimValue = claims.get(claim);
@@ -110,11 +103,11 @@ record OidcProvider(
                                 ? List.of(value)
                                 : toStringList(claimValue, List.of());
                 List<String> roles = roleMapping.isEmpty() ? values : mapRoles(values);
-                // An empty role would admit the client as the realm user of the same name.
+                // An empty role would admit the client as the linked realm user.
                 return Optional.of(roles.stream().filter(role -> !role.isEmpty()).toList());
             }
         }
-        return Optional.empty();
+        return roleMapping.isEmpty() ? Optional.empty() : Optional.of(List.of());
     }
 
     private List<String> mapRoles(List<String> values) {

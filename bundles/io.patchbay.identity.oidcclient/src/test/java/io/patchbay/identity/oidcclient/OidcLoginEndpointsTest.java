@@ -2,6 +2,10 @@ package io.patchbay.identity.oidcclient;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
@@ -27,6 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -47,6 +52,8 @@ class OidcLoginEndpointsTest {
     private final Map<String, Object> metadata = new ConcurrentHashMap<>();
     private final Map<String, Object> claims = new HashMap<>();
     private final List<String> requests = new CopyOnWriteArrayList<>();
+    private final List<String> logins = new CopyOnWriteArrayList<>();
+    private final Map<String, String> roleMapping = new ConcurrentHashMap<>();
     private final PendingLogin pending = PendingLogin.begin("work", "/");
     private final OidcLoginEndpoints login = new OidcLoginEndpoints(new TestLogins());
     private final Map<String, HttpHandler> endpoints = login.endpoints(Uri.of("realm1"), Map.of());
@@ -173,17 +180,69 @@ class OidcLoginEndpointsTest {
         assertThat(callback()).isEqualTo(502);
     }
 
+    @Test
+    void identifiesUserByIssuerAndSubject() throws Exception {
+        claims.put("preferred_username", "admin");
+
+        assertThat(callback()).isEqualTo(303);
+        assertThat(logins).containsExactly(issuer + " joe []");
+    }
+
+    @Test
+    void rejectsMissingRoleClaimIfRolesAreMapped() throws Exception {
+        roleMapping.put("employees", "staff");
+
+        assertThat(callback()).isEqualTo(403);
+        assertThat(logins).isEmpty();
+    }
+
+    @Test
+    void logsFailuresWithRateLimitAndWithoutStackTraces() {
+        var logged = new ListAppender<ILoggingEvent>();
+        var logger = (Logger) LoggerFactory.getLogger(OidcLoginException.class);
+        logged.start();
+        logger.addAppender(logged);
+        HttpHandler failing =
+                OidcLoginException.withErrorHandling(
+                        request -> {
+                            throw new OidcLoginException(
+                                    502, "Test failure", new IllegalStateException("cause"));
+                        });
+        try {
+            for (int i = 0; i < 100; i++) {
+                failing.handle(
+                        new HttpRequest(
+                                "GET", "/", Map.of(), Map.of(), new byte[0], TestClient.local()));
+            }
+        } finally {
+            logger.detachAppender(logged);
+        }
+
+        assertThat(logged.list)
+                .hasSizeBetween(1, 20)
+                .allMatch(event -> event.getThrowableProxy() == null);
+    }
+
     private final class TestLogins implements FederatedLogins {
         @Override
         public Map<String, Object> providers(Uri realm, String field) {
             return Map.of(
                     "work",
-                    Map.of("issuer", issuer, "client_id", "app", "allow_unsafe_http", true));
+                    Map.of(
+                            "issuer",
+                            issuer,
+                            "client_id",
+                            "app",
+                            "allow_unsafe_http",
+                            true,
+                            "role_mapping",
+                            roleMapping));
         }
 
         @Override
         public CompletionStage<Optional<String>> issueTicket(
-                Uri realm, String authid, List<String> roles, long lifetimeS) {
+                Uri realm, String provider, String subject, List<String> roles, long lifetimeS) {
+            logins.add(provider + " " + subject + " " + roles);
             return CompletableFuture.completedStage(Optional.of("ticket"));
         }
 

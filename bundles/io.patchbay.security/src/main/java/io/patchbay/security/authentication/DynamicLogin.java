@@ -1,10 +1,12 @@
 package io.patchbay.security.authentication;
 
+import io.patchbay.api.auth.ExternalIds;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.dynamic.DynamicAuthResult;
 import io.patchbay.security.dynamic.DynamicAuthenticator;
 import io.patchbay.security.dynamic.TransportDetails;
+import io.patchbay.security.realm.Account;
 import io.patchbay.security.realm.StoredRealmSecurity;
 import io.patchbay.security.record.AuthenticatorConfig;
 import io.patchbay.security.record.PrincipalNames;
@@ -93,6 +95,29 @@ final class DynamicLogin {
     /** Returns the authenticator's result, or empty if it has not accepted the client. */
     Optional<DynamicAuthResult> result() {
         return result;
+    }
+
+    /**
+     * Returns whether the client chose the name of an external identity, or of a stored user that
+     * has credentials of its own. The authenticator can assign such a name by returning it.
+     */
+    boolean usurpsName(StoredRealmSecurity realm) {
+        String name =
+                result.filter(accepted -> !accepted.isAuthidAssigned())
+                        .map(DynamicAuthResult::authid)
+                        .orElse(null);
+        if (name == null) {
+            return false;
+        }
+        return ExternalIds.isExternal(name)
+                || (config.allowsStoredUsers()
+                        && realm.account(name).filter(DynamicLogin::hasCredentials).isPresent());
+    }
+
+    private static boolean hasCredentials(Account account) {
+        return !account.credentialOwner().passwordHash().isEmpty()
+                || !account.credentialOwner().authorizedKeys().isEmpty()
+                || account.user().aliases().stream().anyMatch(ExternalIds::isExternal);
     }
 
     /** Returns the realm to which the client was assigned, if it is not the requested one. */

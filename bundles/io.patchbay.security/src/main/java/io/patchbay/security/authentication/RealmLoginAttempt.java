@@ -268,6 +268,7 @@ final class RealmLoginAttempt implements LoginAttempt {
     private JoinDecision redirect(DynamicLogin login, Uri realm, Identity authenticated) {
         StoredRealmSecurity target = login.redirectTarget(realm).orElse(null);
         if (target != null
+                && !login.usurpsName(target)
                 && target.policy()
                         .authenticator(authenticated.authmethod(), connection)
                         .isPresent()) {
@@ -287,6 +288,10 @@ final class RealmLoginAttempt implements LoginAttempt {
         Uri otherRealm = login == null ? null : login.otherRealm().orElse(null);
         if (login != null && otherRealm != null) {
             return redirect(login, otherRealm, authenticated);
+        }
+        if (login != null && login.usurpsName(security)) {
+            recordFailure(authenticated.authmethod());
+            return JoinDecision.AUTHENTICATION_FAILED;
         }
         boolean isAnonymous = authenticated.authrole().equals(PrincipalNames.ANONYMOUS);
         if (!isAnonymous && (snapshot == null || !snapshot.isForUser(authenticated.authid()))) {
@@ -416,7 +421,9 @@ final class RealmLoginAttempt implements LoginAttempt {
             return NO_SOURCE;
         }
         if (dynamicLogin != null) {
-            return "rejected by the dynamic authenticator or by a source rule";
+            return dynamicLogin.usurpsName(security)
+                    ? "the authid belongs to another user, and the dynamic authenticator did not return it"
+                    : "rejected by the dynamic authenticator or by a source rule";
         }
         AccountSnapshot loaded = snapshot;
         Account user = loaded == null ? null : loaded.account().orElse(null);

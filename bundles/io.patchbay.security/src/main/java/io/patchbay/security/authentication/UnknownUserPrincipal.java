@@ -2,6 +2,7 @@ package io.patchbay.security.authentication;
 
 import io.patchbay.api.auth.CraKey;
 import io.patchbay.api.auth.CredentialType;
+import io.patchbay.api.auth.ExternalIds;
 import io.patchbay.api.auth.Principal;
 import io.patchbay.api.auth.ScramKey;
 import io.patchbay.api.auth.TokenKind;
@@ -54,10 +55,17 @@ record UnknownUserPrincipal(
         return List.of();
     }
 
-    /** Verifies the token as for a real user, so that timing reveals nothing. */
+    /**
+     * Accepts only the ticket of an external identity, but verifies any so that timing reveals
+     * nothing.
+     */
     @Override
     public CompletionStage<Optional<Identity>> verifyToken(
             TokenKind kind, String token, String method) {
-        return tokenAuthenticator.authenticate(kind, token, method, authid -> false);
+        return tokenAuthenticator.authenticate(
+                kind,
+                token,
+                method,
+                authid -> ExternalIds.isExternal(authid) && authid.equals(username));
     }
 }

@@ -15,6 +15,8 @@ import java.util.List;
  *
  * @param realm the realm to which the client is assigned
  * @param authid the client's authid
+ * @param isAuthidAssigned whether the authenticator returned the authid, rather than accepting the
+ *     one in HELLO
  * @param roles the client's roles; at least one
  * @param extra the {@code authextra} to send in WELCOME
  * @param cra the WAMP-CRA key, or {@code null} if none was returned
@@ -24,6 +26,7 @@ import java.util.List;
 public record DynamicAuthResult(
         Uri realm,
         String authid,
+        boolean isAuthidAssigned,
         List<String> roles,
         Dict extra,
         @Nullable CraKey cra,

@@ -45,6 +45,7 @@ record DynamicAuthResultParser(Uri realm, @Nullable String authid, @Nullable Str
                         ? Uri.of(PrincipalNames.normalize(string(fields, "realm")))
                         : realm,
                 name("'authid'", fields.has("authid") ? fields.get("authid") : authid),
+                fields.has("authid"),
                 roles(fields),
                 fields.dict("extra"),
                 fields.has("secret") ? craKey(fields) : null,

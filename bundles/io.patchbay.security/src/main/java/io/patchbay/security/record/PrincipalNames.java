@@ -1,5 +1,6 @@
 package io.patchbay.security.record;
 
+import io.patchbay.api.auth.ExternalIds;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.session.Identity;
 
@@ -22,15 +23,30 @@ public final class PrincipalNames {
 
     private PrincipalNames() {}
 
+    /** Returns a name in lower case, or an {@linkplain ExternalIds external ID} unchanged. */
     public static String normalize(String name) {
-        return name.toLowerCase(Locale.ROOT);
+        return ExternalIds.isExternal(name) ? name : name.toLowerCase(Locale.ROOT);
     }
 
     public static List<String> normalize(List<String> names) {
         return names.stream().map(PrincipalNames::normalize).toList();
     }
 
-    /** Parses a username or alias. */
+    /** Parses an alias, which may be an external ID that links that identity to the user. */
+    public static String readAlias(ConfigReader reader) {
+        String[] parts = reader.asString().split("#", 2);
+        if (parts.length == 1) {
+            return readUsername(reader);
+        }
+        return ExternalIds.of(parts[0], parts[1])
+                .orElseThrow(
+                        () ->
+                                reader.invalid(
+                                        "issuer#subject, with up to "
+                                                + ExternalIds.MAX_BYTES
+                                                + " bytes and no control characters"));
+    }
+
     public static String readUsername(ConfigReader reader) {
         return readName(reader, MIN_USERNAME_BYTES, "a username");
     }
@@ -56,6 +72,9 @@ public final class PrincipalNames {
         if (bytes < minBytes || bytes > MAX_NAME_BYTES) {
             throw reader.invalid(
                     "%s of %d to %d bytes".formatted(description, minBytes, MAX_NAME_BYTES));
+        }
+        if (ExternalIds.isExternal(name)) {
+            throw reader.invalid(description + " without \"#\", which marks external identities");
         }
         if (RESERVED.contains(name)) {
             String reserved = String.join(", ", new TreeSet<>(RESERVED));

@@ -394,7 +394,7 @@ public final class RealmReader {
         }
 
         private void checkAlias(ConfigReader reader, String username) {
-            String alias = PrincipalNames.readUsername(reader);
+            String alias = PrincipalNames.readAlias(reader);
             String duplicateOwner = aliases.putIfAbsent(alias, username);
             String storedOwner = lookup.alias(realm, alias).orElse(username);
             boolean isTaken = !storedOwner.equals(username) && !byName.containsKey(storedOwner);

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  *
  * @param isEnabled whether the user may log in
  * @param groups the groups that the user belongs to
- * @param aliases alternative login names
+ * @param aliases alternative login names, and the IDs of linked external identities
  * @param authorizedKeys Ed25519 public keys, in hexadecimal
  * @param meta the metadata sent to the user's sessions
  * @param ssoRealmUri the realm that keeps its credentials, if not this one
@@ -104,7 +104,7 @@ public record UserRecord(
     private static List<String> aliases(ConfigReader list, String username) {
         var aliases = new ArrayList<String>();
         for (ConfigReader item : list.optionalItems("an array of aliases")) {
-            String alias = PrincipalNames.readUsername(item);
+            String alias = PrincipalNames.readAlias(item);
             if (alias.equals(username) || aliases.contains(alias)) {
                 throw item.invalid("an alias that differs from the username and the other aliases");
             }

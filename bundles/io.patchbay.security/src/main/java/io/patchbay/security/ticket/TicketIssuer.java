@@ -381,6 +381,8 @@ public final class TicketIssuer implements AutoCloseable {
         return executor.submit(
                 (transaction, events) -> {
                     boolean isChanged = removeAll(transaction, realm, name, stored -> true);
+                    // A linked identity with asserted roles holds tickets under its external ID.
+                    isChanged |= removeAll(transaction, realm, username, stored -> true);
                     if (sso != null) {
                         isChanged |=
                                 removeAll(

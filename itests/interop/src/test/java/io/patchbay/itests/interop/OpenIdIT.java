@@ -87,6 +87,7 @@ class OpenIdIT {
     private static RunningRouter router;
     private static Process provider;
     private static String site;
+    private static String issuer;
 
     private final CookieManager cookies = new CookieManager(null, CookiePolicy.ACCEPT_ALL);
     private final HttpClient browser = HttpClient.newBuilder().cookieHandler(cookies).build();
@@ -106,7 +107,7 @@ class OpenIdIT {
                                 node, "src/test/js/openid.mjs", site + "/shop/oidc/test/callback")
                         .redirectError(ProcessBuilder.Redirect.INHERIT)
                         .start();
-        String issuer = provider.inputReader(UTF_8).readLine();
+        issuer = provider.inputReader(UTF_8).readLine();
         Path etc = folder.resolve("etc");
         Files.writeString(etc.resolve("apis.json"), API);
         Files.writeString(etc.resolve("realms.json"), REALMS.formatted(issuer));
@@ -131,10 +132,10 @@ class OpenIdIT {
 
     @Test
     void openIdClientWorksFromDiscoveryUrlWithItsDefaults() throws Exception {
-        String issuer = "https://127.0.0.1:" + router.port("http-tls") + "/office";
+        String office = "https://127.0.0.1:" + router.port("http-tls") + "/office";
         Path output = folder.resolve("oauth-client.log");
         var command =
-                new ProcessBuilder(Runtimes.node(), "src/test/js/oauth-client.mjs", issuer)
+                new ProcessBuilder(Runtimes.node(), "src/test/js/oauth-client.mjs", office)
                         .redirectErrorStream(true)
                         .redirectOutput(output.toFile());
         command.environment().put("NODE_EXTRA_CA_CERTS", router.certificate().toString());
@@ -240,7 +241,7 @@ class OpenIdIT {
         assertThat(cookie("bondy_csrf_com.shop").isHttpOnly()).isFalse();
         assertThat(joinWithCookies())
                 .startsWith("[2,")
-                .contains("\"authid\":\"jane\"", "\"authrole\":\"ops\"");
+                .contains("\"authid\":\"" + issuer + "#jane\"", "\"authrole\":\"ops\"");
 
         String ticket = cookie("bondy_ticket_com.shop").getValue();
         HttpRequest.Builder logout =
@@ -282,10 +283,11 @@ class OpenIdIT {
                     .doesNotContain("bondy_ticket");
             assertThat(text(chromium, HELLO_SCRIPT))
                     .startsWith("[2,")
-                    .contains("\"authid\":\"jane\"");
+                    .contains("\"authid\":\"" + issuer + "#jane\"");
             assertThat(text(chromium, post("/api/me", "''"))).startsWith("403");
             String token = "document.cookie.match(/bondy_csrf_com.shop=([^;]+)/)[1]";
-            assertThat(text(chromium, post("/api/me", token))).isEqualTo("200 \"jane writes\"");
+            assertThat(text(chromium, post("/api/me", token)))
+                    .isEqualTo("200 \"" + issuer + "#jane writes\"");
 
             chromium.evaluate(post("/shop/oidc/logout", token));
             assertThat(text(chromium, HELLO_SCRIPT)).startsWith("[3,");
