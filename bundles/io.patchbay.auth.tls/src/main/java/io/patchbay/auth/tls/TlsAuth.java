@@ -6,12 +6,12 @@ import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.AuthRequest;
 import io.patchbay.api.auth.WampAuthMethod;
 import io.patchbay.api.session.Identity;
+import io.patchbay.wamp.format.LetterCase;
 
 import org.osgi.service.component.annotations.Component;
 
 import java.security.cert.X509Certificate;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -48,7 +48,7 @@ public final class TlsAuth implements AuthMethod {
             return names.stream().findFirst();
         }
         String username = request.principal().username();
-        return names.stream().anyMatch(name -> name.toLowerCase(Locale.ROOT).equals(username))
+        return names.stream().anyMatch(name -> LetterCase.lower(name).equals(username))
                 ? Optional.of(username)
                 : Optional.empty();
     }

@@ -3,6 +3,7 @@ package io.patchbay.security.authentication;
 import io.patchbay.security.cache.LruMap;
 import io.patchbay.support.crypto.Hashes;
 import io.patchbay.support.retry.Backoff;
+import io.patchbay.wamp.format.LetterCase;
 
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +11,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
@@ -51,7 +51,7 @@ final class BackoffThrottle {
 
     /** Returns a key of fixed size for a case-insensitive name within a scope. */
     static String key(String scope, String name) {
-        String text = scope + '\0' + name.toLowerCase(Locale.ROOT);
+        String text = scope + '\0' + LetterCase.lower(name);
         byte[] digest = Hashes.sha256(text.getBytes(StandardCharsets.UTF_8));
         return Base64.getEncoder().encodeToString(Arrays.copyOf(digest, KEY_BYTES));
     }

@@ -3,11 +3,11 @@ package io.patchbay.security.record;
 import io.patchbay.api.auth.ExternalIds;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.session.Identity;
+import io.patchbay.wamp.format.LetterCase;
 
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -25,7 +25,7 @@ public final class PrincipalNames {
 
     /** Returns a name in lower case, or an {@linkplain ExternalIds external ID} unchanged. */
     public static String normalize(String name) {
-        return ExternalIds.isExternal(name) ? name : name.toLowerCase(Locale.ROOT);
+        return ExternalIds.isExternal(name) ? name : LetterCase.lower(name);
     }
 
     public static List<String> normalize(List<String> names) {
