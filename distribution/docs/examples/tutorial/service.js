@@ -20,6 +20,6 @@ connection.onopen = async (session) => {
     await session.register('greenhouse.summary', () => summary, { invoke: 'roundrobin' });
     console.log('Registered greenhouse.summary');
 };
-connection.onclose = (reason, details) => console.log('Disconnected:', details.reason ?? reason);
+connection.onclose = (reason, details) => console.log('Disconnected:', details.will_retry ? 'retrying' : details.reason ?? reason);
 
 connection.open();
