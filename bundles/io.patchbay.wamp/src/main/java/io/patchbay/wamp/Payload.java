@@ -1,5 +1,6 @@
 package io.patchbay.wamp;
 
+import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.Format;
 import io.patchbay.wamp.format.ValueReader;
 import io.patchbay.wamp.format.ValueWriter;
@@ -100,8 +101,18 @@ public final class Payload {
         return offset;
     }
 
+    /**
+     * Returns the length of the encoded form in bytes, or 0 if this payload holds decoded values.
+     */
     public int length() {
         return length;
+    }
+
+    /** Returns the estimated heap size in bytes. Takes linear time for decoded values. */
+    public long heapSize() {
+        return format == null && count > 0
+                ? DecodeBudget.sizeOf(args) + DecodeBudget.sizeOf(kwargs)
+                : length;
     }
 
     /** Returns an equivalent payload that does not borrow a buffer. Encoded bytes are copied. */
@@ -149,13 +160,18 @@ public final class Payload {
      *     memory limit
      */
     public Payload decoded() {
+        return format == null ? this : decoded(new DecodeBudget());
+    }
+
+    /** Like {@link #decoded()}, with the budget for the values that have to be decoded. */
+    public Payload decoded(DecodeBudget budget) {
         if (format == null) {
             return this;
         }
         ValueReader reader = format.newReader();
         reader.resetToTail(bytes, offset, length, count);
-        List<Object> list = reader.hasNext() ? reader.readList() : List.of();
-        return of(list, reader.hasNext() ? reader.readMap() : Map.of());
+        List<Object> list = reader.hasNext() ? reader.readList(budget) : List.of();
+        return of(list, reader.hasNext() ? reader.readMap(budget) : Map.of());
     }
 
     /**

@@ -124,6 +124,10 @@ public interface LocalSession extends Session, AutoCloseable {
      * Handles invocations. If the stage fails with {@link WampException}, that error is sent to the
      * caller; any other failure is logged and sent as {@code wamp.error.runtime_error}. When the
      * result is no longer needed, the returned future is canceled, unless it is a minimal stage.
+     *
+     * <p>The payload is charged to the realm's memory budget until the stage completes, and the
+     * router rejects further calls when that is exhausted. A handler that keeps decoded arguments
+     * must limit them itself.
      */
     @ConsumerType
     interface CallHandler {

@@ -3,7 +3,6 @@ package io.patchbay.core.broker;
 import io.patchbay.core.runtime.SizeEstimator;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message.Publish;
-import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.format.DecodeBudget;
 
 /**
@@ -16,15 +15,11 @@ final class EventSizeEstimator {
     private EventSizeEstimator() {}
 
     static long of(Publish message) {
-        Payload payload = message.payload();
-        long payloadBytes =
-                payload.format() == null
-                        ? SizeEstimator.of(payload.args()) + SizeEstimator.of(payload.kwargs())
-                        : payload.length();
+
         return EVENT_OVERHEAD_BYTES
                 + message.topic().toString().length()
                 + SizeEstimator.of(message.options().asMap())
-                + payloadBytes;
+                + SizeEstimator.ofPayload(message.payload());
     }
 
     /**

@@ -5,6 +5,9 @@ import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.SessionMemory;
+import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.Result;
@@ -23,6 +26,11 @@ final class CalleeSide {
     private static final Dict PROGRESS = Dict.of("progress", true);
     private static final String OVERLOADED = "the callee is overloaded";
     private static final String TOO_LARGE = "the call exceeds the callee's maximum message size";
+
+    /**
+     * A smaller response is not refused, so that a realm without free memory remains manageable.
+     */
+    private static final int MAX_UNCHARGED_RESPONSE_BYTES = 8 * 1024;
 
     private CalleeSide() {}
 
@@ -186,10 +194,35 @@ final class CalleeSide {
             PendingCall call, RouterSession callee, Payload payload, ResponseFactory factory) {
         if (call.caller.loopState() == callee.loopState()) {
             CallerSide.forward(call, factory, payload);
+        } else if (payload.format() == null) {
+            respondWithDecoded(call, callee, payload, factory);
         } else {
             Payload detached = payload.detach();
             call.caller.handOff(
                     callee, detached.length(), () -> CallerSide.forward(call, factory, detached));
+        }
+    }
+
+    /**
+     * Charges the response of an in-process callee to the caller until it is encoded. Back-pressure
+     * does not bound these responses, because such a callee cannot be paused.
+     */
+    private static void respondWithDecoded(
+            PendingCall call, RouterSession callee, Payload payload, ResponseFactory factory) {
+        long bytes = payload.heapSize();
+        MemoryAccount account = call.caller.memory().account();
+        if (bytes <= MAX_UNCHARGED_RESPONSE_BYTES) {
+            call.caller.handOff(callee, 0, () -> CallerSide.forward(call, factory, payload));
+        } else if (account.tryReserve(bytes, Use.TRAFFIC)) {
+            call.caller.handOff(
+                    callee,
+                    0,
+                    () -> {
+                        account.adjust(-bytes);
+                        CallerSide.forward(call, factory, payload);
+                    });
+        } else {
+            fail(call, call.callee, WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
         }
     }
 

@@ -7,6 +7,7 @@ import io.patchbay.core.realm.Realm;
 import io.patchbay.core.runtime.SizeEstimator;
 import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.RouterHost;
+import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.Message;
@@ -14,6 +15,8 @@ import io.patchbay.wamp.Message.ToClient;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,6 +43,9 @@ import java.util.function.LongFunction;
 final class LocalClient extends InProcessSession implements LocalSession {
     private static final Logger LOG = LoggerFactory.getLogger(LocalClient.class);
     private static final Uri RUNTIME_ERROR = Uri.of("wamp.error.runtime_error");
+
+    /** The estimated size of an invocation's futures and tasks. */
+    private static final int INVOCATION_BYTES = 1024;
 
     private final Map<Long, CompletableFuture<Message>> requests = new HashMap<>();
     private final Map<Long, OngoingCall> calls = new HashMap<>();
@@ -290,11 +296,7 @@ final class LocalClient extends InProcessSession implements LocalSession {
     }
 
     private static int size(Payload payload) {
-        if (payload.format() != null) {
-            return payload.length();
-        }
-        long estimate = SizeEstimator.of(payload.args()) + SizeEstimator.of(payload.kwargs());
-        return (int) Math.min(estimate, Integer.MAX_VALUE);
+        return (int) Math.min(SizeEstimator.ofPayload(payload), Integer.MAX_VALUE);
     }
 
     @Override
@@ -339,9 +341,12 @@ final class LocalClient extends InProcessSession implements LocalSession {
         try {
             call.progressHandler.onProgress(result.details(), result.payload().detach());
         } catch (RuntimeException e) {
-            LOG.error(
-                    "Progress handler of in-process session {} failed; the call continues",
-                    id(),
+            PluginGuard.logFailure(
+                    LOG,
+                    "Progress handler of in-process session "
+                            + id()
+                            + " failed; the call continues",
+                    null,
                     e);
         }
     }
@@ -352,35 +357,50 @@ final class LocalClient extends InProcessSession implements LocalSession {
             try {
                 listener.handler.onEvent(event.publication(), event.details(), payload);
             } catch (RuntimeException e) {
-                LOG.error(
-                        "Event handler of in-process session {} failed; skipping the event",
-                        id(),
+                PluginGuard.logFailure(
+                        LOG,
+                        "Event handler of in-process session "
+                                + id()
+                                + " failed; skipping the event",
+                        null,
                         e);
             }
         }
     }
 
+    /**
+     * Charges an invocation until its handler has completed, even if the caller has left. The
+     * dealer rejects further calls when the session's memory budget is exhausted, which bounds any
+     * queue behind the handler.
+     */
     private void invoke(Message.Invocation invocation) {
         CallHandler handler = registrations.get(invocation.registration());
+        long request = invocation.request();
+        Dict details = invocation.details();
         Payload payload = invocation.payload().detach();
+        long bytes = INVOCATION_BYTES + DecodeBudget.sizeOf(details.asMap()) + payload.heapSize();
+        session.memory().charge(bytes);
         // Deferred because the dealer records the invocation only after this method returns.
-        session.loop().execute(() -> invoke(invocation, handler, payload));
+        session.loop().execute(() -> invoke(request, bytes, handler, details, payload));
     }
 
     private void invoke(
-            Message.Invocation invocation, @Nullable CallHandler handler, Payload payload) {
+            long request,
+            long bytes,
+            @Nullable CallHandler handler,
+            Dict details,
+            Payload payload) {
         try {
             if (handler == null) {
                 throw new WampException(WampError.NO_SUCH_PROCEDURE, Payload.EMPTY);
             }
-            long request = invocation.request();
-            CompletionStage<Payload> response = handler.onCall(invocation.details(), payload);
+            CompletionStage<Payload> response = handler.onCall(details, payload);
             invocations.put(request, response);
             response.whenComplete(
                     (result, failure) ->
-                            session.loop().execute(() -> respond(request, result, failure)));
+                            session.loop().execute(() -> respond(request, bytes, result, failure)));
         } catch (RuntimeException e) {
-            respond(invocation.request(), null, e);
+            respond(request, bytes, null, e);
         }
     }
 
@@ -391,7 +411,12 @@ final class LocalClient extends InProcessSession implements LocalSession {
         }
     }
 
-    private void respond(long invocation, @Nullable Payload result, @Nullable Throwable failure) {
+    private void respond(
+            long invocation,
+            long chargedBytes,
+            @Nullable Payload result,
+            @Nullable Throwable failure) {
+        session.memory().release(chargedBytes);
         invocations.remove(invocation);
         if (!session.isOpen()) {
             return;
@@ -411,8 +436,16 @@ final class LocalClient extends InProcessSession implements LocalSession {
         if (cause instanceof CancellationException) {
             return error(invocation, WampError.CANCELED, Payload.EMPTY);
         }
-        LOG.error(
+        if (cause instanceof DecodeLimitException) {
+            return error(
+                    invocation,
+                    WampError.PAYLOAD_SIZE_EXCEEDED,
+                    Payload.of("the decoded arguments are too large"));
+        }
+        PluginGuard.logFailure(
+                LOG,
                 "In-process procedure failed; returning wamp.error.runtime_error to the caller",
+                null,
                 cause);
         return error(invocation, RUNTIME_ERROR, Payload.of("the procedure failed"));
     }
@@ -452,7 +485,8 @@ final class LocalClient extends InProcessSession implements LocalSession {
 
     @Override
     public void failed(RuntimeException e) {
-        LOG.error("Closing in-process session {} after an internal error", id(), e);
+        PluginGuard.logFailure(
+                LOG, "Closing in-process session " + id() + " after an internal error", null, e);
         end();
     }
 

@@ -1,5 +1,7 @@
 package io.patchbay.core.runtime;
 
+import io.patchbay.wamp.Payload;
+
 import org.jspecify.annotations.Nullable;
 
 import java.math.BigInteger;
@@ -11,6 +13,13 @@ public final class SizeEstimator {
     private static final int VALUE_OVERHEAD_BYTES = 8;
 
     private SizeEstimator() {}
+
+    /** Returns the encoded length of a payload, or an estimate if it holds decoded values. */
+    public static long ofPayload(Payload payload) {
+        return payload.format() == null
+                ? of(payload.args()) + of(payload.kwargs())
+                : payload.length();
+    }
 
     public static long of(@Nullable Object value) {
         return VALUE_OVERHEAD_BYTES

@@ -224,6 +224,16 @@ class LocalSessionTest {
     }
 
     @Test
+    void limitsDecodedArgumentsOfMetaProcedures() {
+        Payload large = Payload.of("x".repeat(100_000));
+
+        var result = future(session.call(Uri.of("wamp.session.count"), Dict.EMPTY, large));
+        kit.settle();
+
+        assertThatThrownBy(result::join).hasMessageContaining("payload_size_exceeded");
+    }
+
+    @Test
     void convertsHandlerExceptionsToErrors() {
         var failure = new WampException(Uri.of("com.example.full"), Payload.of("no room"));
         settled(

@@ -2,11 +2,14 @@ package io.patchbay.core.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.api.session.LocalSession;
 import io.patchbay.core.RouterKit;
 import io.patchbay.support.memory.PressureAction;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
 import org.junit.jupiter.api.AfterEach;
@@ -15,7 +18,10 @@ import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /** The escalation under memory pressure, on a node whose budget is below the session limits. */
 class SessionMemoryTest {
@@ -46,6 +52,55 @@ class SessionMemoryTest {
 
     private long used() {
         return kit.memory().root().used();
+    }
+
+    @Test
+    void chargesInvocationsOfInProcessCalleeUntilItsHandlerCompletes() {
+        var results = new ArrayList<CompletableFuture<Payload>>();
+        LocalSession callee =
+                registerInProcess(
+                        (details, payload) -> {
+                            results.add(new CompletableFuture<>());
+                            return results.getLast().minimalCompletionStage();
+                        });
+
+        for (int i = 0; i < 200; i++) {
+            TestClient caller = kit.join(0);
+            caller.call("local", TEXT);
+            kit.settle();
+            caller.disconnect();
+            kit.settle();
+        }
+
+        assertThat(results).isNotEmpty().hasSizeLessThan(LIMIT / TEXT.length());
+        results.forEach(result -> result.complete(Payload.EMPTY));
+        results.clear();
+        kit.advance(Duration.ofSeconds(1));
+        sender.call("local", TEXT);
+        kit.settle();
+        assertThat(results).hasSize(1);
+        callee.close();
+    }
+
+    @Test
+    void refusesDecodedResultThatExceedsTheBudgetOfTheCaller() {
+        Payload wide = Payload.of(Collections.nCopies(10_000, Map.of()));
+        LocalSession callee =
+                registerInProcess((details, payload) -> CompletableFuture.completedStage(wide));
+        TestClient caller = kit.join(1);
+
+        caller.call("local");
+
+        assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.UNAVAILABLE);
+        caller.disconnect();
+        callee.close();
+    }
+
+    private LocalSession registerInProcess(LocalSession.CallHandler handler) {
+        LocalSession callee = kit.local("joe");
+        callee.register(Uri.of("local"), Dict.EMPTY, handler);
+        kit.settle();
+        return callee;
     }
 
     @Test

@@ -140,8 +140,9 @@ public interface ValueReader {
         return readList(new DecodeBudget());
     }
 
+    /** Decodes a list and charges its elements to the budget. */
     @SuppressWarnings("NullAway") // Callers expect null elements.
-    private List<Object> readList(DecodeBudget budget) {
+    default List<Object> readList(DecodeBudget budget) {
         var list = new ArrayList<Object>();
         beginList();
         while (hasNext()) {
@@ -155,8 +156,9 @@ public interface ValueReader {
         return readMap(new DecodeBudget());
     }
 
+    /** Decodes a map and charges its entries to the budget. */
     @SuppressWarnings("NullAway") // Callers expect null values.
-    private Map<String, Object> readMap(DecodeBudget budget) {
+    default Map<String, Object> readMap(DecodeBudget budget) {
         beginMap();
         var map = new LinkedHashMap<String, Object>();
         while (hasNext()) {
