@@ -5,6 +5,7 @@ import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.session.WampException;
 import io.patchbay.json.Json;
+import io.patchbay.support.log.SecurityEventLog;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -12,21 +13,30 @@ import org.slf4j.LoggerFactory;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /**
- * Writes one JSON line for each completed or rejected call of a procedure that is not read-only.
- * Only identifying values are logged; other fields are listed by name, because they may contain
- * secrets. Thread-safe.
+ * Writes one JSON line for each successful call of a procedure that is not read-only. Only
+ * identifying values are logged; other fields are listed by name, because they may contain secrets.
+ * Failed calls go to the rate-limited security event log instead, so that they cannot displace the
+ * record of a change. Thread-safe.
  */
 final class AuditLog {
     static final String LOGGER_NAME = "io.patchbay.audit";
 
     private static final Logger LOG = LoggerFactory.getLogger(LOGGER_NAME);
+
+    /** The number of characters after which a string or a list is cut. */
+    private static final int MAX_VALUE_LENGTH = 1024;
+
+    /** The quotes and the comma of a list element. */
+    private static final int ELEMENT_OVERHEAD = 3;
 
     /** The last URI components of read-only procedures, which are not audited. */
     private static final Set<String> READ_ONLY_VERBS =
@@ -74,63 +84,113 @@ final class AuditLog {
                     "username",
                     "usernames");
 
-    private AuditLog() {}
+    private final SecurityEventLog failureLog;
+
+    AuditLog(SecurityEventLog failureLog) {
+        this.failureLog = failureLog;
+    }
 
     /** Logs a call that was rejected before its arguments were parsed. */
-    static void logRejected(ManagementProcedure procedure, Session caller, WampException failure) {
-        write(procedure, caller, new LinkedHashMap<>(), failure);
+    void logRejected(ManagementProcedure procedure, Session caller, Throwable failure) {
+        if (!isReadOnly(procedure)) {
+            failureLog.managementCallFailed(caller, uri(procedure), null, reason(failure));
+        }
     }
 
     /** Logs a completed call. The failure is {@code null} on success. */
-    static void logCompleted(
+    void logCompleted(
             ManagementProcedure procedure, ManagementCall call, @Nullable Throwable failure) {
-        var details = new LinkedHashMap<String, Object>();
-        details.put("target_realm", call.realm().toString());
-        new TreeMap<>(call.arguments()).forEach((name, value) -> addArgument(details, name, value));
-        write(procedure, call.caller(), details, failure);
+        if (isReadOnly(procedure)) {
+            return;
+        }
+        var target = new LinkedHashMap<String, Object>();
+        target.put("target_realm", abbreviate(call.realm().toString()));
+        new TreeMap<>(call.arguments()).forEach((name, value) -> addArgument(target, name, value));
+        if (failure == null) {
+            write(procedure, call.caller(), target);
+        } else {
+            failureLog.managementCallFailed(call.caller(), uri(procedure), target, reason(failure));
+        }
     }
 
+    private static boolean isReadOnly(ManagementProcedure procedure) {
+        String name = procedure.name();
+        return READ_ONLY_VERBS.contains(name.substring(name.lastIndexOf('.') + 1));
+    }
+
+    private static String uri(ManagementProcedure procedure) {
+        return ProcedureNameResolver.PREFIX + procedure.name();
+    }
+
+    /**
+     * A positional argument names the actual target, so a field of the same name does not replace
+     * it.
+     */
     private static void addArgument(
-            Map<String, Object> details, String name, @Nullable Object value) {
+            Map<String, Object> target, String name, @Nullable Object value) {
         if (value instanceof Map<?, ?> data) {
-            data.forEach((key, field) -> addIfIdentifying(details, String.valueOf(key), field));
-            details.put("fields", data.keySet().stream().map(String::valueOf).sorted().toList());
+            data.forEach(
+                    (key, field) ->
+                            addIfIdentifying(target::putIfAbsent, String.valueOf(key), field));
+            target.put(
+                    "fields",
+                    abbreviate(data.keySet().stream().map(String::valueOf).sorted().toList()));
         } else if (name.equals("session") && value instanceof Long) {
-            details.put("target_session", value);
+            target.put("target_session", value);
         } else {
-            addIfIdentifying(details, name, value);
+            addIfIdentifying(target::put, name, value);
         }
     }
 
     private static void addIfIdentifying(
-            Map<String, Object> details, String name, @Nullable Object value) {
-        if (IDENTIFYING_FIELDS.contains(name)
-                && (value instanceof String || value instanceof List<?>)) {
-            details.put(name, value);
+            BiConsumer<String, Object> target, String name, @Nullable Object value) {
+        if (!IDENTIFYING_FIELDS.contains(name)) {
+            return;
+        }
+        String key = name.equals("authid") ? "target_authid" : name;
+        if (value instanceof String text) {
+            target.accept(key, abbreviate(text));
+        } else if (value instanceof List<?> list) {
+            target.accept(key, abbreviate(list));
         }
     }
 
-    private static void write(
-            ManagementProcedure procedure,
-            Session caller,
-            Map<String, Object> details,
-            @Nullable Throwable failure) {
-        String name = procedure.name();
-        if (READ_ONLY_VERBS.contains(name.substring(name.lastIndexOf('.') + 1))) {
-            return;
+    private static String abbreviate(String text) {
+        return text.length() <= MAX_VALUE_LENGTH
+                ? text
+                : text.substring(0, MAX_VALUE_LENGTH) + "...";
+    }
+
+    /** Returns the leading strings of a list, followed by the number of omitted elements. */
+    private static List<String> abbreviate(List<?> list) {
+        var kept = new ArrayList<String>();
+        int length = 0;
+        for (Object element : list) {
+            if (length < MAX_VALUE_LENGTH && element instanceof String text) {
+                kept.add(abbreviate(text));
+                length += text.length() + ELEMENT_OVERHEAD;
+            }
         }
+        if (kept.size() < list.size()) {
+            kept.add("... " + (list.size() - kept.size()) + " more");
+        }
+        return kept;
+    }
+
+    private static void write(
+            ManagementProcedure procedure, Session caller, Map<String, Object> target) {
         var entry = new LinkedHashMap<String, Object>();
         entry.put("time", Instant.now().toString());
-        entry.put("procedure", ProcedureNameResolver.PREFIX + name);
-        entry.put("outcome", failure == null ? "done" : reason(failure));
-        entry.put("authid", caller.identity().authid());
-        entry.put("authrole", caller.identity().authrole());
+        entry.put("procedure", uri(procedure));
+        entry.put("outcome", "done");
+        entry.put("authid", abbreviate(caller.identity().authid()));
+        entry.put("authrole", abbreviate(caller.identity().authrole()));
         entry.put("authmethod", caller.identity().authmethod());
         entry.put("realm", caller.realm().toString());
         entry.put("session", caller.id());
         entry.put("transport", caller.connection().transport());
         entry.put("remote", caller.connection().remote().toString());
-        entry.putAll(details);
+        target.forEach(entry::putIfAbsent);
         LOG.info("{}", new String(Json.write(entry), StandardCharsets.UTF_8));
     }
 

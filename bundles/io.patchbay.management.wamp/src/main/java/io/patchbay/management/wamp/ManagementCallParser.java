@@ -31,10 +31,10 @@ final class ManagementCallParser {
      * Parses a call. For a realm-scoped procedure, the first argument is the realm if there are
      * more arguments than required parameters.
      *
-     * @throws WampException if the caller is not authorized or the number of arguments is wrong
+     * @throws WampException if the caller may not manage the realm or the number of arguments is
+     *     wrong
      */
     static ManagementCall parse(ManagementProcedure procedure, Session caller, Payload payload) {
-        checkScope(procedure.scope(), caller);
         List<Object> args = payload.args();
         boolean hasRealmArgument =
                 procedure.scope() == Scope.REALM && args.size() > procedure.required().size();
@@ -45,7 +45,8 @@ final class ManagementCallParser {
                 payload.kwargs());
     }
 
-    private static void checkScope(Scope scope, Session caller) {
+    /** Throws a {@link WampException} unless the scope admits the caller. */
+    static void checkScope(Scope scope, Session caller) {
         if (scope != Scope.SESSION && isAnonymous(caller)) {
             throw notAuthorized("anonymous clients are not allowed to call this procedure");
         }
@@ -55,12 +56,12 @@ final class ManagementCallParser {
         }
     }
 
-    private static boolean isAnonymous(Session caller) {
+    static boolean isAnonymous(Session caller) {
         return caller.identity().authrole().equals(ANONYMOUS)
                 || caller.identity().authmethod().equals(ANONYMOUS);
     }
 
-    private static boolean isOnMaster(Session caller) {
+    static boolean isOnMaster(Session caller) {
         return caller.realm().equals(RealmDirectory.MASTER);
     }
 

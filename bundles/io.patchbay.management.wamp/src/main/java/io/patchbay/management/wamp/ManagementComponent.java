@@ -6,7 +6,7 @@ import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
-import io.patchbay.support.concurrent.LoopWatchdog;
+import io.patchbay.support.log.LogThrottle;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -33,6 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
 @Component(name = "io.patchbay.management.wamp", immediate = true)
 public final class ManagementComponent implements ManagementEvents {
     private static final Logger LOG = LoggerFactory.getLogger(ManagementComponent.class);
+    private static final LogThrottle LOG_THROTTLE = new LogThrottle(3, 100);
     private static final Dict REGISTER_OPTIONS =
             Dict.of(Map.of("match", "prefix", "disclose_caller", true));
     private static final Identity IDENTITY =
@@ -41,7 +42,7 @@ public final class ManagementComponent implements ManagementEvents {
     private final LocalSessions sessions;
     private final ProcedureRegistry registry = new ProcedureRegistry();
     private final ManagementExecutor worker = new ManagementExecutor();
-    private final ListenerRegistration workerWatch = LoopWatchdog.watch(worker);
+
     private final ManagementDispatcher dispatcher;
     private final Map<Uri, LocalSession> realmSessions = new ConcurrentHashMap<>();
     private final ListenerRegistration registration;
@@ -110,11 +111,13 @@ public final class ManagementComponent implements ManagementEvents {
             session.publish(topic, Dict.EMPTY, payload)
                     .exceptionally(
                             failure -> {
-                                LOG.warn(
-                                        "Failed to publish management event {} in realm {}",
-                                        topic,
-                                        realm,
-                                        failure);
+                                if (LOG_THROTTLE.tryAcquire(realm, System.nanoTime())) {
+                                    LOG.warn(
+                                            "Failed to publish management event {} in realm {}",
+                                            topic,
+                                            realm,
+                                            failure);
+                                }
                                 return null;
                             });
         }
@@ -124,7 +127,7 @@ public final class ManagementComponent implements ManagementEvents {
     void deactivate() {
         registration.close();
         List.copyOf(realmSessions.keySet()).forEach(this::leaveRealm);
-        workerWatch.close();
+
         worker.close();
     }
 }

@@ -9,12 +9,17 @@ import io.patchbay.api.session.Session;
 import io.patchbay.api.session.WampException;
 import io.patchbay.api.store.StoreException;
 import io.patchbay.support.log.SecurityEventLog;
+import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.MemoryBudget.Use;
+import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,83 +27,188 @@ import org.slf4j.LoggerFactory;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 
 /** Dispatches calls that the realm has authorized to their management procedures. Thread-safe. */
 final class ManagementDispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(ManagementDispatcher.class);
 
-    /** Bounds memory use: decoded arguments are many times larger than their encoding. */
     private static final int MAX_ARGUMENT_BYTES = 1 << 20;
+
+    /** Decoded arguments can be fifty times as large as their encoding. */
+    private static final int MAX_DECODED_BYTES = 4 << 20;
+
+    /**
+     * Smaller arguments are not refused, so that a realm without free memory remains manageable.
+     */
+    private static final int MAX_UNCHARGED_BYTES = 4096;
 
     private final LocalSessions sessions;
     private final ProcedureRegistry registry;
-    private final Executor worker;
+    private final Worker worker;
     private final SecurityEventLog securityLog = new SecurityEventLog();
+    private final AuditLog auditLog = new AuditLog(securityLog);
 
-    ManagementDispatcher(LocalSessions sessions, ProcedureRegistry registry, Executor worker) {
+    /** Runs calls one at a time. */
+    @FunctionalInterface
+    interface Worker {
+        /**
+         * Queues work of the given size. The stage fails if the work throws, or with a {@link
+         * WampException} if it is dropped.
+         *
+         * @param client identifies the callers within the realm that share a turn
+         */
+        CompletionStage<Void> submit(Uri realm, Object client, long bytes, Runnable work);
+    }
+
+    ManagementDispatcher(LocalSessions sessions, ProcedureRegistry registry, Worker worker) {
         this.sessions = sessions;
         this.registry = registry;
         this.worker = worker;
     }
 
     /**
-     * Handles a call on the worker thread.
+     * Authorizes a call, checks its size and queues it for the worker thread.
      *
      * @param details the {@code INVOCATION.Details}, which identify the caller and the procedure
      */
     CompletionStage<Payload> dispatch(Uri realm, Dict details, Payload payload) {
-        var response = new CompletableFuture<Payload>();
         try {
-            worker.execute(() -> dispatch(realm, details, payload, response));
-        } catch (RejectedExecutionException e) {
-            response.completeExceptionally(
-                    ManagementError.exception(
-                            ManagementError.TOO_MANY_REQUESTS,
-                            "too many management calls are queued"));
-        }
-        return response.minimalCompletionStage(); // the caller cannot cancel the operation
-    }
-
-    private void dispatch(
-            Uri realm, Dict details, Payload payload, CompletableFuture<Payload> response) {
-        try {
-            ManagementProcedure procedure = findProcedure(details);
-            Session caller = findCaller(realm, details);
-            ManagementCall call = authorizeAndParse(procedure, caller, payload);
-            authorizeAlias(procedure, caller, details)
-                    .thenCompose(allowed -> invoke(procedure, call))
-                    .whenComplete(
-                            (result, failure) -> complete(procedure, response, result, failure));
+            var request =
+                    new Request(
+                            findProcedure(details),
+                            findCaller(realm, details.integer("caller", 0)));
+            request.start(details, payload);
+            return request.response
+                    .minimalCompletionStage(); // the caller cannot cancel the operation
         } catch (WampException e) {
-            response.completeExceptionally(e);
-        } catch (RuntimeException e) {
-            response.completeExceptionally(internalError(details.string("procedure", ""), e));
+            return CompletableFuture.failedStage(e);
         }
     }
 
-    private ManagementCall authorizeAndParse(
-            ManagementProcedure procedure, Session caller, Payload payload) {
-        try {
+    /** One call. Its steps run on different threads, one after the other. */
+    private final class Request {
+        private final ManagementProcedure procedure;
+        private final Session caller;
+        private final MemoryAccount memory;
+        private final CompletableFuture<Payload> response = new CompletableFuture<>();
+
+        Request(ManagementProcedure procedure, Session caller) {
+            this.procedure = procedure;
+            this.caller = caller;
+            this.memory =
+                    NodeMemory.SHARED.realm(caller.realm()).openUnsheddable("a management call");
+        }
+
+        void start(Dict details, Payload payload) {
+            try {
+                authorize();
+                long bytes = checkSize(payload) + DecodeBudget.sizeOf(details.asMap());
+                // Anonymous clients share one turn, because each of them has another authid.
+                String client =
+                        ManagementCallParser.isAnonymous(caller) ? "" : caller.identity().authid();
+                authorizeAlias(procedure, caller, details)
+                        .thenCompose(
+                                allowed ->
+                                        worker.submit(
+                                                caller.realm(), client, bytes, () -> run(payload)))
+                        .exceptionally(
+                                failure -> {
+                                    reject(failure);
+                                    return null;
+                                });
+            } catch (RuntimeException e) {
+                reject(e);
+            }
+        }
+
+        private void authorize() {
             checkGranted(caller, procedure);
-            return ManagementCallParser.parse(procedure, caller, decode(payload));
-        } catch (WampException e) {
-            logRejected(procedure, caller, e);
-            throw e;
+            ManagementCallParser.checkScope(procedure.scope(), caller);
         }
-    }
 
-    private static CompletionStage<Payload> invoke(
-            ManagementProcedure procedure, ManagementCall call) {
-        CompletionStage<Payload> stage;
-        try {
-            stage = procedure.handler().handle(call);
-        } catch (RuntimeException e) {
-            stage = CompletableFuture.failedStage(e);
+        /** Administrators of the router may pass large documents and jars through the admin API. */
+        private boolean allowsLargeArguments() {
+            return ManagementCallParser.isOnMaster(caller)
+                    && procedure.scope() != ManagementProcedure.Scope.SESSION;
         }
-        return stage.whenComplete(
-                (result, failure) -> AuditLog.logCompleted(procedure, call, failure));
+
+        /** Returns the size that the arguments have in the queue. */
+        private long checkSize(Payload payload) {
+            if (payload.length() > MAX_ARGUMENT_BYTES) {
+                throw tooLarge("the arguments", MAX_ARGUMENT_BYTES);
+            }
+            long bytes = payload.heapSize();
+            if (allowsLargeArguments()) {
+                return Math.min(bytes, MAX_ARGUMENT_BYTES);
+            }
+            if (bytes > MAX_DECODED_BYTES) {
+                throw tooLarge("the decoded arguments", MAX_DECODED_BYTES);
+            }
+            return bytes;
+        }
+
+        private void run(Payload payload) {
+            // The caller may have lost its session or its grant while the call was queued.
+            findCaller(caller.realm(), caller.id());
+            authorize();
+            ManagementCall call = ManagementCallParser.parse(procedure, caller, decode(payload));
+            invoke(call)
+                    .whenComplete(
+                            (result, failure) -> {
+                                try {
+                                    auditLog.logCompleted(procedure, call, failure);
+                                } finally {
+                                    finish(result, failure);
+                                }
+                            });
+        }
+
+        /** Charges the decoded values, which wait in the queues of asynchronous procedures. */
+        private Payload decode(Payload payload) {
+            if (payload.format() == null) {
+                return payload; // charged with the invocation
+            }
+            long limit =
+                    allowsLargeArguments() ? DecodeBudget.DEFAULT_LIMIT_BYTES : MAX_DECODED_BYTES;
+            Payload decoded;
+            try {
+                decoded = payload.decoded(new DecodeBudget(limit, bytes -> true));
+            } catch (DecodeLimitException e) {
+                throw tooLarge("the decoded arguments", limit);
+            }
+            long bytes = decoded.heapSize();
+            if (bytes > MAX_UNCHARGED_BYTES && !memory.tryReserve(bytes, Use.TRAFFIC)) {
+                throw ManagementError.exception(
+                        WampError.UNAVAILABLE,
+                        "memory limit reached: the realm has no room for the decoded arguments");
+            }
+            return decoded;
+        }
+
+        private CompletionStage<Payload> invoke(ManagementCall call) {
+            try {
+                return procedure.handler().handle(call);
+            } catch (RuntimeException e) {
+                return CompletableFuture.failedStage(e);
+            }
+        }
+
+        private void reject(Throwable failure) {
+            if (WampException.unwrap(failure) instanceof WampException e
+                    && e.error().equals(WampError.NOT_AUTHORIZED)) {
+                String reason = String.valueOf(e.payload().args().getFirst());
+                securityLog.denied(
+                        caller, Action.CALL.permission(), canonicalUri(procedure), reason);
+            } else {
+                auditLog.logRejected(procedure, caller, failure);
+            }
+            finish(null, failure);
+        }
+
+        private void finish(@Nullable Payload result, @Nullable Throwable failure) {
+            memory.close();
+            complete(procedure, response, result, failure);
+        }
     }
 
     private ManagementProcedure findProcedure(Dict details) {
@@ -112,8 +222,8 @@ final class ManagementDispatcher {
                                         "no such procedure: '" + uri + "'"));
     }
 
-    private Session findCaller(Uri realm, Dict details) {
-        return sessions.find(realm, details.integer("caller", 0))
+    private Session findCaller(Uri realm, long id) {
+        return sessions.find(realm, id)
                 .orElseThrow(
                         () ->
                                 ManagementError.exception(
@@ -130,7 +240,7 @@ final class ManagementDispatcher {
     }
 
     /** Asks dynamic authorizers about the canonical URI, unless the dealer already has. */
-    private CompletionStage<Void> authorizeAlias(
+    private static CompletionStage<Void> authorizeAlias(
             ManagementProcedure procedure, Session caller, Dict details) {
         Uri uri = canonicalUri(procedure);
         if (!caller.permissions().requiresAsyncCheck()
@@ -142,19 +252,9 @@ final class ManagementDispatcher {
                 .thenAccept(
                         isAllowed -> {
                             if (!isAllowed) {
-                                WampException rejection = notAuthorized(uri);
-                                logRejected(procedure, caller, rejection);
-                                throw rejection;
+                                throw notAuthorized(uri);
                             }
                         });
-    }
-
-    private void logRejected(ManagementProcedure procedure, Session caller, WampException failure) {
-        AuditLog.logRejected(procedure, caller, failure);
-        if (failure.error().equals(WampError.NOT_AUTHORIZED)) {
-            String reason = String.valueOf(failure.payload().args().getFirst());
-            securityLog.denied(caller, Action.CALL.permission(), canonicalUri(procedure), reason);
-        }
     }
 
     private static Uri canonicalUri(ManagementProcedure procedure) {
@@ -167,13 +267,9 @@ final class ManagementDispatcher {
                 Action.CALL.permission() + " on '" + uri + "' is not granted");
     }
 
-    private static Payload decode(Payload payload) {
-        if (payload.length() > MAX_ARGUMENT_BYTES) {
-            throw ManagementError.exception(
-                    WampError.PAYLOAD_SIZE_EXCEEDED,
-                    "the arguments are larger than " + MAX_ARGUMENT_BYTES + " bytes");
-        }
-        return payload.decoded();
+    private static WampException tooLarge(String subject, long limit) {
+        return ManagementError.exception(
+                WampError.PAYLOAD_SIZE_EXCEEDED, subject + " are larger than " + limit + " bytes");
     }
 
     private static void complete(

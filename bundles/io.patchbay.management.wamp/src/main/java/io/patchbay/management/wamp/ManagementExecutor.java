@@ -1,40 +1,83 @@
 package io.patchbay.management.wamp;
 
+import io.patchbay.api.listener.ListenerRegistration;
+import io.patchbay.api.management.ManagementError;
+import io.patchbay.api.realm.RealmDirectory;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
+import io.patchbay.support.concurrent.FairQueue;
+import io.patchbay.support.concurrent.LoopWatchdog;
+import io.patchbay.wamp.Uri;
 
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
- * The single-threaded executor of the management API. Its thread starts with the first call.
- * Thread-safe.
+ * The single-threaded executor of the management API. Realms and their clients take turns, and the
+ * queue is bounded in bytes; see {@link FairQueue}. Thread-safe.
  */
-final class ManagementExecutor implements Executor, AutoCloseable {
-    private static final int QUEUE_CAPACITY = 1000;
+final class ManagementExecutor implements ManagementDispatcher.Worker, AutoCloseable {
+    private static final long CAPACITY_BYTES = 8 << 20;
 
-    private final ThreadPoolExecutor executor =
-            new ThreadPoolExecutor(
-                    1,
-                    1,
-                    0,
-                    TimeUnit.SECONDS,
-                    new ArrayBlockingQueue<>(QUEUE_CAPACITY),
-                    DedicatedEventLoop.daemonThreads("patchbay-management"));
+    /** Added to the size of each call, which limits the queue to about 2,000 small ones. */
+    private static final int CALL_BYTES = 4096;
 
-    /**
-     * @throws RejectedExecutionException if the queue is full
-     */
+    private final FairQueue<Task> queue = new FairQueue<>(CAPACITY_BYTES);
+    private final Thread thread =
+            DedicatedEventLoop.daemonThreads("patchbay-management").newThread(this::run);
+    private final ListenerRegistration watch;
+    private volatile boolean isClosed;
+
+    private record Task(Runnable work, CompletableFuture<Void> done) {
+        Task(Runnable work) {
+            this(work, new CompletableFuture<>());
+        }
+
+        @SuppressWarnings("FutureReturnValueIgnored") // the submitter has the future
+        void run() {
+            done.completeAsync(
+                    () -> {
+                        work.run();
+                        return null;
+                    },
+                    Runnable::run);
+        }
+    }
+
+    ManagementExecutor() {
+        thread.start();
+        // A probe has no weight, so it is never dropped.
+        watch =
+                LoopWatchdog.watch(
+                        probe -> queue.add(RealmDirectory.MASTER, this, 0, new Task(probe)));
+    }
+
     @Override
-    public void execute(Runnable task) {
-        executor.execute(task);
+    public CompletionStage<Void> submit(Uri realm, Object client, long bytes, Runnable work) {
+        var task = new Task(work);
+        for (Task dropped : queue.add(realm, client, CALL_BYTES + bytes, task)) {
+            dropped.done.completeExceptionally(
+                    ManagementError.exception(
+                            ManagementError.TOO_MANY_REQUESTS,
+                            "too many management calls are queued"));
+        }
+        return task.done;
+    }
+
+    private void run() {
+        while (!isClosed) {
+            try {
+                queue.take().run();
+            } catch (InterruptedException e) {
+                // Either close() or a procedure has interrupted the thread.
+            }
+        }
     }
 
     /** Stops the thread and discards queued tasks. */
     @Override
     public void close() {
-        executor.shutdownNow();
+        isClosed = true;
+        watch.close();
+        thread.interrupt();
     }
 }

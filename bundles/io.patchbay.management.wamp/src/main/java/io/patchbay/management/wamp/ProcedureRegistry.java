@@ -7,8 +7,10 @@ import io.patchbay.support.plugin.Providers;
 import io.patchbay.wamp.Payload;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
@@ -22,7 +24,28 @@ final class ProcedureRegistry {
             new Providers<>(ManagementProcedure.class);
 
     ProcedureRegistry() {
-        add(() -> List.of(PING), Providers.BUILT_IN);
+        var list =
+                ManagementProcedure.onMaster(
+                        "procedure.list",
+                        call -> CompletableFuture.completedStage(call.listResult(describeAll())));
+        add(() -> List.of(PING, list), Providers.BUILT_IN);
+    }
+
+    private List<?> describeAll() {
+        return new TreeMap<>(byName.asMap())
+                .values().stream().map(ProcedureRegistry::describe).toList();
+    }
+
+    private static Map<String, Object> describe(ManagementProcedure procedure) {
+        return Map.of(
+                "uri",
+                ProcedureNameResolver.PREFIX + procedure.name(),
+                "scope",
+                procedure.scope().name().toLowerCase(Locale.ROOT),
+                "required",
+                procedure.required(),
+                "optional",
+                procedure.optional());
     }
 
     void add(ManagementProcedures provider, Map<String, ?> properties) {

@@ -2,6 +2,10 @@ package io.patchbay.management.wamp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementProcedure;
@@ -22,14 +26,18 @@ import io.patchbay.wamp.Uri;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 
 class ManagementDispatcherTest {
     private static final Uri ACME = Uri.of("com.acme");
@@ -73,6 +81,7 @@ class ManagementDispatcherTest {
     }
 
     private final ProcedureRegistry registry = new ProcedureRegistry();
+    private Executor queue = Runnable::run;
 
     ManagementDispatcherTest() {
         registry.add(
@@ -113,7 +122,10 @@ class ManagementDispatcherTest {
 
     private CompletableFuture<Payload> call(
             Session caller, Map<String, Object> details, Payload payload) {
-        return new ManagementDispatcher(new StubSessions(caller), registry, Runnable::run)
+        return new ManagementDispatcher(
+                        new StubSessions(caller),
+                        registry,
+                        (realm, client, bytes, work) -> CompletableFuture.runAsync(work, queue))
                 .dispatch(caller.realm(), Dict.of(details), payload)
                 .toCompletableFuture();
     }
@@ -220,18 +232,77 @@ class ManagementDispatcherTest {
     }
 
     @Test
-    void rejectsCallWhenQueueIsFull() {
-        Session caller = caller(ACME, "ops");
-        var full =
-                new ManagementDispatcher(
-                        new StubSessions(caller),
-                        registry,
-                        task -> {
-                            throw new RejectedExecutionException();
-                        });
+    void rejectsUnauthorizedAndOversizedCallsBeforeQueueing() {
+        var queued = new ArrayList<Runnable>();
+        queue = queued::add;
 
         assertRejected(
-                full.dispatch(ACME, Dict.EMPTY, Payload.EMPTY).toCompletableFuture(),
-                "bondy.error.too_many_requests");
+                call(caller(ACME, "anonymous"), "bondy.some.get", "x"),
+                "wamp.error.not_authorized");
+        assertRejected(
+                call(caller(ACME, "ops"), "bondy.all.get", "x"), "wamp.error.not_authorized");
+        assertRejected(
+                call(caller(ACME, "ops"), "bondy.some.get", Collections.nCopies(100_000, Map.of())),
+                "wamp.error.payload_size_exceeded");
+        assertThat(queued).isEmpty();
+    }
+
+    @Test
+    void servesOtherClientsWhileOneFillsTheQueueWithLargeCalls() {
+        var gate = new CompletableFuture<Void>();
+        try (var executor = new ManagementExecutor()) {
+            executor.submit(ACME, "eve", 0, gate::join);
+            List<CompletableFuture<Void>> flood =
+                    Stream.generate(
+                                    () ->
+                                            executor.submit(ACME, "eve", 1 << 20, () -> {})
+                                                    .toCompletableFuture())
+                            .limit(10)
+                            .toList();
+            var administrator =
+                    executor.submit(ACME, "ann", 1 << 20, () -> {}).toCompletableFuture();
+
+            gate.complete(null);
+
+            administrator.join();
+            assertThat(flood).filteredOn(CompletableFuture::isCompletedExceptionally).hasSize(4);
+        }
+    }
+
+    @Test
+    void auditsOnlyChangesWithBoundedValuesAndTheActualCaller() {
+        registry.add(
+                () ->
+                        List.of(
+                                ManagementProcedure.inRealm(
+                                        "some.set",
+                                        call -> CompletableFuture.completedStage(Payload.EMPTY),
+                                        "authid",
+                                        "data")),
+                Map.of());
+        var log = new ListAppender<ILoggingEvent>();
+        log.start();
+        var logger = (Logger) LoggerFactory.getLogger(AuditLog.LOGGER_NAME);
+        logger.addAppender(log);
+        Map<String, Object> data =
+                Map.of(
+                        "authid",
+                        "other",
+                        "name",
+                        "\n" + "😀".repeat(100_000),
+                        "groups",
+                        Collections.nCopies(10_000, ""));
+
+        call(caller(ACME, "anonymous"), "bondy.some.set", "ann", data);
+        call(caller(ACME, "ops"), "bondy.some.set");
+        call(caller(ACME, "ops"), "bondy.some.fail");
+        call(caller(ACME, "ops"), "bondy.some.set", "ann", data).join();
+        logger.detachAppender(log);
+
+        assertThat(log.list).hasSize(1);
+        assertThat(log.list.getFirst().getFormattedMessage())
+                .contains("\"authid\":\"joe\"", "\"target_authid\":\"ann\"")
+                .doesNotContain("\n")
+                .hasSizeLessThan(10_000);
     }
 }

@@ -13,8 +13,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Logs failed logins and denied requests to the logger {@code io.patchbay.security.events},
- * rate-limited per realm and client address. Thread-safe.
+ * Logs failed logins, denied requests and failed management calls to the logger {@code
+ * io.patchbay.security.events}, rate-limited per realm and client address. Thread-safe.
  */
 public final class SecurityEventLog {
     private static final Logger LOG = LoggerFactory.getLogger("io.patchbay.security.events");
@@ -58,6 +58,35 @@ public final class SecurityEventLog {
     /** Logs an HTTP request whose credentials cannot be parsed, so that no login takes place. */
     public void malformedCredentials(Uri realm, ConnectionInfo connection) {
         loginFailed(realm, null, "unknown", connection, "malformed or unsupported credentials");
+    }
+
+    /**
+     * Logs a failed call of a management procedure that would have changed something.
+     *
+     * @param target what the call was to change, or {@code null} if that is not known
+     */
+    public void managementCallFailed(
+            Session session, String procedure, @Nullable Object target, String reason) {
+        String address = LogFields.address(session.connection());
+        String authid = session.identity().authid();
+        log.warn(
+                session.realm() + " " + address,
+                List.of(authid, procedure, reason),
+                "Management call failed",
+                "realm",
+                session.realm(),
+                "authid",
+                authid,
+                "session",
+                session.id(),
+                "address",
+                address,
+                "procedure",
+                procedure,
+                "target",
+                target,
+                "reason",
+                reason);
     }
 
     /** Logs that a session was denied a permission, such as {@code wamp.call}, on a URI. */
