@@ -43,7 +43,9 @@ final class JsonLineEncoder extends EncoderBase<ILoggingEvent> {
                         || value instanceof Boolean
                         || (value instanceof Double number && Double.isFinite(number));
         String text = String.valueOf(value);
-        return isLiteral ? text : '"' + JsonEscapeUtil.jsonEscapeString(text) + '"';
+        return isLiteral
+                ? text
+                : '"' + JsonEscapeUtil.jsonEscapeString(SanitizingLayout.truncate(text)) + '"';
     }
 
     @Override

@@ -8,6 +8,8 @@ import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,6 +34,18 @@ class LogSetupTest {
         logging.getLogger("acme").atInfo().addKeyValue("realm", "realm1").log("joined");
 
         assertThat(logLines()).singleElement().asString().contains("acme - joined", "realm1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "format = json"})
+    void limitsEntriesAndPreventsForgedLines(String settings) throws IOException {
+        configure(settings);
+        String input = "a\nforged\rforged\u001b[2J" + "x".repeat(1 << 20);
+
+        logging.getLogger("acme").warn("Invalid name {}", input, new IllegalStateException(input));
+
+        assertThat(logLines()).noneMatch(line -> line.startsWith("forged"));
+        assertThat(String.join("", logLines())).doesNotContain("\u001b").hasSizeLessThan(70_000);
     }
 
     @Test

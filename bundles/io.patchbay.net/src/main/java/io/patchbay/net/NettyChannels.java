@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.handler.codec.DecoderException;
+import io.patchbay.support.plugin.PluginGuard;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,10 +55,11 @@ public final class NettyChannels {
             logPeerFailure(protocol, channel, cause);
         } else {
             SocketAddress peer = ProxyProtocolHandler.clientAddress(channel);
-            LOG.error(
-                    "Closing {} connection with {} after an unexpected error",
-                    protocol,
-                    peer,
+            PluginGuard.logFailure(
+                    LOG,
+                    "Closing %s connection with %s after an unexpected error"
+                            .formatted(protocol, peer),
+                    null,
                     cause);
         }
     }

@@ -10,6 +10,7 @@ import io.patchbay.support.http.BoundedHttpClient;
 import io.patchbay.support.jwt.IssuerClient;
 import io.patchbay.support.jwt.IssuerException;
 import io.patchbay.support.jwt.JwtVerifier;
+import io.patchbay.support.log.LogThrottle;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.format.LetterCase;
@@ -33,7 +34,7 @@ import java.util.Optional;
  */
 final class JwtSubjectResolver {
     private static final Logger LOG = LoggerFactory.getLogger(JwtSubjectResolver.class);
-
+    private static final LogThrottle LOG_THROTTLE = new LogThrottle(3, 100);
     private static final int MAX_ROLES = 100;
 
     private final JwtIssuerSettings settings;
@@ -66,10 +67,12 @@ final class JwtSubjectResolver {
         try {
             return subject(verifier.verify(token));
         } catch (IssuerException e) {
-            LOG.warn(
-                    "Failed to fetch the JWKS of issuer {}: {}; rejecting the login as unavailable",
-                    settings.issuer(),
-                    e.getMessage());
+            if (LOG_THROTTLE.tryAcquire(settings.issuer(), System.nanoTime())) {
+                LOG.warn(
+                        "Failed to fetch the JWKS of issuer {}: {}; rejecting the login as unavailable",
+                        settings.issuer(),
+                        e.getMessage());
+            }
             throw new WampException(WampError.UNAVAILABLE, Payload.EMPTY);
         } catch (BadJOSEException e) {
             LOG.debug("Rejected a JWT from issuer {}: {}", settings.issuer(), e.getMessage());

@@ -4,6 +4,7 @@ import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.RecordHandler;
 import io.patchbay.api.bridge.RecordHeader;
 import io.patchbay.api.bridge.Source;
+import io.patchbay.support.log.LogThrottle;
 import io.patchbay.wamp.Dict;
 
 import org.apache.kafka.clients.consumer.CloseOptions;
@@ -46,6 +47,7 @@ import java.util.stream.Stream;
  */
 final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaSource.class);
+    private static final LogThrottle LOG_THROTTLE = new LogThrottle(3, 100);
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
     private static final long COMMIT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
@@ -410,11 +412,13 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
         try {
             return handler.accept(record);
         } catch (RuntimeException e) {
-            LOG.error(
-                    "Mapping {}: failed to process Kafka record {}; making it a dead letter",
-                    settings.name(),
-                    record.id(),
-                    e);
+            if (LOG_THROTTLE.tryAcquire(settings.name(), System.nanoTime())) {
+                LOG.error(
+                        "Mapping {}: failed to process Kafka record {}; making it a dead letter",
+                        settings.name(),
+                        record.id(),
+                        e);
+            }
             return handler.deadLetter(record, e.toString());
         }
     }

@@ -2,6 +2,7 @@ package io.patchbay.bridge.mqtt;
 
 import io.patchbay.api.bridge.RecordHeader;
 import io.patchbay.api.session.WampException;
+import io.patchbay.support.log.LogThrottle;
 
 import org.eclipse.paho.mqttv5.client.IMqttToken;
 import org.eclipse.paho.mqttv5.client.MqttActionListener;
@@ -46,6 +47,7 @@ final class Mqtt5Connection extends PahoConnection implements MqttCallback {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(Mqtt5Connection.class);
+    private static final LogThrottle LOG_THROTTLE = new LogThrottle(3, 100);
     private static final int SEND_RETAINED_ALWAYS = 0;
     private static final int SEND_RETAINED_IF_NEW_SUBSCRIPTION = 1;
 
@@ -273,10 +275,12 @@ final class Mqtt5Connection extends PahoConnection implements MqttCallback {
 
     @Override
     public void mqttErrorOccurred(MqttException failure) {
-        LOG.warn(
-                "MQTT client {} failed to process an incoming packet: {}",
-                client.getClientId(),
-                failure.getMessage());
+        if (LOG_THROTTLE.tryAcquire(client.getClientId(), System.nanoTime())) {
+            LOG.warn(
+                    "MQTT client {} failed to process an incoming packet: {}",
+                    client.getClientId(),
+                    failure.getMessage());
+        }
     }
 
     @Override

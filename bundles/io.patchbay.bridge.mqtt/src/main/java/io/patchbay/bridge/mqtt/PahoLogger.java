@@ -1,5 +1,7 @@
 package io.patchbay.bridge.mqtt;
 
+import io.patchbay.support.log.LogThrottle;
+
 import org.eclipse.paho.mqttv5.client.logging.JSR47Logger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -13,6 +15,7 @@ import java.util.ResourceBundle;
  */
 public final class PahoLogger extends JSR47Logger {
     private static final Logger LOG = LoggerFactory.getLogger("org.eclipse.paho");
+    private static final LogThrottle LOG_THROTTLE = new LogThrottle(10, 100);
 
     private @Nullable ResourceBundle messageCatalog;
 
@@ -39,12 +42,14 @@ public final class PahoLogger extends JSR47Logger {
                     messageCatalog != null && messageCatalog.containsKey(message)
                             ? messageCatalog.getString(message)
                             : message;
-            LOG.warn(
-                    "MQTT client warning in {}: {} {}",
-                    method,
-                    text,
-                    inserts == null ? "" : inserts,
-                    thrown);
+            if (LOG_THROTTLE.tryAcquire(String.valueOf(message), System.nanoTime())) {
+                LOG.warn(
+                        "MQTT client warning in {}: {} {}",
+                        method,
+                        text,
+                        inserts == null ? "" : inserts,
+                        thrown);
+            }
         }
     }
 

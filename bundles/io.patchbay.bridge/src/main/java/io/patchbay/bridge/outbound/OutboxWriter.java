@@ -8,6 +8,7 @@ import io.patchbay.bridge.spec.MappingSpec.OverflowPolicy;
 import io.patchbay.bridge.support.BufferAccount;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.support.log.LogThrottle;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 
@@ -32,6 +33,7 @@ import java.util.function.Supplier;
  */
 public final class OutboxWriter implements EventTaps.TapHandler {
     private static final Logger LOG = LoggerFactory.getLogger(OutboxWriter.class);
+    private static final LogThrottle LOG_THROTTLE = new LogThrottle(3, 100);
 
     /**
      * Maximum size of the unwritten batch. Back-pressure slows network publishers before this limit
@@ -285,12 +287,14 @@ public final class OutboxWriter implements EventTaps.TapHandler {
                 writeError = "failed to write to the queue: " + e;
                 stats.recordError(writeError);
                 boolean isKept = isInbound && e instanceof IOException;
-                LOG.error(
-                        "Failed to write {} events to the queue of mapping {}; {} them and reopening the queue",
-                        batch.events.size(),
-                        name,
-                        isKept ? "keeping" : "rejecting",
-                        e);
+                if (LOG_THROTTLE.tryAcquire(name, System.nanoTime())) {
+                    LOG.error(
+                            "Failed to write {} events to the queue of mapping {}; {} them and reopening the queue",
+                            batch.events.size(),
+                            name,
+                            isKept ? "keeping" : "rejecting",
+                            e);
+                }
                 if (!isKept) {
                     reject(batch, new IOException(writeError, e));
                 }

@@ -3,6 +3,7 @@ package io.patchbay.bridge.queue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.bridge.support.BufferAccount;
+import io.patchbay.support.log.LogThrottle;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +36,7 @@ public final class DeadLetterQueue implements AutoCloseable {
     private static final long MAX_PAGE_BYTES = BufferAccount.share(16, 16 << 20);
 
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterQueue.class);
+    private static final LogThrottle LOG_THROTTLE = new LogThrottle(3, 100);
 
     private final Path directory;
     private final long limitBytes;
@@ -117,10 +119,12 @@ public final class DeadLetterQueue implements AutoCloseable {
             byte[] content = deadLetter.content();
             long size = (long) Journal.HEADER_BYTES + HEADER_BYTES + cause.length + content.length;
             if (size > Math.min(limitBytes, MAX_ENTRY_BYTES)) {
-                LOG.error(
-                        "Dropping the content of a dead letter of {} bytes, which is too large for {}",
-                        size,
-                        directory);
+                if (LOG_THROTTLE.tryAcquire(directory, System.nanoTime())) {
+                    LOG.error(
+                            "Dropping the content of a dead letter of {} bytes, which is too large for {}",
+                            size,
+                            directory);
+                }
                 content = new byte[0];
                 dropped++;
             }

@@ -1,6 +1,7 @@
 package io.patchbay.bridge.queue;
 
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.support.log.LogThrottle;
 import io.patchbay.wamp.format.ByteSink;
 import io.patchbay.wamp.format.EncodeLimitException;
 
@@ -21,6 +22,7 @@ import java.util.Optional;
  */
 public final class DurableOutbox implements Outbox {
     private static final Logger LOG = LoggerFactory.getLogger(DurableOutbox.class);
+    private static final LogThrottle LOG_THROTTLE = new LogThrottle(3, 100);
     private static final long SEGMENT_BYTES = 32L << 20;
 
     private static final int MAX_UNCOMMITTED_BYTES = 8 << 20;
@@ -132,11 +134,13 @@ public final class DurableOutbox implements Outbox {
                 throw e; // the publisher gets an error
             }
             // An inbound mapping would publish the record again forever.
-            LOG.error(
-                    "Dropping an event on topic {} that is too large for queue {}",
-                    event.topic(),
-                    directory,
-                    e);
+            if (LOG_THROTTLE.tryAcquire(directory, System.nanoTime())) {
+                LOG.error(
+                        "Dropping an event on topic {} that is too large for queue {}",
+                        event.topic(),
+                        directory,
+                        e);
+            }
             stats.droppedFull.increment();
             return false;
         }

@@ -1,6 +1,7 @@
 package io.patchbay.cluster.handshake;
 
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
+import io.patchbay.support.log.LogThrottle;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +28,7 @@ import java.util.stream.Stream;
  */
 final class PeerUidCheck {
     private static final Logger LOG = LoggerFactory.getLogger(PeerUidCheck.class);
+    private static final LogThrottle LOG_THROTTLE = new LogThrottle(3, 3);
     private static final List<Path> SOCKET_TABLES =
             List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"));
 
@@ -66,10 +68,12 @@ final class PeerUidCheck {
             String processUid = Files.getAttribute(Path.of("/proc/self"), "unix:uid").toString();
             check(PeerUidCheck::readSocketTables, processUid, localInet, remoteInet);
         } catch (IOException | UncheckedIOException e) {
-            LOG.warn(
-                    "Failed to determine the OS user of peer {}; rejecting the connection",
-                    remote,
-                    e);
+            if (LOG_THROTTLE.tryAcquire("", System.nanoTime())) {
+                LOG.warn(
+                        "Failed to determine the OS user of peer {}; rejecting the connection",
+                        remote,
+                        e);
+            }
             throw unknownUser("the socket table cannot be read");
         }
     }

@@ -5,6 +5,7 @@ import io.netty.handler.codec.DecoderException;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.net.LengthPrefixedFrameHandler;
 import io.patchbay.net.ShutdownEvent;
+import io.patchbay.support.plugin.PluginGuard;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,9 +47,12 @@ final class LinkReader extends LengthPrefixedFrameHandler {
         if (cause instanceof IOException || cause instanceof DecoderException) {
             LOG.debug("Cluster: I/O error with {}; closing", connection.info().remote(), cause);
         } else {
-            LOG.error(
-                    "Cluster: unexpected error on the connection with {}; closing it",
-                    connection.info().remote(),
+            PluginGuard.logFailure(
+                    LOG,
+                    "Cluster: unexpected error on the connection with "
+                            + connection.info().remote()
+                            + "; closing it",
+                    null,
                     cause);
         }
         connection.abort();

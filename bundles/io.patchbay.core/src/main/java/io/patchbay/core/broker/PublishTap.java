@@ -3,6 +3,7 @@ package io.patchbay.core.broker;
 import io.patchbay.api.session.EventTaps.TapHandler;
 import io.patchbay.api.session.Identity;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
@@ -59,10 +60,11 @@ public final class PublishTap {
             return handler.onPublish(publication.id, details, publication.detachedPayload())
                     .toCompletableFuture();
         } catch (RuntimeException e) {
-            LOG.error(
-                    "Event sink '{}' failed to accept an event for topic {}; the event is not stored",
-                    owner.authid(),
-                    topic,
+            PluginGuard.logFailure(
+                    LOG,
+                    "Event sink '%s' failed to accept an event for topic %s; the event is not stored"
+                            .formatted(owner.authid(), topic),
+                    null,
                     e);
             return CompletableFuture.failedFuture(e);
         }

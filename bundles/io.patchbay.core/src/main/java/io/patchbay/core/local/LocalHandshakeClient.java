@@ -12,6 +12,7 @@ import io.patchbay.core.realm.Realm;
 import io.patchbay.core.session.ClientFeatures;
 import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.RouterHost;
+import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
@@ -152,10 +153,12 @@ final class LocalHandshakeClient implements HandshakeClient {
     @Override
     public void onInternalError(Throwable cause) {
         host.counters().internalErrors.increment();
-        LOG.error(
-                "Internal error during the in-process handshake for client {};"
-                        + " rejecting the session",
-                connection.remote(),
+        PluginGuard.logFailure(
+                LOG,
+                "Internal error during the in-process handshake for client "
+                        + connection.remote()
+                        + "; rejecting the session",
+                null,
                 cause);
         joined.completeExceptionally(cause);
     }

@@ -6,6 +6,7 @@ import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.RouterHost;
+import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.ToClient;
@@ -90,7 +91,8 @@ final class LocalRawSession extends InProcessSession implements RawSession {
 
     @Override
     public void failed(RuntimeException e) {
-        LOG.error("Closing in-process session {} after an internal error", id(), e);
+        PluginGuard.logFailure(
+                LOG, "Closing in-process session " + id() + " after an internal error", null, e);
         end("internal router error");
     }
 

@@ -23,6 +23,7 @@ import io.patchbay.gateway.rest.traffic.ResponseCache;
 import io.patchbay.http.client.UpgradedConnection;
 import io.patchbay.support.http.PathPattern;
 import io.patchbay.support.log.LogFields;
+import io.patchbay.support.log.LogThrottle;
 import io.patchbay.support.log.RateLimitedLog;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Uri;
@@ -51,6 +52,7 @@ import java.util.function.Function;
  */
 final class GatewayExchange {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayExchange.class);
+    private static final LogThrottle LOG_THROTTLE = new LogThrottle(5, 100);
     private static final String BAD_GATEWAY = "bondy.error.bad_gateway";
     private static final String NO_PROCEDURE = WampError.NO_SUCH_PROCEDURE.toString();
     private static final String INVALID_EXPRESSION = "bondy.error.http_gateway.invalid_expression";
@@ -612,10 +614,12 @@ final class GatewayExchange {
     }
 
     private void logTemplateFailure(Object location, String reason) {
-        LOG.warn(
-                "Cannot evaluate the template of API {} at {}: {}; responding with an error",
-                version.api(),
-                location,
-                reason);
+        if (LOG_THROTTLE.tryAcquire(version.api() + " " + location, System.nanoTime())) {
+            LOG.warn(
+                    "Cannot evaluate the template of API {} at {}: {}; responding with an error",
+                    version.api(),
+                    location,
+                    reason);
+        }
     }
 }

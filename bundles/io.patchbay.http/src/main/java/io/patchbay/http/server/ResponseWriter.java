@@ -14,6 +14,7 @@ import io.patchbay.http.stream.Deadline;
 import io.patchbay.http.stream.OutgoingBody;
 import io.patchbay.net.ChannelMemoryAccount;
 import io.patchbay.support.http.ProblemException;
+import io.patchbay.support.plugin.PluginGuard;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -111,9 +112,12 @@ final class ResponseWriter implements OutgoingBody.Callback {
                 send(request, response);
             }
         } catch (IllegalArgumentException e) {
-            LOG.error(
-                    "HTTP route for {} returned an invalid response; sending status 500",
-                    request.path(),
+            PluginGuard.logFailure(
+                    LOG,
+                    "HTTP route for "
+                            + request.path()
+                            + " returned an invalid response; sending status 500",
+                    null,
                     e);
             OutgoingBody.discard(response);
             send(request, problem(HttpResponseStatus.INTERNAL_SERVER_ERROR));

@@ -11,6 +11,7 @@ import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.WampException;
 import io.patchbay.identity.oauth2server.OAuthHttpMessages.Fields;
+import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Uri;
 
 import org.slf4j.Logger;
@@ -125,7 +126,11 @@ record AuthorizationEndpoint(
             return redirect.withError(OAuthException.invalidScope());
         }
         if (!(cause instanceof OAuthException)) {
-            LOG.error("OAuth 2 login failed unexpectedly; showing the login form again", cause);
+            PluginGuard.logFailure(
+                    LOG,
+                    "OAuth 2 login failed unexpectedly; showing the login form again",
+                    null,
+                    cause);
         }
         return LoginForm.retry(fields);
     }

@@ -6,6 +6,7 @@ import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.WampException;
 import io.patchbay.json.Json;
+import io.patchbay.support.plugin.PluginGuard;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +52,11 @@ final class OAuthHttpMessages {
         if (cause instanceof InvalidScopeException) {
             return OAuthException.invalidScope().response();
         }
-        LOG.error("OAuth 2 request failed unexpectedly; responding with status 503", cause);
+        PluginGuard.logFailure(
+                LOG,
+                "OAuth 2 request failed unexpectedly; responding with status 503",
+                null,
+                cause);
         return OAuthException.unavailable().response();
     }
 

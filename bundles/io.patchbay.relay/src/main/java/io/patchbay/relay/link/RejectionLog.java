@@ -1,5 +1,6 @@
 package io.patchbay.relay.link;
 
+import io.patchbay.support.log.LogThrottle;
 import io.patchbay.wamp.Message;
 
 import org.slf4j.Logger;
@@ -13,6 +14,7 @@ import java.util.TreeMap;
  */
 final class RejectionLog {
     private static final Logger LOG = LoggerFactory.getLogger(RejectionLog.class);
+    private static final LogThrottle LOG_THROTTLE = new LogThrottle(20, 200);
     private static final int MAX_ENTRIES = 20;
 
     private final String linkName;
@@ -27,11 +29,13 @@ final class RejectionLog {
         String reason = error.error().toString();
         if (!reason.equals(rejections.get(subject)) && rejections.size() < MAX_ENTRIES) {
             rejections.put(subject, reason);
-            LOG.warn(
-                    "Relay {}: a router rejected the request for {}: {}",
-                    linkName,
-                    subject,
-                    reason);
+            if (LOG_THROTTLE.tryAcquire(linkName, System.nanoTime())) {
+                LOG.warn(
+                        "Relay {}: a router rejected the request for {}: {}",
+                        linkName,
+                        subject,
+                        reason);
+            }
             updateSummary();
         }
     }

@@ -7,6 +7,7 @@ import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.operation.OperationRejectedException;
 import io.patchbay.security.operation.RealmAutoCreator;
 import io.patchbay.security.record.RealmRecord;
+import io.patchbay.support.log.LogThrottle;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,7 @@ import java.util.function.LongSupplier;
  */
 public final class RealmAutoCreateLimiter {
     private static final Logger LOG = LoggerFactory.getLogger(RealmAutoCreateLimiter.class);
+    private static final LogThrottle LOG_THROTTLE = new LogThrottle(3, 100);
     private static final int MAX_DELAY_S = 3600;
     private static final int MAX_TRACKED_ADDRESSES = 10_000;
 
@@ -88,6 +90,9 @@ public final class RealmAutoCreateLimiter {
 
     private static boolean logResult(Uri uri, ConnectionInfo client, @Nullable Throwable failure) {
         Throwable cause = WampException.unwrap(failure);
+        if (!LOG_THROTTLE.tryAcquire(uri, System.nanoTime())) {
+            return failure == null;
+        }
         switch (cause) {
             case null -> LOG.info("Auto-created realm {} for client {}", uri, client.remote());
             case OperationRejectedException rejection ->

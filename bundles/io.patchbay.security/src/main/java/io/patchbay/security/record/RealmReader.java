@@ -3,6 +3,7 @@ package io.patchbay.security.record;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.security.key.SigningKey;
 import io.patchbay.security.record.RecordReferenceException.Reason;
+import io.patchbay.support.log.LogThrottle;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,7 @@ import java.util.stream.Stream;
  */
 public final class RealmReader {
     private static final Logger LOG = LoggerFactory.getLogger(RealmReader.class);
+    private static final LogThrottle LOG_THROTTLE = new LogThrottle(20, 100);
     private static final Set<String> CONTENT_FIELDS =
             Set.of("users", "groups", "sources", "grants");
     private static final Set<String> FIELDS =
@@ -104,7 +106,9 @@ public final class RealmReader {
         var known = new HashSet<>(fields);
         for (String key : unusedBondyKeys) {
             if (object.has(key)) {
-                LOG.warn("{} is a Bondy key that has no effect", object.get(key));
+                if (LOG_THROTTLE.tryAcquire(key, System.nanoTime())) {
+                    LOG.warn("{} is a Bondy key that has no effect", object.get(key));
+                }
                 known.add(key);
             }
         }

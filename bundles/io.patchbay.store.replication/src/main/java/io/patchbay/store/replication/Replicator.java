@@ -14,6 +14,7 @@ import io.patchbay.store.replication.replica.ReplicaEffects;
 import io.patchbay.store.replication.replica.ReplicationAnomaly;
 import io.patchbay.store.replication.replica.ReplicationMessage;
 import io.patchbay.store.replication.replica.ReplicationMessage.Announcement;
+import io.patchbay.support.log.LogThrottle;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,6 +50,7 @@ import java.util.function.Consumer;
  */
 final class Replicator implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Replicator.class);
+    private static final LogThrottle LOG_THROTTLE = new LogThrottle(3, 100);
     private static final long TICK_MS = 1000;
     private static final int MAX_BATCH_SIZE = 512;
     private static final int MAX_STALLED_SECONDS = 60;
@@ -396,11 +398,13 @@ final class Replicator implements AutoCloseable {
     private void logNewConflicts(Replica replica) {
         List<RecordConflict> conflicts = replica.drainNewConflicts();
         for (RecordConflict conflict : conflicts) {
-            LOG.warn(
-                    "Replication conflict in {} on key {}: {}",
-                    conflict.map(),
-                    conflict.key().replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "/"),
-                    conflict.versions());
+            if (LOG_THROTTLE.tryAcquire(conflict.map() + conflict.key(), System.nanoTime())) {
+                LOG.warn(
+                        "Replication conflict in {} on key {}: {}",
+                        conflict.map(),
+                        conflict.key().replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "/"),
+                        conflict.versions());
+            }
         }
         long total = counters.conflicts.sum();
         if (total - loggedConflicts > conflicts.size()) {

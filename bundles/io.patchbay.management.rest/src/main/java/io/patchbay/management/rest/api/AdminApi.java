@@ -14,6 +14,7 @@ import io.patchbay.management.rest.JsonResponse;
 import io.patchbay.support.http.PathTrie.Match;
 import io.patchbay.support.http.PercentEncoding;
 import io.patchbay.support.log.SecurityEventLog;
+import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -272,7 +273,11 @@ public final class AdminApi implements HttpRoute {
             case WampException wampError -> AdminApiException.of(wampError).toResponse(request);
             case AdminApiException apiError -> apiError.toResponse(request);
             case null, default -> {
-                LOG.error("Admin API request failed unexpectedly; responding with 500", cause);
+                PluginGuard.logFailure(
+                        LOG,
+                        "Admin API request failed unexpectedly; responding with 500",
+                        null,
+                        cause);
                 yield error(500, "internal_error", "internal server error");
             }
         };
