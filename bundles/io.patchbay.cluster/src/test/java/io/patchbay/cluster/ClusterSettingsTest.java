@@ -52,4 +52,16 @@ class ClusterSettingsTest {
                     .hasMessageContaining("because " + key + " is set");
         }
     }
+
+    @Test
+    void requiresCertificateUnlessBoundToLoopback() {
+        ConfigReader settings =
+                ComponentConfig.read(
+                        ClusterComponent.PID,
+                        ClusterComponent.Config.class,
+                        Map.of("port", "0", "host", "0.0.0.0", "advertised.address", "n1"));
+
+        assertThatThrownBy(() -> ClusterSettings.of(settings, Path.of(".")))
+                .hasMessageContaining("because tls.certificate.file is not set");
+    }
 }
