@@ -6,6 +6,7 @@ import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.session.WampException;
 import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.format.LetterCase;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
@@ -16,7 +17,6 @@ import org.slf4j.Logger;
 
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -71,7 +71,7 @@ public final class LogLevelProcedures implements ManagementProcedures {
 
     private CompletionStage<Payload> set(ManagementCall call) {
         String logger = logger(call);
-        String level = call.stringArg(LEVEL).toUpperCase(Locale.ROOT);
+        String level = LetterCase.upper(call.stringArg(LEVEL));
         if (!LEVELS.contains(level)) {
             throw invalid(LEVEL, "one of " + LEVELS);
         }

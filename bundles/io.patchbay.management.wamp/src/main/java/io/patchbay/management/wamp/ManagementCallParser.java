@@ -10,12 +10,12 @@ import io.patchbay.api.session.WampException;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.LetterCase;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -79,7 +79,7 @@ final class ManagementCallParser {
                     "argument 'realm_uri' is not a string",
                     "realm_uri");
         }
-        Uri realm = Uri.of(text.toLowerCase(Locale.ROOT));
+        Uri realm = Uri.of(LetterCase.lower(text));
         if (!realm.equals(caller.realm()) && !isOnMaster(caller)) {
             throw notAuthorized(
                     "managing other realms requires a session in realm '"
