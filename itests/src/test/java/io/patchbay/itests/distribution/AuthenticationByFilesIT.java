@@ -117,23 +117,25 @@ class AuthenticationByFilesIT {
         try (Client session = sendPassword(REALM, "joe", "correct horse")) {
             session.expect(Wamp.WELCOME);
             router.undeploy(PASSWORD_BUNDLE);
-            eventually().until(() -> !acceptsPasswords());
+            eventually().until(() -> answerToPasswordLogin() == Wamp.ABORT);
 
             long registration = session.register("com.acme.procedure");
             assertThat(registration).isPositive();
             expectAbort(hello(REALM, "password", "joe", Map.of()), Wamp.NO_MATCHING_AUTH_METHOD);
 
             router.deploy(PASSWORD_BUNDLE);
-            eventually().until(AuthenticationByFilesIT::acceptsPasswords);
+            eventually().until(() -> answerToPasswordLogin() == Wamp.CHALLENGE);
             try (Client other = sendPassword(REALM, "joe", "correct horse")) {
                 other.expect(Wamp.WELCOME);
             }
         }
     }
 
-    private static boolean acceptsPasswords() throws IOException {
+    /** Returns the message type, or 0 if the router closes the connection during a deployment. */
+    private static long answerToPasswordLogin() throws IOException {
         try (Client client = hello(REALM, "password", "joe", Map.of())) {
-            return (long) client.receive().get(0) == Wamp.CHALLENGE;
+            List<Object> answer = client.receive();
+            return answer == null ? 0 : (long) answer.get(0);
         }
     }
 
