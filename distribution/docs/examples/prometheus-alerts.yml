@@ -118,6 +118,13 @@ groups:
         annotations:
           summary: '{{ $value | humanizePercentage }} of the requests for API {{ $labels.api }} fail; search the log for "Upstream request failed"'
 
+      - alert: PatchbayRecordsQuarantined
+        expr: patchbay_quarantined_records > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} cannot load {{ $value }} stored records of kind {{ $labels.kind }}; search the log for "Quarantined stored"'
+
       - alert: PatchbayApiNotDeployed
         expr: patchbay_gateway_apis_failed > 0
         for: 5m

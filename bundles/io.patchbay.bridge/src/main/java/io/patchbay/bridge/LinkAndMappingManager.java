@@ -312,7 +312,7 @@ final class LinkAndMappingManager implements AutoCloseable {
                 started.beforeStop(); // a concurrent stopSources() may have missed it
             }
             started.start();
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | StackOverflowError | LinkageError e) {
             LOG.error("Failed to start mapping {}; retrying in 10 seconds", spec.name(), e);
             retryStartNanos = System.nanoTime() + RETRY_START_NANOS;
             mappings.remove(spec.name());

@@ -180,6 +180,7 @@ public final class RelayComponent implements ManagementProcedures, MetricSource,
     @Override
     public void collect(Sink sink) {
         relays.links().forEach(link -> collect(sink, link));
+        specs.quarantine().collect(sink);
     }
 
     private static void collect(Sink target, RealmLink link) {

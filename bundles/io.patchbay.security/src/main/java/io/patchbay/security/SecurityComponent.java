@@ -554,6 +554,7 @@ public final class SecurityComponent
     @Override
     public void collect(Sink sink) {
         watcher.collect(sink);
+        directory.collect(sink);
         loginService.collect(sink);
         procedureClient.collect(sink);
         tokenSessionCloser.collect(sink);

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.api.store.Change;
+import io.patchbay.api.store.CorruptRecordException;
 import io.patchbay.api.store.Store;
 import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.bridge.spec.BridgeSpecFile;
@@ -23,6 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -132,11 +134,12 @@ public final class BridgeSpecRepository {
 
     public void collect(Sink sink) {
         Optional.ofNullable(manifests).ifPresent(current -> current.collect(sink));
+        repositories.values().forEach(specs -> specs.quarantine().collect(sink));
     }
 
     /** Loads all stored specifications and updates the cache file. */
     public void load(Store store) {
-        Optional<byte[]> storedOrigin = store.map(ORIGIN).get(ORIGIN);
+        Optional<byte[]> storedOrigin = readOrigin(store);
         synchronized (this) {
             if (storedOrigin.isPresent()) {
                 origin = new String(storedOrigin.get(), UTF_8);
@@ -154,10 +157,18 @@ public final class BridgeSpecRepository {
         }
     }
 
+    private static Optional<byte[]> readOrigin(Store store) {
+        try {
+            return store.map(ORIGIN).get(ORIGIN);
+        } catch (CorruptRecordException e) {
+            return Optional.empty(); // the cached ID replaces it
+        }
+    }
+
     private void writeCache(Map<String, Object> json) {
         try {
             PrivateFiles.writeAtomically(cacheFile, Json.write(json));
-        } catch (IOException e) {
+        } catch (IOException | UncheckedIOException e) {
             LOG.warn("Failed to write the bridge specification cache {}", cacheFile, e);
         }
     }
@@ -192,6 +203,9 @@ public final class BridgeSpecRepository {
     }
 
     private MappingSpec applyPauseOverride(MappingSpec spec) {
+        if (paused.quarantine().names().contains(spec.name())) {
+            return spec.withPaused(true);
+        }
         return paused.documents().get(spec.name()) instanceof Boolean isPaused
                 ? spec.withPaused(isPaused)
                 : spec;

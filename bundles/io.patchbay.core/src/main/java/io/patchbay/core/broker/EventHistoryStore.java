@@ -2,13 +2,13 @@ package io.patchbay.core.broker;
 
 import io.patchbay.api.store.RecordMap;
 import io.patchbay.api.store.Store;
+import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.Publish;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.codec.CodecCache;
 import io.patchbay.wamp.codec.MessageCodec;
-import io.patchbay.wamp.codec.ProtocolViolationException;
 import io.patchbay.wamp.format.Format;
 
 import org.jspecify.annotations.Nullable;
@@ -133,8 +133,19 @@ public final class EventHistoryStore {
                         obsolete.add(key); // the realm was replaced while it was closed
                         return;
                     }
-                    long id = HexFormat.fromHexDigitsToLong(key, key.length() - 16, key.length());
-                    HistoryEvent event = isLoaded.test(id) ? null : read(key, value, codecs);
+                    HistoryEvent event;
+                    try {
+                        long id =
+                                HexFormat.fromHexDigitsToLong(key, key.length() - 16, key.length());
+                        event = isLoaded.test(id) ? null : read(value, codecs);
+                    } catch (RuntimeException | StackOverflowError | LinkageError e) {
+                        PluginGuard.logFailure(
+                                LOG,
+                                "Failed to decode event history record " + key + "; skipping it",
+                                null,
+                                e);
+                        return;
+                    }
                     if (event != null) {
                         consumer.accept(event);
                     }
@@ -143,19 +154,14 @@ public final class EventHistoryStore {
         writer.delete(obsolete);
     }
 
-    private @Nullable HistoryEvent read(String key, byte[] value, CodecCache codecs) {
+    private @Nullable HistoryEvent read(byte[] value, CodecCache codecs) {
         String name = new String(value, 1, value[0], StandardCharsets.US_ASCII);
         int start = 1 + value[0];
         for (Format format : formats.get()) {
             if (format.name().equals(name)) {
-                try {
-                    Message message =
-                            codecs.of(format).decodeTrusted(value, start, value.length - start);
-                    return toHistoryEvent((Publish) message);
-                } catch (ProtocolViolationException e) {
-                    LOG.error("Failed to decode event history record {}; skipping it", key, e);
-                    return null;
-                }
+                Message message =
+                        codecs.of(format).decodeTrusted(value, start, value.length - start);
+                return toHistoryEvent((Publish) message);
             }
         }
         return null;

@@ -1,10 +1,10 @@
 package io.patchbay.core.broker;
 
 import io.patchbay.api.store.Change;
-import io.patchbay.api.store.CorruptRecordException;
 import io.patchbay.api.store.Store;
 import io.patchbay.api.store.StoreException;
 import io.patchbay.api.store.StoreException.Reason;
+import io.patchbay.support.spec.Quarantine;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -82,7 +82,10 @@ final class HistoryWriter {
         // Skipping the events that were never written bounds the backlog while the disk is down.
         List<String> written =
                 keys.stream()
-                        .filter(key -> pendingPuts.contains(key) || exists(current, key))
+                        .filter(
+                                key ->
+                                        pendingPuts.contains(key)
+                                                || Quarantine.exists(current.map(MAP), key))
                         .toList();
         synchronized (this) {
             pendingDeletions.addAll(written);
@@ -92,14 +95,6 @@ final class HistoryWriter {
             isDeleting = true;
         }
         deleteNextBatch();
-    }
-
-    private static boolean exists(Store store, String key) {
-        try {
-            return store.map(MAP).get(key).isPresent();
-        } catch (CorruptRecordException e) {
-            return true;
-        }
     }
 
     private void deleteNextBatch() {

@@ -9,12 +9,14 @@ import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
+import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.store.Store;
 import io.patchbay.support.concurrent.InFlightCounter;
 import io.patchbay.support.http.BoundedHttpClient;
 import io.patchbay.support.secret.SecretReferences;
 import io.patchbay.support.spec.DottedKeys;
+import io.patchbay.support.spec.Quarantine;
 import io.patchbay.support.spec.SpecRepository;
 import io.patchbay.wamp.Payload;
 
@@ -50,8 +52,8 @@ import java.util.concurrent.TimeUnit;
         name = RpcGateway.PID,
         configurationPid = RpcGateway.PID,
         immediate = true,
-        service = {ManagementProcedures.class, ReadyCheck.class})
-public final class RpcGateway implements ManagementProcedures, ReadyCheck {
+        service = {ManagementProcedures.class, MetricSource.class, ReadyCheck.class})
+public final class RpcGateway implements ManagementProcedures, MetricSource, ReadyCheck {
     static final String PID = "io.patchbay.gateway.outbound";
 
     private static final Logger LOG = LoggerFactory.getLogger(RpcGateway.class);
@@ -133,6 +135,11 @@ public final class RpcGateway implements ManagementProcedures, ReadyCheck {
         return specs.unmetCondition();
     }
 
+    @Override
+    public void collect(Sink sink) {
+        specs.quarantine().collect(sink);
+    }
+
     /** Starts and stops services to match their specifications. Unchanged services keep running. */
     private synchronized void reconcile() {
         if (isClosed) {
@@ -170,8 +177,14 @@ public final class RpcGateway implements ManagementProcedures, ReadyCheck {
         }
         try {
             var registrations =
-                    new ServiceProcedureRegistrar(
-                            sessions, name, service, createInvoker(service), inFlight);
+                    Quarantine.attempt(
+                            () ->
+                                    new ServiceProcedureRegistrar(
+                                            sessions,
+                                            name,
+                                            service,
+                                            createInvoker(service),
+                                            inFlight));
             running.put(name, new RunningService(service, registrations));
             errors.remove(name);
         } catch (ConfigException e) {
@@ -226,12 +239,14 @@ public final class RpcGateway implements ManagementProcedures, ReadyCheck {
 
     /** Returns the specification of a service created through the management API. */
     private Optional<Map<?, ?>> findStored(String name) {
-        return Optional.ofNullable((Map<?, ?>) specs.documents().get(name));
+        return specs.documents().get(name) instanceof Map<?, ?> json
+                ? Optional.of(json)
+                : Optional.empty();
     }
 
     private synchronized CompletionStage<Payload> list(ManagementCall call) {
         var names = new TreeSet<>(specs.all().keySet());
-        names.addAll(specs.documents().keySet());
+        names.addAll(specs.quarantine().names());
         List<?> services =
                 names.stream()
                         .map(name -> Map.of(NAME, name, "running", running.containsKey(name)))

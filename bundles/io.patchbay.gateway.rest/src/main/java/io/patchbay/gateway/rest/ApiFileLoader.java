@@ -98,7 +98,8 @@ final class ApiFileLoader implements FileReloader.Loader {
         var written = new ArrayList<CompiledApi>();
         apis.forEach(
                 (id, declared) -> {
-                    boolean isDue = plan.writes().contains(id) || repository.isCorrupt(id);
+                    boolean isDue =
+                            plan.writes().contains(id) || repository.corruptIds().contains(id);
                     if (isDue && !isStored(declared)) {
                         written.add(declared.api);
                         repository.addRevision(id, declared.spec, AUTHOR, changes);

@@ -262,6 +262,11 @@ final class ApiManagementProcedures {
         for (String id : repository.all().keySet()) {
             repository.get(id).ifPresent(stored -> all.put(id, statusEntry(id, stored)));
         }
+        registry.errors()
+                .forEach(
+                        (id, error) ->
+                                all.putIfAbsent(
+                                        id, Map.of(ID, id, "active", false, "error", error)));
         return completedStage(call.listResult(List.copyOf(all.values())));
     }
 
@@ -279,7 +284,7 @@ final class ApiManagementProcedures {
     private CompletionStage<Payload> delete(ManagementCall call) {
         String id = call.stringArg(ID);
         Payload result = Payload.of("ok");
-        return repository.get(id).isPresent() || repository.isCorrupt(id)
+        return repository.exists(id)
                 ? thenRefresh(repository.remove(id)).thenApply(done -> result)
                 : completedStage(result);
     }

@@ -1,5 +1,6 @@
 package io.patchbay.gateway.rest;
 
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.gateway.GatewayActionHandler;
 import io.patchbay.api.http.LoginEndpoints;
@@ -7,7 +8,7 @@ import io.patchbay.gateway.rest.ApiSpecRepository.SpecRevision;
 import io.patchbay.gateway.rest.route.ApiRouteTable;
 import io.patchbay.gateway.rest.spec.ApiCompiler;
 import io.patchbay.gateway.rest.spec.CompiledApi;
-import io.patchbay.json.InvalidJsonException;
+import io.patchbay.support.spec.Quarantine;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 
 import org.jspecify.annotations.Nullable;
@@ -87,6 +88,7 @@ final class ApiRegistry {
     synchronized void refresh(boolean recompileAll) {
         var results = new TreeMap<String, CompileResult>();
         var newErrors = new HashMap<String, String>();
+        repository.corruptIds().forEach(id -> newErrors.put(id, "its record is corrupt"));
         for (Map.Entry<String, byte[]> stored : repository.all().entrySet()) {
             CompileResult result = compiled.get(stored.getKey());
             if (recompileAll
@@ -117,9 +119,14 @@ final class ApiRegistry {
 
     private CompileResult compileStored(byte[] source) {
         try {
-            Map<String, Object> spec = SpecRevision.decode(source).spec();
-            return new CompileResult(source, compile(spec, UnknownKeyPolicy.WARN), "");
-        } catch (InvalidJsonException | RuntimeException e) {
+            CompiledApi api =
+                    Quarantine.attempt(
+                            () ->
+                                    compile(
+                                            SpecRevision.decode(source).spec(),
+                                            UnknownKeyPolicy.WARN));
+            return new CompileResult(source, api, "");
+        } catch (ConfigException e) {
             return new CompileResult(source, null, String.valueOf(e.getMessage()));
         }
     }

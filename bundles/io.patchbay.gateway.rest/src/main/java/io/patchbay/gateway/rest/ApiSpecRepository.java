@@ -1,11 +1,13 @@
 package io.patchbay.gateway.rest;
 
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.CorruptRecordException;
 import io.patchbay.api.store.Store;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
+import io.patchbay.support.spec.Quarantine;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.zip.GZIPInputStream;
@@ -34,6 +37,9 @@ final class ApiSpecRepository {
 
     /** Larger records are compressed with gzip, so that they fit the store's value limit. */
     private static final int MAX_UNCOMPRESSED_BYTES = 256 * 1024;
+
+    private static final int MAX_DECOMPRESSED_BYTES =
+            (int) Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 8);
 
     private static final byte GZIP_FIRST_BYTE = 0x1f;
 
@@ -101,14 +107,14 @@ final class ApiSpecRepository {
                 return record;
             }
             try (var in = new GZIPInputStream(new ByteArrayInputStream(record))) {
-                return in.readAllBytes();
+                return in.readNBytes(MAX_DECOMPRESSED_BYTES); // a truncated document is invalid
             } catch (IOException e) {
                 throw new UncheckedIOException("stored API record is not valid gzip", e);
             }
         }
 
         static SpecRevision decode(byte[] bytes) throws InvalidJsonException {
-            var record = (Map<?, ?>) Json.read(decompress(bytes));
+            var record = (Map<?, ?>) Json.readUntrusted(decompress(bytes));
             if (record == null || !(record.get("spec") instanceof Map<?, ?> spec)) {
                 throw new IllegalStateException("stored API record has no 'spec' object");
             }
@@ -136,17 +142,21 @@ final class ApiSpecRepository {
         return read(CURRENT_MAP, id);
     }
 
-    boolean isCorrupt(String id) {
-        return store.map(CURRENT_MAP).corruptKeys().contains(id);
+    boolean exists(String id) {
+        return Quarantine.exists(store.map(CURRENT_MAP), id);
+    }
+
+    Set<String> corruptIds() {
+        return store.map(CURRENT_MAP).corruptKeys();
     }
 
     private Optional<SpecRevision> read(String map, String key) {
         try {
             Optional<byte[]> bytes = store.map(map).get(key);
             return bytes.isPresent()
-                    ? Optional.of(SpecRevision.decode(bytes.get()))
+                    ? Optional.of(Quarantine.attempt(() -> SpecRevision.decode(bytes.get())))
                     : Optional.empty();
-        } catch (CorruptRecordException | InvalidJsonException | UncheckedIOException e) {
+        } catch (CorruptRecordException | ConfigException e) {
             return Optional.empty();
         }
     }

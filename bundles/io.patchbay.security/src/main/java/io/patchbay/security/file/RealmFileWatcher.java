@@ -126,7 +126,7 @@ public final class RealmFileWatcher {
         if (Boolean.FALSE.equals(realm.inheritable().securityEnabled())
                 && !realm.isPrototype()
                 && realm.prototypeUri() == null
-                && repository.sources(realm.uri()).isEmpty()) {
+                && repository.ids(RecordId.SOURCES, RecordId.prefix(realm.uri())).isEmpty()) {
             LOG.warn(
                     "Realm {} has security disabled but no sources, so no client can join it; add"
                             + " a source or call bondy.realm.security.disable",

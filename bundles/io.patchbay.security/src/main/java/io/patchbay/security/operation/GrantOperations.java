@@ -69,11 +69,14 @@ public record GrantOperations(OperationExecutor executor) {
     /** Revokes a grant and returns those of its permissions that did not exist. */
     private static SortedSet<String> revoke(
             RecordTransaction transaction, Uri realm, GrantRecord revoked) {
-        Map<RecordId, GrantRecord> existing = transaction.grants(realm);
-        existing.values().removeIf(grant -> !grant.overlaps(revoked));
-        existing.forEach((id, grant) -> revoke(transaction, id, grant, revoked));
         var missing = new TreeSet<>(revoked.permissions());
-        existing.values().forEach(grant -> missing.removeAll(grant.permissions()));
+        for (GrantRecord single : GrantRecord.splitByPermission(List.of(revoked))) {
+            RecordId id = RecordId.grant(realm, single);
+            if (transaction.isStored(id)) {
+                transaction.remove(id);
+                missing.removeAll(single.permissions());
+            }
+        }
         return missing;
     }
 
@@ -118,21 +121,6 @@ public record GrantOperations(OperationExecutor executor) {
                         grant.role(),
                         grant.uri(),
                         grant.match().wireName());
-    }
-
-    /**
-     * Removes the permissions from one record. A legacy record may hold further permissions, which
-     * are kept.
-     */
-    private static void revoke(
-            RecordTransaction transaction, RecordId id, GrantRecord existing, GrantRecord revoked) {
-        var remaining = new TreeSet<>(existing.permissions());
-        remaining.removeAll(revoked.permissions());
-        if (remaining.isEmpty()) {
-            transaction.remove(id);
-        } else {
-            transaction.put(id, existing.withPermissions(remaining).toJson());
-        }
     }
 
     public List<Map<String, Object>> list(Uri realm) {

@@ -107,9 +107,13 @@ public record GroupOperations(OperationExecutor executor) {
     public CompletionStage<Void> remove(Uri realm, String name) {
         return executor.execute(
                 (transaction, events) -> {
-                    GroupRecord group = find(transaction, realm, name);
-                    transaction.remove(RecordId.group(realm, group.name()));
-                    events.add(event(realm, "deleted", group.name()));
+                    requireRealm(transaction, realm);
+                    RecordId id = RecordId.group(realm, PrincipalNames.normalize(name));
+                    if (!transaction.isStored(id)) {
+                        throw OperationRejectedException.notFound("group", name);
+                    }
+                    transaction.remove(id);
+                    events.add(event(realm, "deleted", id.name()));
                 });
     }
 

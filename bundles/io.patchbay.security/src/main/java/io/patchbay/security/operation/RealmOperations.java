@@ -139,7 +139,11 @@ public record RealmOperations(OperationExecutor executor, AsyncPasswordHasher ha
 
     private static RealmDefinition readUpdate(
             RecordView records, Uri uri, Map<String, Object> data) {
-        RealmRecord previous = requireRealm(records, uri);
+        // The master realm cannot be deleted, so an update replaces its unreadable record.
+        RealmRecord previous =
+                uri.equals(RealmRecord.MASTER)
+                        ? records.realm(uri).orElseGet(RealmRecord::lockedMaster)
+                        : requireRealm(records, uri);
         Map<String, Object> fields = updateFields(previous, data);
         List<ConfigReader> groups =
                 RequestData.reader(data).get("groups").optionalItems("an array of groups");
@@ -260,7 +264,9 @@ public record RealmOperations(OperationExecutor executor, AsyncPasswordHasher ha
     public CompletionStage<Void> delete(Uri uri, boolean force) {
         return executor.execute(
                 (transaction, events) -> {
-                    requireRealm(transaction, uri);
+                    if (!transaction.isStored(RecordId.realm(uri))) {
+                        throw OperationRejectedException.notFound("realm", uri);
+                    }
                     checkDeletable(transaction, uri);
                     if (!force
                             && !transaction.ids(RecordId.USERS, RecordId.prefix(uri)).isEmpty()) {

@@ -47,8 +47,11 @@ public record SigningKeyProvider(StoredRealmDirectory directory, OperationExecut
     private CompletionStage<SigningKey> generate(Uri uri) {
         return executor.submitGenerated(
                 (transaction, events) -> {
-                    RealmRecord realm = ensureKey(requireRealm(transaction, uri));
-                    transaction.put(RecordId.realm(uri), realm.toJson());
+                    RealmRecord stored = requireRealm(transaction, uri);
+                    RealmRecord realm = ensureKey(stored);
+                    if (stored.keys().signing().isEmpty()) {
+                        transaction.put(RecordId.realm(uri), realm.toJson());
+                    }
                     return KeyRing.of(uri, realm.keys().signing()).first().orElseThrow();
                 });
     }

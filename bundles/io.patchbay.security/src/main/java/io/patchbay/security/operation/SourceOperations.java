@@ -16,8 +16,10 @@ import io.patchbay.wamp.Uri;
 import org.jspecify.annotations.Nullable;
 
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,12 +50,23 @@ public record SourceOperations(OperationExecutor executor) {
     public CompletionStage<Outcome> remove(Uri realm, Collection<String> usernames, String cidr) {
         return executor.submit(
                 (transaction, events) -> {
-                    List<SourceRecord> found = find(transaction, realm, usernames, cidr);
-                    for (SourceRecord source : found) {
-                        transaction.remove(RecordId.source(realm, source));
-                        events.add(event(realm, "deleted", source));
+                    requireRealm(transaction, realm);
+                    Cidr range = parseCidr(cidr);
+                    var users = new ArrayList<String>();
+                    // Selecting by key also finds the sources that cannot be read.
+                    for (String name : PrincipalNames.normalize(List.copyOf(usernames))) {
+                        for (RecordId id :
+                                transaction.storedIds(
+                                        RecordId.SOURCES,
+                                        RecordId.sourcePrefix(realm, name, range))) {
+                            transaction.remove(id);
+                            events.add(event(realm, "deleted", name));
+                            users.add(name);
+                        }
                     }
-                    List<String> users = found.stream().map(SourceRecord::username).toList();
+                    if (users.isEmpty()) {
+                        find(transaction, realm, usernames, cidr); // throws with the nearest source
+                    }
                     return Outcome.ofRemoval(usernames, users, "the deleted sources for " + cidr);
                 });
     }
@@ -79,7 +92,7 @@ public record SourceOperations(OperationExecutor executor) {
     private static List<SourceRecord> find(
             RecordView records, Uri realm, Collection<String> usernames, String cidr) {
         Cidr range = parseCidr(cidr);
-        List<String> names = usernames.stream().map(PrincipalNames::normalize).toList();
+        var names = new HashSet<>(PrincipalNames.normalize(List.copyOf(usernames)));
         List<SourceRecord> found =
                 loadAll(records, realm)
                         .filter(source -> source.cidr().equals(range))
@@ -148,7 +161,11 @@ public record SourceOperations(OperationExecutor executor) {
     }
 
     static SecurityEvent event(Uri realm, String eventType, SourceRecord source) {
+        return event(realm, eventType, source.username());
+    }
+
+    private static SecurityEvent event(Uri realm, String eventType, String username) {
         return new SecurityEvent(
-                realm, "bondy.source." + eventType, List.of(realm.toString(), source.username()));
+                realm, "bondy.source." + eventType, List.of(realm.toString(), username));
     }
 }

@@ -14,6 +14,7 @@ import io.patchbay.security.record.BlockingPasswordHasher;
 import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RealmRecord;
+import io.patchbay.security.record.RecordDecoder;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
@@ -350,7 +351,10 @@ public record UserOperations(
     public CompletionStage<Void> remove(Uri realm, String username) {
         return executor.execute(
                 (transaction, events) -> {
-                    String name = find(transaction, realm, username).username();
+                    String name = PrincipalNames.normalize(username);
+                    if (!transaction.isStored(RecordId.user(realm, name))) {
+                        name = find(transaction, realm, username).username();
+                    }
                     transaction.remove(RecordId.user(realm, name));
                     events.add(event(realm, "deleted", name));
                 });
@@ -381,13 +385,13 @@ public record UserOperations(
         requireRealm(records, realm);
         String afterKey = RecordId.user(realm, PrincipalNames.normalize(after)).key();
         var list = new ArrayList<Map<String, Object>>();
+        var decoder = new RecordDecoder();
         records.forEach(
                 RecordId.USERS,
                 RecordId.prefix(realm),
                 (id, value) -> {
                     if (list.size() < limit && id.key().compareTo(afterKey) > 0) {
-                        RecordView.read(id, value, UserRecord::readStored)
-                                .filter(condition)
+                        decoder.read(id, value, UserRecord::readStored, condition)
                                 .ifPresent(user -> list.add(view(records, user)));
                     }
                 });

@@ -6,51 +6,88 @@ import io.patchbay.security.record.GrantRecord;
 import io.patchbay.security.record.GroupRecord;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.RecordLimits;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SourceRecord;
+import io.patchbay.support.spec.Quarantine;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /** The parsed store records of one realm, excluding users. Not thread-safe. */
 final class RealmRecordCache {
-    private static final Logger LOG = LoggerFactory.getLogger(RealmRecordCache.class);
+    private final Quarantine quarantine;
 
     private final Map<RecordId, GroupRecord> groups = new HashMap<>();
     private final Map<RecordId, SourceRecord> sources = new HashMap<>();
     private final Map<RecordId, GrantRecord> grants = new HashMap<>();
     private final Set<RecordId> unreadable = new HashSet<>();
+    private final Map<RecordId, Long> sizes = new HashMap<>();
     private @Nullable RealmRecord realm;
+    private long bytes;
+    private boolean isEvicted;
+
+    RealmRecordCache(Quarantine quarantine) {
+        this.quarantine = quarantine;
+    }
 
     void apply(Change change) {
         RecordId id = RecordId.of(change);
         byte[] value = change.value();
         unreadable.remove(id);
         remove(id);
-        if (value == null) {
-            return;
-        }
         try {
-            put(id, value);
+            if (value != null) {
+                long size = RecordLimits.heapSize(id, value);
+                sizes.put(id, size);
+                bytes += size;
+                if (!isEvicted) {
+                    put(id, value);
+                }
+            }
+            quarantine.remove(id.toString());
         } catch (ConfigException e) {
-            LOG.error("Invalid security record: {}; closing its realm", e.getMessage());
-            markUnreadable(id);
+            markUnreadable(id, e.getMessage().replace(id.toString(), "the record"));
         }
     }
 
-    /** Marks a record as corrupt or unparsable. */
-    void markUnreadable(RecordId id) {
+    /** Marks a record as corrupt, oversized or invalid. */
+    void markUnreadable(RecordId id, String reason) {
         remove(id);
         unreadable.add(id);
+        quarantine.add(id.toString(), reason);
+    }
+
+    /** Returns the estimated heap bytes of the decoded records, even while they are evicted. */
+    long bytes() {
+        return bytes;
+    }
+
+    /** Returns the estimated heap bytes that are in use. */
+    long cachedBytes() {
+        return isEvicted ? 0 : bytes;
+    }
+
+    boolean isEvicted() {
+        return isEvicted;
+    }
+
+    /** Drops the decoded records, and from now on only tracks their sizes. */
+    void evict() {
+        isEvicted = true;
+        realm = null;
+        groups.clear();
+        sources.clear();
+        grants.clear();
     }
 
     private void remove(RecordId id) {
+        bytes -= Objects.requireNonNullElse(sizes.remove(id), 0L);
         switch (id.map()) {
             case RecordId.REALMS -> realm = null;
             case RecordId.GROUPS -> groups.remove(id);
@@ -69,24 +106,18 @@ final class RealmRecordCache {
         }
     }
 
-    /** Returns the unreadable records. Without them, the realm's policy cannot be determined. */
-    Set<RecordId> unreadable() {
-        return unreadable;
+    /** Returns whether records are missing without which the policy might allow too much. */
+    boolean isIncomplete() {
+        return isEvicted || !unreadable.stream().allMatch(RecordId::onlyAllows);
     }
 
     boolean isEmpty() {
-        return realm == null
-                && groups.isEmpty()
-                && sources.isEmpty()
-                && grants.isEmpty()
-                && unreadable.isEmpty();
+        return sizes.isEmpty() && unreadable.isEmpty();
     }
 
-    /**
-     * Returns a snapshot, or {@code null} if the realm does not exist or has unreadable records.
-     */
+    /** Returns a snapshot, or {@code null} if the realm does not exist or is incomplete. */
     @Nullable RealmSnapshot state() {
-        return realm == null || !unreadable.isEmpty()
+        return realm == null || isIncomplete()
                 ? null
                 : RealmSnapshot.of(realm, groups.values(), sources.values(), grants.values());
     }

@@ -1,12 +1,16 @@
 package io.patchbay.security.realm;
 
 import io.patchbay.api.listener.ListenerRegistration;
+import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.api.realm.RealmDirectory;
 import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.api.store.Change;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
+import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.RecordLimits;
 import io.patchbay.security.record.SecurityRepository;
+import io.patchbay.support.spec.Quarantine;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
@@ -14,6 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,16 +28,25 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 
 /**
- * The active realms and their listeners, kept in sync with the store. A realm with an unreadable
- * record is closed, because the remaining records might allow too much. Users are not cached, as
- * there may be millions. Thread-safe.
+ * The active realms and their listeners, kept in sync with the store. A realm is closed while the
+ * remaining records might allow too much without an unreadable one, or while its records do not fit
+ * into the heap. The master realm is locked instead, so that the records can be deleted. Users are
+ * not cached, as there may be millions. Thread-safe.
  */
 public final class StoredRealmDirectory implements RealmDirectory, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StoredRealmDirectory.class);
-    private static final Set<String> CACHED_MAPS =
-            Set.of(RecordId.REALMS, RecordId.GROUPS, RecordId.SOURCES, RecordId.GRANTS);
+
+    /** More than the quota admits, so only records that bypassed it cause an eviction. */
+    private static final long MAX_CACHED_BYTES = Runtime.getRuntime().maxMemory() / 3;
+
+    private final Quarantine quarantine = new Quarantine("security record");
+    private final Set<Uri> evictedRealms = new LinkedHashSet<>();
+    private final Set<Uri> changedRealms = new LinkedHashSet<>();
+    private final long maxCachedBytes;
+    private long cachedBytes;
 
     private final SecurityRepository repository;
     private final LoginAttemptFactory loginFactory;
@@ -64,27 +79,99 @@ public final class StoredRealmDirectory implements RealmDirectory, AutoCloseable
             SecurityRepository repository,
             LoginAttemptFactory loginFactory,
             DynamicAuthorizer authorizer) {
+        this(repository, loginFactory, authorizer, MAX_CACHED_BYTES);
+    }
+
+    StoredRealmDirectory(
+            SecurityRepository repository,
+            LoginAttemptFactory loginFactory,
+            DynamicAuthorizer authorizer,
+            long maxCachedBytes) {
+        this.maxCachedBytes = maxCachedBytes;
         this.repository = repository;
         this.loginFactory = loginFactory;
         this.authorizer = authorizer;
         synchronized (this) {
             // Concurrent changes block until loading ends; those already loaded are applied again.
             this.storeRegistration = repository.listen(this::onCommit);
-            CACHED_MAPS.forEach(this::load);
-            refresh(new LinkedHashSet<>(contents.keySet()));
+            load(null);
+            Stream.concat(
+                            repository.oversizedIds(RecordId.USERS).stream(),
+                            repository.corruptIds(RecordId.USERS).stream())
+                    .forEach(this::checkUser);
+            refresh();
         }
     }
 
-    private void load(String map) {
-        repository.forEach(map, "", (id, value) -> contents(id.realm()).apply(id.put(value)));
-        for (RecordId id : repository.corruptIds(map)) {
-            LOG.error("Security record {} is corrupt; closing its realm", id);
-            contents(id.realm()).markUnreadable(id);
+    /** Loads the records of a realm, or of all realms for {@code null}. */
+    private void load(@Nullable Uri realm) {
+        for (String map : RecordId.CACHED_MAPS) {
+
+            repository.forEach(
+                    map,
+                    realm == null ? "" : realm.toString(),
+                    (id, value) -> {
+                        if (realm == null || id.realm().equals(realm)) {
+                            apply(id.put(value));
+                        }
+                    });
+            for (RecordId id : repository.corruptIds(map)) {
+                changedRealms.add(id.realm());
+                contents(id.realm()).markUnreadable(id, "it is corrupt");
+            }
         }
+    }
+
+    /** Updates the cache of a realm, and evicts the largest cache if they no longer fit. */
+    private void apply(Change change) {
+        Uri realm = RecordId.of(change).realm();
+        RealmRecordCache cache = contents(realm);
+        cachedBytes -= cache.cachedBytes();
+        cache.apply(change);
+        cachedBytes += cache.cachedBytes();
+        changedRealms.add(realm);
+        while (cachedBytes > maxCachedBytes) {
+            evict(
+                    Collections.max(
+                            contents.keySet(),
+                            Comparator.comparingLong(uri -> contents(uri).cachedBytes())));
+        }
+    }
+
+    private void evict(Uri realm) {
+        cachedBytes -= contents(realm).cachedBytes();
+        contents(realm).evict();
+        evictedRealms.add(realm);
+        changedRealms.add(realm);
+        quarantine.add("realm " + realm, "its records do not fit into the heap of this node");
+    }
+
+    private void reloadEvictedRealms() {
+        for (Uri realm : List.copyOf(evictedRealms)) {
+            if (cachedBytes + contents(realm).bytes() <= maxCachedBytes) {
+                evictedRealms.remove(realm);
+                contents.remove(realm);
+                quarantine.remove("realm " + realm);
+                changedRealms.add(realm);
+                load(realm);
+            }
+        }
+    }
+
+    private void checkUser(RecordId user) {
+        if (repository.isUnreadableUser(user.realm(), user.name())) {
+            quarantine.add(user.toString(), "it is corrupt, too large or invalid");
+        } else {
+            quarantine.remove(user.toString());
+        }
+    }
+
+    public void collect(Sink sink) {
+        quarantine.collect(sink);
     }
 
     private RealmRecordCache contents(Uri realm) {
-        return contents.computeIfAbsent(realm, key -> new RealmRecordCache());
+        return contents.computeIfAbsent(realm, key -> new RealmRecordCache(quarantine));
     }
 
     @Override
@@ -120,17 +207,21 @@ public final class StoredRealmDirectory implements RealmDirectory, AutoCloseable
     }
 
     private synchronized void onCommit(List<Change> changes) {
-        var changedRealms = new LinkedHashSet<Uri>();
         for (Change change : changes) {
-            RecordId id = RecordId.of(change);
-            if (CACHED_MAPS.contains(change.map())) {
-                contents(id.realm()).apply(change);
-                changedRealms.add(id.realm());
+            if (RecordId.CACHED_MAPS.contains(change.map())) {
+                apply(change);
             }
         }
-        refresh(changedRealms);
+        reloadEvictedRealms();
+        refresh();
         for (Change change : changes) {
             if (change.map().equals(RecordId.USERS)) {
+                byte[] value = change.value();
+                if (value != null && RecordLimits.isOversized(value)) {
+                    checkUser(RecordId.of(change));
+                } else {
+                    quarantine.remove(RecordId.of(change).toString());
+                }
                 userChanged(RecordId.of(change));
             }
         }
@@ -147,24 +238,28 @@ public final class StoredRealmDirectory implements RealmDirectory, AutoCloseable
         }
     }
 
-    private void refresh(Set<Uri> changedRealms) {
+    private void refresh() {
         changedRealms.forEach(this::rebuildState);
         var affectedRealms = new LinkedHashSet<Uri>(changedRealms);
         states.values().stream()
                 .filter(state -> changedRealms.contains(state.realm().prototypeUri()))
                 .forEach(state -> affectedRealms.add(state.realm().uri()));
+        changedRealms.clear();
         affectedRealms.forEach(this::reconcile);
     }
 
     private void rebuildState(Uri realm) {
         RealmRecordCache realmContents = contents(realm);
         RealmSnapshot state = realmContents.state();
+        if (realm.equals(MASTER) && realmContents.isIncomplete()) {
+            state = RealmSnapshot.of(RealmRecord.lockedMaster(), List.of(), List.of(), List.of());
+        }
         if (state == null) {
             states.remove(realm);
         } else {
             states.put(realm, state);
         }
-        if (!realmContents.unreadable().isEmpty()) {
+        if (realmContents.isIncomplete()) {
             LOG.error("Realm {} is closed because some of its records cannot be read", realm);
         }
         if (realmContents.isEmpty()) {

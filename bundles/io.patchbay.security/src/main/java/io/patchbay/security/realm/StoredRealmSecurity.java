@@ -300,7 +300,14 @@ public final class StoredRealmSecurity implements RealmSecurity {
                 authenticated.authrole().equals(PrincipalNames.ANONYMOUS)
                         ? Optional.empty()
                         : account(authenticated.authid());
-        if (account.filter(found -> !found.isEnabled()).isPresent()) {
+        boolean mayBeDisabled =
+                account.map(found -> !found.isEnabled())
+                        .orElseGet(
+                                () ->
+                                        users.isUnreadableUser(
+                                                uri,
+                                                PrincipalNames.normalize(authenticated.authid())));
+        if (mayBeDisabled) {
             return JoinDecision.AUTHENTICATION_FAILED;
         }
         if (!authenticated.authrole().isEmpty()

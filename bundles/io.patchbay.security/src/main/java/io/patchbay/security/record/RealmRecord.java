@@ -186,6 +186,11 @@ public record RealmRecord(
         return with(null, new InheritableSettings(List.of(), false, true, null, true, false), keys);
     }
 
+    /** Returns a master realm that only the router and the local admin token can use. */
+    public static RealmRecord lockedMaster() {
+        return read(ConfigReader.of(Map.of("uri", MASTER.toString()))).closed();
+    }
+
     public RealmRecord withKeys(Keys newKeys) {
         return with(prototypeUri, inheritable, newKeys);
     }

@@ -56,7 +56,10 @@ final class RecordFacts {
                     instanceof Map<?, ?> json) {
                 for (String field : REFERENCE_FIELDS) {
                     Object value = json.get(field);
-                    if (value != null) {
+                    // Resolving a membership reads the realm, so one in a realm would recurse.
+                    boolean isMisplaced =
+                            field.equals(Fact.GROUPS) && id.map().equals(RecordId.REALMS);
+                    if (value != null && !isMisplaced) {
                         facts.addField(field, value);
                     }
                 }
@@ -92,7 +95,7 @@ final class RecordFacts {
         }
         set(field, value);
         if (Fact.SET_FIELDS.contains(field) && value instanceof List<?> elements) {
-            elements.forEach(element -> put(new Fact(field, element.toString(), element, 0)));
+            elements.forEach(element -> put(new Fact(field, String.valueOf(element), element, 0)));
         }
     }
 

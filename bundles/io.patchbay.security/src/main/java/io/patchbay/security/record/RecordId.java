@@ -2,6 +2,7 @@ package io.patchbay.security.record;
 
 import io.patchbay.api.session.Authentication.TokenRecord;
 import io.patchbay.api.store.Change;
+import io.patchbay.support.net.Cidr;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
@@ -50,6 +51,7 @@ public record RecordId(String map, String key) implements Comparable<RecordId> {
     public static final RecordId FILE_BASELINE = new RecordId("local.security.state", "baseline");
 
     private static final char SEPARATOR = '\0';
+    private static final String ALLOW = "allow";
     private static final String DENY = "deny";
 
     public static RecordId realm(Uri realm) {
@@ -82,6 +84,11 @@ public record RecordId(String map, String key) implements Comparable<RecordId> {
         return inRealm(SOURCES, realm, listener == null ? name : join(name, listener));
     }
 
+    /** Returns the key prefix of a user's sources for an address range. */
+    public static String sourcePrefix(Uri realm, String username, Cidr range) {
+        return prefix(realm) + join(username, range.toString(), "");
+    }
+
     /**
      * @param grant a grant returned by {@link GrantRecord#splitByPermission}
      */
@@ -90,7 +97,7 @@ public record RecordId(String map, String key) implements Comparable<RecordId> {
                 GRANTS,
                 realm,
                 grant.role(),
-                grant.denies() ? DENY : "allow",
+                grant.denies() ? DENY : ALLOW,
                 grant.match().wireName(),
                 grant.uri().toString(),
                 String.join(" ", grant.permissions()));
@@ -150,6 +157,20 @@ public record RecordId(String map, String key) implements Comparable<RecordId> {
     boolean isDenyGrant() {
         String[] names = key.split(String.valueOf(SEPARATOR), 4);
         return map.equals(GRANTS) && names.length == 4 && names[2].equals(DENY);
+    }
+
+    /**
+     * Returns whether ignoring this record cannot allow anything more. The source of anonymous
+     * clients does not qualify, because it can assign a lesser role than another source.
+     */
+    public boolean onlyAllows() {
+        String[] names = key.split(String.valueOf(SEPARATOR), 4);
+        return names.length == 4
+                && switch (map) {
+                    case GRANTS -> names[2].equals(ALLOW);
+                    case SOURCES -> !names[1].equals(PrincipalNames.ANONYMOUS);
+                    default -> false;
+                };
     }
 
     boolean isWildcardGrant() {

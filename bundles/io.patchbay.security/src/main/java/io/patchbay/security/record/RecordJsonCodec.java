@@ -39,7 +39,7 @@ public final class RecordJsonCodec {
     }
 
     static void checkSize(String document, byte[] json) {
-        if (RecordLimits.decodedSize(json) > RecordLimits.MAX_DECODED_BYTES) {
+        if (RecordLimits.isOversized(json)) {
             throw new ConfigException(
                     document
                             + " is too large: decoded, it exceeds "

@@ -32,6 +32,7 @@ public final class RecordLimits {
     private static final int MAX_META_MEMBERS = 100;
 
     private static final int TOKEN_BYTES = 80;
+    private static final int TRIE_NODE_BYTES = 240;
 
     private RecordLimits() {}
 
@@ -104,6 +105,21 @@ public final class RecordLimits {
                 && groups.size() > Math.max(MAX_MEMBERSHIPS, stored.size())) {
             throw definition.invalid("groups", "at most " + MAX_MEMBERSHIPS + " groups");
         }
+    }
+
+    /** Returns whether a stored record is too large to be decoded. */
+    public static boolean isOversized(byte[] payload) {
+        return decodedSize(payload) > MAX_DECODED_BYTES;
+    }
+
+    /**
+     * Estimates the heap bytes of a decoded record, including the index entry of a grant. An
+     * oversized record takes none, because it is never decoded.
+     */
+    public static long heapSize(RecordId id, byte[] payload) {
+        long size = decodedSize(payload);
+        long trieNodes = id.isWildcardGrant() ? id.name().chars().filter(c -> c == '.').count() : 0;
+        return size > MAX_DECODED_BYTES ? 0 : size + trieNodes * TRIE_NODE_BYTES;
     }
 
     /** Estimates the heap bytes of a UTF-8 JSON document's objects without decoding it. */

@@ -35,8 +35,6 @@ final class RecordQuota {
     /** The decoded size up to which a record that is not cached costs only its stored bytes. */
     private static final int TYPICAL_DECODED_BYTES = 4096;
 
-    private static final int TRIE_NODE_BYTES = 240;
-
     /** A revocation adds merge metadata, so small changes may exceed the limit by a quarter. */
     private static final int SMALL_CHANGE_BYTES = 16 * 1024;
 
@@ -163,9 +161,20 @@ final class RecordQuota {
     private void scan() {
         bytesByRealm.clear();
         totalBytes = 0;
+        var decodedBytes = new HashMap<String, Long>();
         for (String map : MAPS) {
-            stored.scan(map, "", (id, value) -> add(realmOf(id.key()), sizeOf(id, value)));
+            stored.scan(
+                    map,
+                    "",
+                    (id, value) -> {
+                        add(realmOf(id.key()), storedSize(id, value));
+                        decodedBytes.merge(realmOf(id.key()), decodedSize(id, value), Long::sum);
+                    });
         }
+        // A realm that bypassed the quota by far is not kept decoded, and must not block the
+        // others.
+        long maxRealmBytes = totalLimit() / 8 * 5;
+        decodedBytes.forEach((realm, bytes) -> add(realm, Math.min(bytes, maxRealmBytes)));
         growthSinceScan = 0;
         lastScan = clock.instant();
     }
@@ -175,22 +184,19 @@ final class RecordQuota {
         return end < 0 ? key : key.substring(0, end);
     }
 
-    /** Returns the stored bytes of a record, plus what caching or listing it takes. */
     private static long sizeOf(RecordId id, byte @Nullable [] value) {
-        if (value == null) {
-            return 0;
-        }
-        long decoded = decodedSize(id, RecordEnvelope.payloadOf(value));
-        long charged =
-                RecordId.CACHED_MAPS.contains(id.map())
-                        ? decoded
-                        : Math.max(0, decoded - TYPICAL_DECODED_BYTES);
-        return charged + RECORD_OVERHEAD_BYTES + id.key().length() + value.length;
+        return value == null ? 0 : storedSize(id, value) + decodedSize(id, value);
     }
 
-    /** Estimates the heap bytes of a decoded record, including the index entry of a grant. */
-    static long decodedSize(RecordId id, byte[] payload) {
-        long trieNodes = id.isWildcardGrant() ? id.name().chars().filter(c -> c == '.').count() : 0;
-        return RecordLimits.decodedSize(payload) + trieNodes * TRIE_NODE_BYTES;
+    private static long storedSize(RecordId id, byte[] value) {
+        return (long) RECORD_OVERHEAD_BYTES + id.key().length() + value.length;
+    }
+
+    /** Returns the bytes that are charged for caching or listing a record. */
+    private static long decodedSize(RecordId id, byte[] value) {
+        long size = RecordLimits.heapSize(id, RecordEnvelope.payloadOf(value));
+        return RecordId.CACHED_MAPS.contains(id.map())
+                ? size
+                : Math.max(0, size - TYPICAL_DECODED_BYTES);
     }
 }

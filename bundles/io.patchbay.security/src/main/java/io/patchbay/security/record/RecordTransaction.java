@@ -21,6 +21,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A view of the records with uncommitted changes overlaid. It remembers the stored values that it
@@ -105,6 +106,19 @@ public final class RecordTransaction implements RecordView {
             RecordJsonCodec.checkSize(id.toString(), value);
         }
         stored.write(id, value);
+    }
+
+    /** Returns whether a record exists, even if it is oversized, invalid or corrupt. */
+    public boolean isStored(RecordId id) {
+        return contains(id) || stored.corruptIds(id.map()).contains(id);
+    }
+
+    /** Like {@link #ids}, but includes corrupt records. */
+    public List<RecordId> storedIds(String map, String prefix) {
+        return Stream.concat(
+                        ids(map, prefix).stream(),
+                        stored.corruptIds(map).stream().filter(id -> id.key().startsWith(prefix)))
+                .toList();
     }
 
     /** Removes a record. Removing a realm, user or group also removes its children. */

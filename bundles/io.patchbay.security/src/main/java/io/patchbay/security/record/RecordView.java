@@ -3,9 +3,8 @@ package io.patchbay.security.record;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.session.Authentication.TokenRecord;
+import io.patchbay.support.spec.Quarantine;
 import io.patchbay.wamp.Uri;
-
-import org.slf4j.LoggerFactory;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -39,20 +38,23 @@ public interface RecordView extends UserLookup {
     /** Visits all records of a map whose keys start with the prefix. */
     void forEach(String map, String prefix, BiConsumer<RecordId, byte[]> visitor);
 
+    /**
+     * Parses a record.
+     *
+     * @throws ConfigException if it is too large or invalid
+     */
     static <R> R parse(RecordId id, byte[] value, Function<ConfigReader, R> parser) {
         String document = id.toString();
-        return parser.apply(ConfigReader.of(document, RecordJsonCodec.readStored(document, value)));
+        return Quarantine.attempt(
+                () ->
+                        parser.apply(
+                                ConfigReader.of(
+                                        document, RecordJsonCodec.readStored(document, value))));
     }
 
     /** Parses a record, or logs the error and returns empty if it is invalid. */
     static <R> Optional<R> read(RecordId id, byte[] value, Function<ConfigReader, R> parser) {
-        try {
-            return Optional.of(parse(id, value, parser));
-        } catch (ConfigException e) {
-            LoggerFactory.getLogger(RecordView.class)
-                    .error("Ignoring invalid security record: {}", e.getMessage());
-            return Optional.empty();
-        }
+        return new RecordDecoder().read(id, value, parser);
     }
 
     /** Returns the parsed record with the given ID. */
@@ -63,17 +65,20 @@ public interface RecordView extends UserLookup {
     /** Returns a modifiable list of the parsed records whose keys start with the prefix. */
     default <R> List<R> findAll(String map, String prefix, Function<ConfigReader, R> parser) {
         var found = new ArrayList<R>();
-        forEach(map, prefix, (id, value) -> read(id, value, parser).ifPresent(found::add));
+        var decoder = new RecordDecoder();
+        forEach(map, prefix, (id, value) -> decoder.read(id, value, parser).ifPresent(found::add));
         return found;
     }
 
     /** Returns the parsed records of a realm by ID. */
     default <R> Map<RecordId, R> findById(String map, Uri realm, Function<ConfigReader, R> parser) {
         var found = new LinkedHashMap<RecordId, R>();
+        var decoder = new RecordDecoder();
         forEach(
                 map,
                 RecordId.prefix(realm),
-                (id, value) -> read(id, value, parser).ifPresent(parsed -> found.put(id, parsed)));
+                (id, value) ->
+                        decoder.read(id, value, parser).ifPresent(parsed -> found.put(id, parsed)));
         return found;
     }
 
@@ -123,6 +128,11 @@ public interface RecordView extends UserLookup {
     @Override
     default List<String> usernames(Uri realm) {
         return ids(RecordId.USERS, RecordId.prefix(realm)).stream().map(RecordId::name).toList();
+    }
+
+    @Override
+    default boolean isUnreadableUser(Uri realm, String username) {
+        return hasUser(realm, username) && findUser(realm, username).isEmpty();
     }
 
     default boolean hasUser(Uri realm, String username) {

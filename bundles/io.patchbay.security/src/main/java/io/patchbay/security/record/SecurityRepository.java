@@ -11,6 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -194,6 +195,13 @@ public final class SecurityRepository implements RecordView {
         new CurrentRecords(stored).forEach(map, prefix, visitor);
     }
 
+    @Override
+    public boolean isUnreadableUser(Uri realm, String username) {
+        RecordId id = RecordId.user(realm, username);
+        return corruptIds(RecordId.USERS).contains(id)
+                || RecordView.super.isUnreadableUser(realm, username);
+    }
+
     /** Returns the number that distinguishes a realm from deleted realms with the same URI. */
     public long generation(Uri realm) {
         return new CurrentRecords(stored).incarnation(RecordId.realm(realm)).generation();
@@ -202,6 +210,20 @@ public final class SecurityRepository implements RecordView {
     /** Returns the IDs of a map's corrupt records. */
     public Set<RecordId> corruptIds(String map) {
         return stored.corruptIds(map);
+    }
+
+    /** Returns the IDs of a map's oversized records. Much cheaper than {@link #forEach}. */
+    public List<RecordId> oversizedIds(String map) {
+        var ids = new ArrayList<RecordId>();
+        stored.scan(
+                map,
+                "",
+                (id, value) -> {
+                    if (RecordLimits.isOversized(value)) {
+                        ids.add(id);
+                    }
+                });
+        return ids;
     }
 
     /** Returns the changes that delete a realm and its contents. */

@@ -10,6 +10,11 @@ public interface UserLookup {
 
     Optional<UserRecord> findUser(Uri realm, String username);
 
+    /** Returns whether a user is stored, but cannot be read and may therefore be disabled. */
+    default boolean isUnreadableUser(Uri realm, String username) {
+        return false;
+    }
+
     /** Resolves an alias to a username. */
     Optional<String> alias(Uri realm, String alias);
 

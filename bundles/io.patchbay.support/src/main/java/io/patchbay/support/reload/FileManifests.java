@@ -122,7 +122,7 @@ public final class FileManifests {
     synchronized List<Change> withdraw() {
         own = null;
         differingNodes = List.of();
-        return store.map(map).get(ownKey()).isEmpty()
+        return !read().containsKey(store.nodeName())
                 ? List.of()
                 : List.of(Change.remove(map, ownKey()));
     }

@@ -41,6 +41,7 @@ import java.util.stream.Stream;
 public final class SpecRepository<T> implements ReadyCheck {
     private static final Logger LOG = LoggerFactory.getLogger(SpecRepository.class);
 
+    private final Quarantine quarantine;
     private final String kind;
     private final String map;
     private final BiFunction<ConfigReader, UnknownKeyPolicy, T> parser;
@@ -49,6 +50,7 @@ public final class SpecRepository<T> implements ReadyCheck {
     private volatile Map<String, Object> documents = Map.of();
     private volatile Function<String, List<String>> declaringNodes = name -> List.of();
     private Set<String> shadowed = Set.of();
+    private Map<String, String> invalid = Map.of();
     private volatile Optional<String> startupError =
             Optional.of("the configuration has not been loaded yet");
 
@@ -61,6 +63,7 @@ public final class SpecRepository<T> implements ReadyCheck {
      */
     public SpecRepository(
             String kind, String map, BiFunction<ConfigReader, UnknownKeyPolicy, T> parser) {
+        this.quarantine = new Quarantine(kind);
         this.kind = kind;
         this.map = map;
         this.parser = parser;
@@ -129,38 +132,49 @@ public final class SpecRepository<T> implements ReadyCheck {
     /** Reloads the stored specifications. */
     public synchronized void refresh(Store store) {
         var json = new TreeMap<String, Object>();
+        var errors = new HashMap<String, String>();
+        store.map(map).corruptKeys().forEach(name -> errors.put(name, "it is corrupt"));
         store.map(map)
                 .forEach(
                         "",
                         (name, value) -> {
                             try {
-                                json.put(name, Json.read(value));
+                                json.put(name, Json.readUntrusted(value));
                             } catch (InvalidJsonException e) {
-                                LOG.error("Ignoring stored {} {}: {}", kind, name, e.getMessage());
+                                errors.put(name, String.valueOf(e.getMessage()));
                             }
                         });
         load(json);
+        errors.putAll(invalid);
+        quarantine.replaceAll(errors);
     }
 
-    /**
-     * Replaces the stored specifications, for example from a cache. Logs and skips invalid ones.
-     */
+    /** Replaces the stored specifications, for example from a cache. Skips invalid ones. */
     public synchronized void load(Map<String, Object> json) {
         if (json.equals(documents)) {
             return;
         }
         var specs = new HashMap<String, T>();
+        var errors = new HashMap<String, String>();
         for (String name : json.keySet()) {
             try {
                 var reader = ConfigReader.of(kind + " " + name, json.get(name));
-                specs.put(name, parser.apply(reader, UnknownKeyPolicy.WARN));
+                specs.put(
+                        name,
+                        Quarantine.attempt(() -> parser.apply(reader, UnknownKeyPolicy.WARN)));
             } catch (ConfigException e) {
-                LOG.error("Ignoring stored {}", e.getMessage());
+                errors.put(name, e.getMessage());
             }
         }
         documents = Collections.unmodifiableMap(json);
         stored = specs;
+        invalid = errors;
         reportShadowed();
+    }
+
+    /** Returns the stored specifications that the last {@link #refresh} could not load. */
+    public Quarantine quarantine() {
+        return quarantine;
     }
 
     /** Returns the stored JSON documents by name, including invalid ones. */
@@ -218,7 +232,7 @@ public final class SpecRepository<T> implements ReadyCheck {
      */
     public CompletionStage<Void> remove(Store store, String name, String... relatedMaps) {
         checkModifiable(name);
-        if (store.map(map).get(name).isEmpty()) {
+        if (!Quarantine.exists(store.map(map), name)) {
             throw notFound(name);
         }
         return store.commit(
