@@ -12,6 +12,8 @@ import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -30,7 +32,10 @@ import java.util.concurrent.ConcurrentHashMap;
  * Maintains an internal session in every realm, which serves the management procedures and
  * publishes management events.
  */
-@Component(name = "io.patchbay.management.wamp", immediate = true)
+@Component(
+        name = "io.patchbay.management.wamp",
+        immediate = true,
+        service = {})
 public final class ManagementComponent implements ManagementEvents {
     private static final Logger LOG = LoggerFactory.getLogger(ManagementComponent.class);
     private static final LogThrottle LOG_THROTTLE = new LogThrottle(3, 100);
@@ -46,6 +51,7 @@ public final class ManagementComponent implements ManagementEvents {
     private final ManagementDispatcher dispatcher;
     private final Map<Uri, LocalSession> realmSessions = new ConcurrentHashMap<>();
     private final ListenerRegistration registration;
+    private @Nullable ServiceRegistration<ManagementEvents> eventsService;
 
     @Activate
     public ManagementComponent(@Reference LocalSessions sessions) {
@@ -64,6 +70,15 @@ public final class ManagementComponent implements ManagementEvents {
                                 leaveRealm(realm);
                             }
                         });
+    }
+
+    /**
+     * Registers the service only after activation. Its users provide the procedures that this
+     * component binds, so a declared service would let two activations wait for each other.
+     */
+    @Activate
+    void start(BundleContext bundle) {
+        eventsService = bundle.registerService(ManagementEvents.class, this, null);
     }
 
     private void joinRealm(Uri realm) {
@@ -125,6 +140,9 @@ public final class ManagementComponent implements ManagementEvents {
 
     @Deactivate
     void deactivate() {
+        if (eventsService != null) {
+            eventsService.unregister();
+        }
         registration.close();
         List.copyOf(realmSessions.keySet()).forEach(this::leaveRealm);
 
