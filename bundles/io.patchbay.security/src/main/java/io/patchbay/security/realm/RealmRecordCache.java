@@ -18,14 +18,17 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** The parsed store records of one realm, excluding users. Not thread-safe. */
 final class RealmRecordCache {
     private final Quarantine quarantine;
 
     private final Map<RecordId, GroupRecord> groups = new HashMap<>();
-    private final Map<RecordId, SourceRecord> sources = new HashMap<>();
-    private final Map<RecordId, GrantRecord> grants = new HashMap<>();
+
+    // Sorted, so that all nodes build equal snapshots.
+    private final Map<RecordId, SourceRecord> sources = new TreeMap<>();
+    private final Map<RecordId, GrantRecord> grants = new TreeMap<>();
     private final Set<RecordId> unreadable = new HashSet<>();
     private final Map<RecordId, Long> sizes = new HashMap<>();
     private @Nullable RealmRecord realm;
