@@ -64,8 +64,7 @@ class HttpFuzzTest extends SocketFuzzTarget {
                                                 + "0000020001000000015b5d" // DATA
                                                 + "00000408000000000000000010" // WINDOW_UPDATE
                                                 + "00000403000000000100000008" // RST_STREAM
-                                                + "000000010500000003"))); // HEADERS without any
-                                                                           // header
+                                                + "000000010500000003"))); // empty HEADERS
     }
 
     private static byte[] text(String lines) {
