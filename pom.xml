@@ -39,8 +39,6 @@
     <!-- JUnit tags that select the integration tests: "smoke" runs in every build, "soak" only on request. -->
     <it.groups>smoke</it.groups>
     <it.excludedGroups>soak</it.excludedGroups>
-    <skipTests>false</skipTests>
-    <skipUnitTests>${skipTests}</skipUnitTests>
     <!-- Tests record missing prerequisites in this file, one per build; itests/summary prints it. -->
     <maven.build.timestamp.format>yyyyMMdd-HHmmss</maven.build.timestamp.format>
     <skip.report>${maven.multiModuleProjectDirectory}/target/skipped-${maven.build.timestamp}.txt</skip.report>
@@ -304,11 +302,12 @@
           <version>3.5.4</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <skipTests>${skipUnitTests}</skipTests>
             <!-- Late evaluation: the coverage agent sets argLine when it is enabled. -->
             <argLine>@{argLine} ${test.jvm.short} ${test.jvm.options}</argLine>
             <systemPropertyVariables>
               <io.netty.leakDetection.level>paranoid</io.netty.leakDetection.level>
+              <!-- Finds every leak, but does not record a stack trace at each access to a buffer. -->
+              <io.netty.leakDetection.targetRecords>0</io.netty.leakDetection.targetRecords>
               <patchbay.skip.report>${skip.report}</patchbay.skip.report>
             </systemPropertyVariables>
           </configuration>

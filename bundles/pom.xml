@@ -112,6 +112,26 @@ Import-Package: ${compile-time},*
           </archive>
         </configuration>
       </plugin>
+      <plugin>
+        <!-- A bundle's tests with real brokers or several nodes, which run like its unit tests. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <classesDirectory>${project.build.outputDirectory}</classesDirectory>
+          <argLine>@{argLine} ${test.jvm.short} ${test.jvm.options}</argLine>
+          <systemPropertyVariables>
+            <io.netty.leakDetection.level>paranoid</io.netty.leakDetection.level>
+          </systemPropertyVariables>
+        </configuration>
+        <executions>
+          <execution>
+            <goals>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 

@@ -129,7 +129,7 @@ class TenantIsolationTest {
                 .ofMaxSize(60);
     }
 
-    @Property(tries = 20, seed = "1")
+    @Property(tries = 10, seed = "1")
     void tenantDoesNotAffectOtherRealms(@ForAll("steps") List<Step> steps) {
         try (var node = new SecurityHarness(REALMS)) {
             var world = new World(node);

@@ -101,7 +101,10 @@ public record TestCertificate(Path certificate, Path key, KeyStore store) {
         Process process =
                 new ProcessBuilder(
                                 keytool.toString(),
-                                "-J-XX:TieredStopAtLevel=1", // Halves the run time.
+                                // These options more than halve the run time.
+                                "-J-XX:TieredStopAtLevel=1",
+                                "-J-Dkeystore.pkcs12.keyPbeIterationCount=1",
+                                "-J-Djdk.security.defaultKeySize=RSA:2048",
                                 "-genkeypair",
                                 "-alias",
                                 name,

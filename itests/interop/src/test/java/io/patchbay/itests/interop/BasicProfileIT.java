@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -22,7 +21,6 @@ import java.util.stream.Stream;
 @ParameterizedClass(name = "{0}")
 @MethodSource("variants")
 @ExtendWith(InteropFixture.Extension.class)
-@Tag("smoke")
 class BasicProfileIT {
     private static final String TOPIC = "com.example.topic";
     private static final String PROCEDURE = "com.example.procedure";

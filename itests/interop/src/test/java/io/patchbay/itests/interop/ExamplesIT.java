@@ -2,6 +2,7 @@ package io.patchbay.itests.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -17,6 +18,7 @@ class ExamplesIT {
     private static final Path EXAMPLES = Path.of("../../distribution/docs/examples");
 
     @Test
+    @Tag("smoke")
     void javaScriptExampleCallsAndPublishes(InteropFixture fixture) throws Exception {
         String output = run(fixture, Runtimes.node(), "javascript/hello.js");
 

@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /** Runs the connector contract with MQTT 5 against one broker. */
-class MqttContractTest extends BidirectionalConnectorContract {
+class MqttContractIT extends BidirectionalConnectorContract {
     private static MqttBroker broker;
 
     @BeforeAll

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 /** Tests channels while the connections between their nodes fail. */
 @Timeout(300)
 @Execution(ExecutionMode.CONCURRENT)
-class LinkFaultTest {
+class LinkFaultIT {
     private static final String BUFFER_BYTES = "patchbay_cluster_channel_buffer_bytes";
 
     @TempDir Path directory;

@@ -54,7 +54,7 @@ import java.util.stream.Stream;
 
 /** Tests the connector against every available broker, with both protocol versions. */
 @Execution(ExecutionMode.CONCURRENT) // Paho sleeps for 300 ms in each connect
-class MqttConnectorTest {
+class MqttConnectorIT {
     private static final Map<Kind, MqttBroker> BROKERS = new EnumMap<>(Kind.class);
     private static final AtomicInteger SEQUENCE = new AtomicInteger();
     private static TestCertificate identity;

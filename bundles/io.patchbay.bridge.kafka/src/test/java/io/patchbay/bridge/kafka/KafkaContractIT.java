@@ -8,7 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.Map;
 
-class KafkaContractTest extends BidirectionalConnectorContract {
+class KafkaContractIT extends BidirectionalConnectorContract {
     @Override
     protected BridgeConnector connector() {
         return new KafkaConnector();

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import java.nio.charset.StandardCharsets;
 
 /** Tests that replicated security records converge and that no revoked access returns. */
-class SecuritySimulationTest {
+class SecuritySimulationIT {
 
     private static final long SEEDS = Long.getLong("security.simulation.seeds", 12);
     private static final long FIRST_SEED = Long.getLong("security.simulation.first", 1);

@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /** Tests the outcome of conflicting security operations on the two sides of a partition. */
-class PartitionMergeTest {
+class PartitionMergeIT {
 
     private static final Uri REALM = Uri.of("shop");
     private static final Uri OTHER = Uri.of("other");

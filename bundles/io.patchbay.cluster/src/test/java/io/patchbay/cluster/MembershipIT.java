@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 @Timeout(300)
-class ClusterTest {
+class MembershipIT {
     @TempDir Path directory;
     private final List<ClusterNodeFixture> nodes = new ArrayList<>();
 

@@ -39,7 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-class KafkaConnectorTest {
+class KafkaConnectorIT {
     @Test
     void roundTripsRecord() throws Exception {
         String topic = KafkaFixture.createTopic(1);

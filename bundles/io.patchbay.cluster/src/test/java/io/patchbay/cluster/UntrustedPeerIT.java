@@ -29,7 +29,7 @@ import java.nio.file.Path;
 
 /** Tests that invalid peers are rejected without affecting existing links. */
 @Timeout(300)
-class UntrustedPeerTest {
+class UntrustedPeerIT {
     @TempDir Path directory;
     private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
     private ClusterNodeFixture a;

@@ -25,12 +25,12 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Tests each kind of Kafka client against a port whose answer is not a Kafka response. */
-class WrongPortTest {
+class WrongPortIT {
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final Map<String, Object> settings =
             new HashMap<>(Map.of("endpoints", "127.0.0.1:" + server.getLocalPort()));
 
-    WrongPortTest() throws IOException {}
+    WrongPortIT() throws IOException {}
 
     @AfterEach
     void stop() throws IOException {

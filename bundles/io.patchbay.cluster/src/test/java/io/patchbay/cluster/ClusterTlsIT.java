@@ -28,7 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 @Timeout(300)
-class ClusterTlsTest {
+class ClusterTlsIT {
     @TempDir static Path trustedBase;
     @TempDir static Path untrustedBase;
     @TempDir Path data;
