@@ -96,9 +96,14 @@ final class JwtSubjectResolver {
             return Optional.of(new JwtSubject(subject, authid, List.of(), expiresAt));
         }
         List<String> roles = roles(claims);
-        return roles.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new JwtSubject(subject, authid, roles, expiresAt));
+        if (roles.isEmpty()) {
+            LOG.debug(
+                    "Rejected a JWT from issuer {}: the claim {} has no accepted role",
+                    settings.issuer(),
+                    settings.rolesClaim());
+            return Optional.empty();
+        }
+        return Optional.of(new JwtSubject(subject, authid, roles, expiresAt));
     }
 
     private List<String> roles(JWTClaimsSet claims) {

@@ -289,13 +289,19 @@ final class AdminRequest {
         if (question != null && !invocation.has(YES)) {
             invocation.terminal().confirm(fill(question, values::get));
         }
-        Object result =
-                invocation
-                        .terminal()
-                        .withProgress(
-                                "Waiting for the router", () -> Optional.ofNullable(fetch(call)))
-                        .orElse(null);
-        checkEffect(invocation, result);
+        Object result;
+        try {
+            result =
+                    invocation
+                            .terminal()
+                            .withProgress(
+                                    "Waiting for the router",
+                                    () -> Optional.ofNullable(fetch(call)))
+                            .orElse(null);
+            checkEffect(invocation, result);
+        } catch (CommandException e) {
+            throw usesRealm && !invocation.has(Connection.REALM) ? withRealmHint(e, connection) : e;
+        }
         if (successMessage == null || invocation.has(Option.JSON)) {
             print(invocation, result);
         } else {
@@ -313,6 +319,18 @@ final class AdminRequest {
                                             values.getOrDefault(
                                                     key, Values.text(Values.get(result, key)))));
         }
+    }
+
+    /** Names the realm that was used, because a forgotten option is a common cause of errors. */
+    private static CommandException withRealmHint(CommandException error, Connection connection) {
+        boolean mayBeWrongRealm =
+                error.exitCode() == ExitCode.NOT_FOUND || error.exitCode() == ExitCode.FAILURE;
+        return mayBeWrongRealm && error.hint().isEmpty()
+                ? new CommandException(
+                        error.exitCode(),
+                        error.getMessage(),
+                        "The realm was " + connection.realm() + "; select another with --realm.")
+                : error;
     }
 
     /**

@@ -154,9 +154,12 @@ public final class WampCommands {
     private static CommandException explain(
             WampErrorException error, Invocation invocation, Connection connection, String action) {
         return switch (error.uri()) {
-            case "wamp.error.not_authorized",
-                    "wamp.error.authorization_denied",
-                    "wamp.error.authorization_failed" -> {
+            case "wamp.error.authorization_failed" ->
+                    new CommandException(
+                            ExitCode.DENIED,
+                            error.getMessage(),
+                            "The router's log says why. On its host, run: patchbay doctor");
+            case "wamp.error.not_authorized", "wamp.error.authorization_denied" -> {
                 String check =
                         "grant check "
                                 + quote(connection.find(Connection.USER).orElse("anonymous"))
@@ -200,7 +203,7 @@ public final class WampCommands {
                             ? ExitCode.DENIED
                             : ExitCode.FAILURE,
                     message,
-                    "Check --user and its password, and that a source allows the method and address: "
+                    "The router's log says why. Check the credentials, and that a source allows the method and address: "
                             + suggestion("source list", connection));
         }
     }

@@ -84,7 +84,10 @@ public record RequestValidator(RouterSession session, int type, long id, boolean
             case FAILED ->
                     reject(
                             WampError.AUTHORIZATION_FAILED,
-                            action.permission() + " on '" + uri + "' could not be checked");
+                            action.permission()
+                                    + " on '"
+                                    + uri
+                                    + "' could not be checked, because an authorizer failed or is missing");
         };
     }
 

@@ -44,7 +44,7 @@ final class InboundRequest {
             new HttpResponseStatus(
                     HttpResponseStatus.MISDIRECTED_REQUEST.code(),
                     "Local clients may not request this host. Add it to the listener's"
-                            + " allowed.hosts, or a proxy on the same machine to proxy.trusted");
+                            + " allowed.hosts");
 
     /** The largest unread body that is drained to keep the connection alive. */
     private static final int MAX_DRAIN_BYTES = 64 * 1024;

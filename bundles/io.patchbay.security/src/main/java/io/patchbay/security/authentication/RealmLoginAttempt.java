@@ -2,6 +2,7 @@ package io.patchbay.security.authentication;
 
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.CredentialType;
+import io.patchbay.api.auth.ExternalIds;
 import io.patchbay.api.auth.Principal;
 import io.patchbay.api.realm.JoinDecision;
 import io.patchbay.api.realm.LoginAttempt;
@@ -61,7 +62,7 @@ final class RealmLoginAttempt implements LoginAttempt {
     private volatile @Nullable String selectedMethod;
 
     private volatile LoginThrottle.@Nullable Client throttleClient;
-    private volatile boolean isDeniedBySource;
+    private volatile @Nullable String joinFailure;
 
     private final TokenAuthenticator tokenAuthenticator;
 
@@ -300,7 +301,7 @@ final class RealmLoginAttempt implements LoginAttempt {
         }
         Identity identity = bindToAccount(withSourceRole(authenticated));
         // Checked first, because an error about roles would reveal that the user exists.
-        isDeniedBySource = !isSourceAllowed(identity);
+        boolean isDeniedBySource = !isSourceAllowed(identity);
         JoinDecision decision =
                 isDeniedBySource
                         ? JoinDecision.AUTHENTICATION_FAILED
@@ -308,9 +309,18 @@ final class RealmLoginAttempt implements LoginAttempt {
         if (decision instanceof JoinDecision.Admitted admitted) {
             recordSuccess(admitted.identity());
         } else if (decision.equals(JoinDecision.AUTHENTICATION_FAILED)) {
+            joinFailure = isDeniedBySource ? NO_SOURCE : missingLink(identity).orElse(null);
             recordFailure(authenticated.authmethod());
         }
         return decision;
+    }
+
+    /** Names the external ID that an administrator would have to link, if that is what failed. */
+    private Optional<String> missingLink(Identity identity) {
+        String id = identity.authid();
+        return ExternalIds.isExternal(id) && security.account(id).isEmpty()
+                ? Optional.of("no user has the alias " + id)
+                : Optional.empty();
     }
 
     /** Gives a client of the method {@code anonymous} the role that its source names, if any. */
@@ -417,8 +427,9 @@ final class RealmLoginAttempt implements LoginAttempt {
 
     @Override
     public String failureReason(String method) {
-        if (isDeniedBySource) {
-            return NO_SOURCE;
+        String reason = joinFailure;
+        if (reason != null) {
+            return reason;
         }
         if (dynamicLogin != null) {
             return dynamicLogin.usurpsName(security)

@@ -431,6 +431,15 @@ class RealmLoginAttemptTest {
     }
 
     @Test
+    void namesExternalIdThatIsNotLinked() {
+        LoginAttempt login = login("com.far", null, "10.0.0.1");
+
+        assertThat(login.authorizeJoin(Identity.ofUser("https://idp#Ann", "jwt"), Dict.EMPTY))
+                .isEqualTo(JoinDecision.AUTHENTICATION_FAILED);
+        assertThat(login.failureReason("jwt")).isEqualTo("no user has the alias https://idp#Ann");
+    }
+
+    @Test
     void requiresSourceForAllOfExternalIdentityWithoutUser() {
         LoginAttempt login = login("com.far", null, LOOPBACK);
         var stranger = new Identity("stranger", "guest", "jwt", "elsewhere", Dict.EMPTY);
