@@ -31,6 +31,9 @@ public interface LoginAttempt {
     <T> CompletionStage<T> throttle(
             String method, Executor loop, Supplier<CompletionStage<T>> step);
 
+    /** Cancels a step that waits in {@link #throttle}, because the handshake has ended. */
+    default void cancel() {}
+
     /**
      * Returns whether any client may use the method on this connection. The result does not depend
      * on the claimed user, whose sources are checked with its credentials.

@@ -75,6 +75,7 @@ public final class Handshake {
     private List<String> offeredMethods = List.of();
     private ClientFeatures features = ClientFeatures.NONE;
     private boolean challenged;
+    private long challengeNanos;
     private @Nullable Runnable realmsLoadedCallback;
 
     Handshake(HandshakeService service, HandshakeClient client, Hello hello, Uri requestedRealm) {
@@ -147,13 +148,17 @@ public final class Handshake {
         return realmsLoadedCallback != null;
     }
 
-    /** Returns whether a CHALLENGE is outstanding. */
-    boolean waitsForClient() {
-        return challenged;
+    /** Returns whether a CHALLENGE has been outstanding for most of the handshake. */
+    boolean isClientLate() {
+        return challenged
+                && client.loop().nanoTime() - challengeNanos >= challengeNanos - startNanos;
     }
 
-    /** Stops waiting for the realms to load. */
+    /** Stops waiting for the realms to load and for login throttling. */
     public void cancel() {
+        if (login != null) {
+            login.cancel();
+        }
         if (realmsLoadedCallback != null) {
             service.realms.removeLoadCallback(realmsLoadedCallback);
         }
@@ -342,6 +347,7 @@ public final class Handshake {
             case AuthOutcome.Accepted accepted -> join(accepted.identity());
             case AuthOutcome.Challenge challenge -> {
                 challenged = true;
+                challengeNanos = client.loop().nanoTime();
                 client.challenge(new Message.Challenge(offeredName, challenge.extra()));
             }
             case AuthOutcome.Rejected rejected -> reject(JoinDecision.AUTHENTICATION_FAILED);

@@ -309,7 +309,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
             abort(WampError.UNAVAILABLE, "this node has not loaded its realms yet");
             return;
         }
-        boolean isRouterLate = handshake != null && !handshake.waitsForClient();
+        boolean isRouterLate = handshake != null && !handshake.isClientLate();
         long millis = context.limits().helloTimeout().toMillis();
         abort(
                 isRouterLate ? WampError.UNAVAILABLE : WampError.PROTOCOL_VIOLATION,

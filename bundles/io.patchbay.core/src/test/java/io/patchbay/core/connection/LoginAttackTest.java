@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.patchbay.api.auth.PlainSecretExchange;
 import io.patchbay.api.auth.TokenKind;
 import io.patchbay.api.realm.JoinDecision;
+import io.patchbay.api.transport.CloseReason;
 import io.patchbay.auth.anonymous.AnonymousAuth;
 import io.patchbay.auth.cryptosign.CryptosignAuth;
 import io.patchbay.auth.password.PasswordAuth;
@@ -47,10 +48,12 @@ class LoginAttackTest {
             [{"uri": "realm1", "security_enabled": false,
               "shared_authenticators": {"com.example.authenticate": ["dynamic"]},
               "sources": [{"usernames": "anonymous", "authmethod": "anonymous", "cidr": "127.0.0.0/8"}]},
-             {"uri": "dynamic", "authmethods": ["password"],
+             {"uri": "dynamic", "authmethods": ["password", "wampcra"],
               "dynamic_authenticators":
-                {"password": {"procedure": "com.example.authenticate", "realm": "realm1"}},
-              "sources": [{"usernames": "all", "authmethod": "password", "cidr": "127.0.0.0/8"}]},
+                {"password": {"procedure": "com.example.authenticate", "realm": "realm1"},
+                 "wampcra": {"procedure": "com.example.authenticate", "realm": "realm1"}},
+              "sources": [{"usernames": "all", "authmethod": "password", "cidr": "127.0.0.0/8"},
+                {"usernames": "all", "authmethod": "wampcra", "cidr": "127.0.0.0/8"}]},
              {"uri": "shop", "static_tickets": true,
               "authmethods": ["password", "wampcra", "wamp-scram", "ticket", "cryptosign", "trust",
                 "tls", "plugin"],
@@ -213,6 +216,66 @@ class LoginAttackTest {
             calls = backend.received(Message.Invocation.class);
         }
         clients.forEach(client -> client.next(Message.Welcome.class));
+    }
+
+    @Test
+    void continuesLoginsThatHaveBegunAndThenTheNewest() {
+        load(List.of());
+        TestClient backend = kit.join();
+        backend.register("com.example.authenticate");
+        List<TestClient> clients =
+                IntStream.range(0, 100)
+                        .mapToObj(
+                                i ->
+                                        hello(
+                                                "dynamic",
+                                                "user" + i,
+                                                List.of("wampcra"),
+                                                offering(KEY)))
+                        .toList();
+        clients.getLast().disconnect();
+        kit.untrack(clients.getLast());
+
+        var secret = Map.of("role", "staff", "secret", "secret");
+        backend.received(Message.Invocation.class)
+                .forEach(call -> backend.yield(call.request(), secret));
+
+        clients.getFirst().next(Message.Challenge.class);
+        List<Message.Invocation> calls = backend.received(Message.Invocation.class);
+        assertThat(calls.getFirst().payload().args().get(1)).isEqualTo("user98");
+        while (!calls.isEmpty()) {
+            calls.forEach(call -> backend.yield(call.request(), secret));
+            calls = backend.received(Message.Invocation.class);
+        }
+    }
+
+    @Test
+    void letsClientRetryIfRouterUsedMostOfHandshakeTimeout() {
+        load(List.of());
+        TestClient backend = kit.join();
+        backend.register("com.example.authenticate");
+        TestClient client =
+                kit.connect(
+                        0,
+                        RouterKit.MSGPACK,
+                        1 << 20,
+                        TestClient.from(InetAddress.getLoopbackAddress()));
+        kit.advance(Duration.ofSeconds(6));
+        client.send(
+                new Message.Hello(
+                        Uri.of("dynamic"),
+                        offering(KEY)
+                                .with("authid", "joe")
+                                .with("authmethods", List.of("wampcra"))));
+        kit.advance(Duration.ofSeconds(3));
+        backend.yield(
+                backend.next(Message.Invocation.class).request(),
+                Map.of("role", "staff", "secret", "secret"));
+        client.next(Message.Challenge.class);
+
+        kit.advance(Duration.ofSeconds(1));
+
+        client.expectDisconnect(CloseReason.TRY_AGAIN_LATER);
     }
 
     /** Returns all that a client without credentials observes, apart from random values. */

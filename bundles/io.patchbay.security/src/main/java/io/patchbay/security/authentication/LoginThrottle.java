@@ -79,6 +79,8 @@ public final class LoginThrottle {
         private final String addressKey;
         private final @Nullable String authidKey;
         private final String accountKey;
+        private final CompletableFuture<Boolean> canceled = new CompletableFuture<>();
+        private volatile boolean hasBegun;
 
         private Client(
                 Uri realm, ConnectionInfo connection, @Nullable String authid, String account) {
@@ -104,11 +106,16 @@ public final class LoginThrottle {
                 Executor executor,
                 Supplier<CompletionStage<T>> check,
                 BiPredicate<@Nullable T, @Nullable Throwable> isFailure) {
+            var step = new AttemptGate.Step(!hasBegun, executor, canceled);
+            hasBegun = true;
             Supplier<CompletionStage<T>> atAddress =
-                    () -> addressGate.run(addressGateKey(), executor, () -> run(check, isFailure));
-            return authidKey == null
-                    ? atAddress.get()
-                    : authidGate.run(authidKey, executor, atAddress);
+                    () -> addressGate.run(addressGateKey(), step, () -> run(check, isFailure));
+            return authidKey == null ? atAddress.get() : authidGate.run(authidKey, step, atAddress);
+        }
+
+        /** Cancels a check that is waiting. One that is running still counts. */
+        void cancel() {
+            canceled.complete(true);
         }
 
         /** Exempt clients share a key without failures, which limits only their concurrency. */

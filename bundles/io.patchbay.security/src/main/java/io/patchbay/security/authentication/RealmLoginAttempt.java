@@ -126,6 +126,14 @@ final class RealmLoginAttempt implements LoginAttempt {
                         });
     }
 
+    @Override
+    public void cancel() {
+        LoginThrottle.Client client = throttleClient;
+        if (client != null) {
+            client.cancel();
+        }
+    }
+
     /** An unexpected exception counts, because a method may throw only for wrong secrets. */
     private static boolean isFailure(@Nullable Object result, @Nullable Throwable failure) {
         return switch (WampException.unwrap(failure)) {
