@@ -38,6 +38,7 @@ final class AuthorizerRegistry {
     private volatile List<Authorizer> active = List.of();
     private volatile List<RequiredAuthorizer> missing = List.of();
     private volatile CompletableFuture<Void> available = CompletableFuture.allOf();
+    private volatile CompletableFuture<Boolean> deployed = CompletableFuture.completedFuture(true);
 
     AuthorizerRegistry(BooleanSupplier isStopping) {
         this.isStopping = isStopping;
@@ -76,6 +77,11 @@ final class AuthorizerRegistry {
         }
         active = List.copyOf(authorizers);
         missing = after;
+        if (after.stream().noneMatch(requirement -> requirement.problem().isEmpty())) {
+            deployed.complete(true);
+        } else if (deployed.isDone()) {
+            deployed = new CompletableFuture<>();
+        }
         if (after.isEmpty() && available.complete(null) && !isStopping.getAsBoolean()) {
             LOG.info("No authorizer is missing; serving requests");
         }
@@ -93,14 +99,18 @@ final class AuthorizerRegistry {
 
     /**
      * Allows the router's own management traffic, and the bundle procedures if they are granted.
+     * Also allows the calls of dynamic authenticators, whose refusal would count as a wrong secret.
      */
     private static Decision allowOnlyRepair(
             Session session, Action action, Uri uri, MatchPolicy match) {
         boolean isInternal =
                 uri.isReserved() && Identity.TRUSTED.equals(session.identity().authrole());
+        boolean callsAuthenticator = session.identity().equals(Identity.AUTH_CALLER);
         boolean managesBundles =
                 session.realm().equals(RealmDirectory.MASTER) && uri.startsWith(BUNDLE_PROCEDURES);
-        return isInternal || managesBundles ? Decision.ALLOW : Decision.FAILED;
+        return isInternal || callsAuthenticator || managesBundles
+                ? Decision.ALLOW
+                : Decision.FAILED;
     }
 
     private static String describe(RequiredAuthorizer requirement) {
@@ -118,6 +128,11 @@ final class AuthorizerRegistry {
     /** Returns a future that is complete while no required authorizer is missing. */
     CompletableFuture<Void> available() {
         return available;
+    }
+
+    /** Returns a future that is complete unless a missing authorizer is being deployed. */
+    CompletableFuture<Boolean> deployed() {
+        return deployed;
     }
 
     /** Returns why requests are refused, or empty if they are not. */

@@ -188,6 +188,7 @@ public final class Router {
     public Router(BundleContext bundle, Map<String, Object> properties) {
         this.handshakeService =
                 new HandshakeService(realms, "Patchbay-" + bundle.getBundle().getVersion());
+        handshakeService.setAuthorizersDeployed(context.authorizerRegistry()::deployed);
         this.connections = new ClientConnections(context, handshakeService);
         applySettings(CoreSettings.of(properties));
         this.localLoopWatch = LoopWatchdog.watch(localLoop);
@@ -284,8 +285,13 @@ public final class Router {
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void addAuthorizer(Authorizer authorizer, ServiceReference<Authorizer> reference) {
         Bundle provider = reference.getBundle(); // null if already unregistered
-        context.authorizerRegistry()
-                .add(authorizer, provider == null ? "" : provider.getSymbolicName());
+        addAuthorizerOf(provider == null ? "" : provider.getSymbolicName(), authorizer);
+    }
+
+    void addAuthorizerOf(String bundle, Authorizer authorizer) {
+        context.authorizerRegistry().add(authorizer, bundle);
+        Authorizer guarded = PluginGuard.guard(Authorizer.class, authorizer);
+        realms.all().forEach(realm -> realm.reauthorize(guarded));
     }
 
     void removeAuthorizer(Authorizer authorizer) {

@@ -475,6 +475,59 @@ class RouterTest {
     }
 
     @Test
+    void defersLoginsWhileAuthorizerIsBeingDeployed() {
+        router.addRequiredAuthorizer(new RequiredAuthorizer("acme", 1, ""));
+        TestClient client = TestClient.connect(router.connections(), loop, RouterKit.JSON);
+
+        client.send(new Message.Hello(Uri.of(RouterKit.REALM), TestClient.ALL_ROLES));
+        assertThat(client.received()).isEmpty();
+
+        router.addAuthorizerOf("acme", (session, action, uri, match) -> Decision.ALLOW);
+        client.next(Message.Welcome.class);
+        assertThat(client.subscribe("com.example.topic")).isPositive();
+    }
+
+    @Test
+    void doesNotRefuseCallsOfAuthenticatorsWhileAuthorizerIsMissing() {
+        router.addRequiredAuthorizer(new RequiredAuthorizer("acme", 1, "it does not resolve"));
+
+        var error =
+                router.newLocalSessions()
+                        .open(Uri.of(RouterKit.REALM), Identity.AUTH_CALLER)
+                        .orElseThrow()
+                        .call(Uri.of("com.example.authenticate"), Dict.EMPTY, Payload.EMPTY)
+                        .handle((id, failure) -> (WampException) WampException.unwrap(failure))
+                        .thenApply(WampException::error);
+
+        assertThat(error.toCompletableFuture().join()).isEqualTo(WampError.NO_SUCH_PROCEDURE);
+    }
+
+    @Test
+    void revokesRoutesThatNewAuthorizerDenies() {
+        TestClient client = TestClient.connect(router.connections(), loop, RouterKit.JSON);
+        client.join(RouterKit.REALM);
+        long allowed = client.subscribe("com.example.public");
+        long subscription = client.subscribe("com.example.secret");
+        long registration = client.register("com.example.secret");
+
+        router.addAuthorizerOf(
+                "acme",
+                (session, action, uri, match) ->
+                        uri.toString().endsWith("secret") ? Decision.DENY : Decision.ALLOW);
+
+        loop.runUntilIdle();
+
+        client.send(new Message.Unsubscribe(100, subscription));
+        assertThat(client.next(Message.Error.class).error())
+                .isEqualTo(WampError.NO_SUCH_SUBSCRIPTION);
+        client.send(new Message.Unregister(101, registration));
+        assertThat(client.next(Message.Error.class).error())
+                .isEqualTo(WampError.NO_SUCH_REGISTRATION);
+        client.send(new Message.Unsubscribe(102, allowed));
+        client.next(Message.Unsubscribed.class);
+    }
+
+    @Test
     void refusesMessagesAndDefersRoutesOfComponentsWhileAuthorizerIsMissing() {
         router.addRequiredAuthorizer(new RequiredAuthorizer("acme", 1, ""));
         var identity = new Identity("bridge", Identity.TRUSTED, "local", "test", Dict.EMPTY);

@@ -8,6 +8,7 @@ import io.patchbay.api.realm.JoinDecision;
 import io.patchbay.api.realm.JoinDecision.Rejected;
 import io.patchbay.api.realm.LoginAttempt;
 import io.patchbay.api.realm.LoginRejectedException;
+import io.patchbay.api.realm.RealmDirectory;
 import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.WampException;
@@ -63,6 +64,7 @@ public final class Handshake {
     private final Uri requestedRealm;
     private final long id = Ids.random();
     private final long startNanos;
+    private final CompletableFuture<Boolean> canceled = new CompletableFuture<>();
     private @Nullable Realm realm;
     private @Nullable RealmSecurity security;
     private @Nullable LoginAttempt login;
@@ -154,8 +156,9 @@ public final class Handshake {
                 && client.loop().nanoTime() - challengeNanos >= challengeNanos - startNanos;
     }
 
-    /** Stops waiting for the realms to load and for login throttling. */
+    /** Stops waiting for the realms, an authorizer or login throttling. */
     public void cancel() {
+        canceled.complete(true);
         if (login != null) {
             login.cancel();
         }
@@ -176,6 +179,12 @@ public final class Handshake {
     private void join(Realm found) {
         if (!service.acceptsSessions(found)) {
             abort(WampError.UNAVAILABLE, ISOLATED);
+            return;
+        }
+        // Clients subscribe and register only once after joining, so that must not be refused.
+        CompletableFuture<Boolean> authorizers = service.authorizersDeployed();
+        if (!authorizers.isDone() && !found.uri().equals(RealmDirectory.MASTER)) {
+            runAsyncStep(() -> CompletableFuture.anyOf(authorizers, canceled), done -> findRealm());
             return;
         }
         RealmSecurity current = found.security();

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 /**
  * Resolves realms and authentication methods, creates handshakes and builds WELCOME details.
@@ -50,6 +51,8 @@ public final class HandshakeService {
                     List.of("realm"),
                     List.of("method", "outcome"));
     private final Set<Deployment> deployments = ConcurrentHashMap.newKeySet();
+    private volatile Supplier<CompletableFuture<Boolean>> authorizersDeployed =
+            () -> CompletableFuture.completedFuture(true);
     private volatile boolean isolated;
     private volatile @Nullable Uri defaultRealm;
 
@@ -78,6 +81,15 @@ public final class HandshakeService {
     /** Returns the mutable set of deployments in progress, which may provide a missing method. */
     public Set<Deployment> deployments() {
         return deployments;
+    }
+
+    /** Sets the source of a future that is incomplete while an authorizer is being deployed. */
+    public void setAuthorizersDeployed(Supplier<CompletableFuture<Boolean>> source) {
+        authorizersDeployed = source;
+    }
+
+    CompletableFuture<Boolean> authorizersDeployed() {
+        return authorizersDeployed.get();
     }
 
     /** Sets whether this node is isolated, in which case only the master realm accepts sessions. */

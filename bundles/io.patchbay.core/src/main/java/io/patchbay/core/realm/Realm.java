@@ -1,5 +1,6 @@
 package io.patchbay.core.realm;
 
+import io.patchbay.api.access.Authorizer;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.api.session.Identity;
@@ -156,6 +157,11 @@ public final class Realm implements RealmPeers {
         if (previous instanceof SuspendedSecurity suspended) {
             suspended.resumed().complete(null);
         }
+    }
+
+    /** Revokes the subscriptions and registrations that a new authorizer denies. */
+    public void reauthorize(Authorizer added) {
+        sessions.values().forEach(member -> ReauthorizationTask.start(member, added));
     }
 
     /** Queues the requests of untrusted sessions until the next {@link #update}. */

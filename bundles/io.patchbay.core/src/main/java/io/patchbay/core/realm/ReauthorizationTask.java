@@ -1,5 +1,7 @@
 package io.patchbay.core.realm;
 
+import io.patchbay.api.access.Authorizer;
+import io.patchbay.api.access.Decision;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.realm.Feature;
@@ -9,17 +11,23 @@ import io.patchbay.core.dealer.Callee;
 import io.patchbay.core.dealer.Registration;
 import io.patchbay.core.remote.RegistryEntry;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.WampError;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.Iterator;
 
 /**
  * Incrementally revokes the subscriptions and registrations that a session's grants or realm no
- * longer allow. Authorizers are not asked again: they can only restrict the grants. Confined to the
- * session's event loop.
+ * longer allow, or that a new authorizer denies. Other authorizers are not asked again: they can
+ * only restrict the grants. Confined to the session's event loop.
  */
 final class ReauthorizationTask {
+    private static final Logger LOG = LoggerFactory.getLogger(ReauthorizationTask.class);
     private static final int BATCH_SIZE = 500;
     private static final String REASON = WampError.NOT_AUTHORIZED.toString();
 
@@ -27,8 +35,10 @@ final class ReauthorizationTask {
     private final RealmSession member;
     private final Iterator<Subscriber> subscriptions;
     private final Iterator<Callee> registrations;
+    private final @Nullable Authorizer added;
 
-    private ReauthorizationTask(RealmSession member) {
+    private ReauthorizationTask(RealmSession member, @Nullable Authorizer added) {
+        this.added = added;
         this.member = member;
         this.session = member.session();
         this.subscriptions = member.brokerSession().subscriptions().values().iterator();
@@ -37,9 +47,14 @@ final class ReauthorizationTask {
 
     /** Schedules reauthorization of the session. Thread-safe. */
     static void start(RealmSession member) {
+        start(member, null);
+    }
+
+    /** Asks the new authorizer, if there is one, instead of the grants. Thread-safe. */
+    static void start(RealmSession member, @Nullable Authorizer added) {
         RouterSession session = member.session();
         if (!session.isTrusted()) {
-            session.loop().execute(() -> new ReauthorizationTask(member).schedule());
+            session.loop().execute(() -> new ReauthorizationTask(member, added).schedule());
         }
     }
 
@@ -55,26 +70,51 @@ final class ReauthorizationTask {
 
     private boolean step() {
         SessionPermissions permissions = session.permissions();
-        if (permissions instanceof SuspendedSecurity.Permissions) {
+        if (added == null && permissions instanceof SuspendedSecurity.Permissions) {
             return false; // the realm starts another task when it resumes
         }
         for (int i = 0; i < BATCH_SIZE && hasMore(); i++) {
             if (subscriptions.hasNext()) {
                 Subscription entry = subscriptions.next().subscription();
-                if (!isEnabled(entry, Feature.PATTERN_BASED_SUBSCRIPTION)
-                        || !permissions.isGranted(Action.SUBSCRIBE, entry.uri(), entry.match())) {
+                if (!isAllowed(entry, permissions)) {
                     member.revokeSubscription(entry.id(), REASON);
                 }
             } else {
                 Callee callee = registrations.next();
-                Registration entry = callee.registration();
-                if (!isEnabled(entry, Feature.PATTERN_BASED_REGISTRATION)
-                        || !callee.isGrantedBy(permissions)) {
-                    member.revokeRegistration(entry.id(), REASON);
+                if (!isAllowed(callee, permissions)) {
+                    member.revokeRegistration(callee.registration().id(), REASON);
                 }
             }
         }
         return hasMore();
+    }
+
+    private boolean isAllowed(Subscription entry, SessionPermissions permissions) {
+        if (added != null) {
+            return !denies(added, Action.SUBSCRIBE, entry);
+        }
+        return isEnabled(entry, Feature.PATTERN_BASED_SUBSCRIPTION)
+                && permissions.isGranted(Action.SUBSCRIBE, entry.uri(), entry.match());
+    }
+
+    private boolean isAllowed(Callee callee, SessionPermissions permissions) {
+        Registration entry = callee.registration();
+        if (added != null) {
+            return !denies(added, Action.REGISTER, entry);
+        }
+        return isEnabled(entry, Feature.PATTERN_BASED_REGISTRATION)
+                && callee.isGrantedBy(permissions);
+    }
+
+    /** A failure is not a denial, because clients do not restore what was revoked. */
+    private boolean denies(Authorizer authorizer, Action action, RegistryEntry entry) {
+        try {
+            return authorizer.authorize(session, action, entry.uri(), entry.match())
+                    == Decision.DENY;
+        } catch (RuntimeException e) {
+            PluginGuard.logFailure(LOG, "Authorizer failed; keeping the route", authorizer, e);
+            return false;
+        }
     }
 
     private boolean isEnabled(RegistryEntry entry, Feature patternFeature) {

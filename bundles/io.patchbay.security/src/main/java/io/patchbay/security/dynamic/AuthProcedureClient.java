@@ -27,9 +27,6 @@ import java.util.concurrent.atomic.LongAdder;
  * and non-blocking.
  */
 public final class AuthProcedureClient {
-    private static final Identity ROUTER_IDENTITY =
-            new Identity("patchbay", Identity.TRUSTED, "local", "static", Dict.EMPTY);
-
     private final Map<Uri, LocalSession> sessionsByRealm = new ConcurrentHashMap<>();
     private final Map<Uri, Integer> inFlightByRealm = new ConcurrentHashMap<>();
     private final AtomicInteger inFlight = new AtomicInteger();
@@ -151,7 +148,7 @@ public final class AuthProcedureClient {
         synchronized (sessionsByRealm) {
             if (!sessionsByRealm.containsKey(realm)) {
                 localSessions
-                        .open(realm, ROUTER_IDENTITY)
+                        .open(realm, Identity.AUTH_CALLER)
                         .ifPresent(opened -> sessionsByRealm.put(realm, opened));
             }
             return sessionsByRealm.get(realm);
