@@ -6,6 +6,7 @@ import io.patchbay.api.session.Session;
 import io.patchbay.api.session.WampException;
 import io.patchbay.json.Json;
 import io.patchbay.support.log.SecurityEventLog;
+import io.patchbay.wamp.Payload;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -99,7 +100,10 @@ final class AuditLog {
 
     /** Logs a completed call. The failure is {@code null} on success. */
     void logCompleted(
-            ManagementProcedure procedure, ManagementCall call, @Nullable Throwable failure) {
+            ManagementProcedure procedure,
+            ManagementCall call,
+            @Nullable Payload result,
+            @Nullable Throwable failure) {
         if (isReadOnly(procedure)) {
             return;
         }
@@ -107,10 +111,18 @@ final class AuditLog {
         target.put("target_realm", abbreviate(call.realm().toString()));
         new TreeMap<>(call.arguments()).forEach((name, value) -> addArgument(target, name, value));
         if (failure == null) {
-            write(procedure, call.caller(), target);
+            write(procedure, call.caller(), target, outcome(result));
         } else {
             failureLog.managementCallFailed(call.caller(), uri(procedure), target, reason(failure));
         }
+    }
+
+    /** An operation that removes access has the keyword {@code changed} unless it fully applied. */
+    private static String outcome(@Nullable Payload result) {
+        if (result != null && result.kwargs().get("changed") instanceof Boolean isChanged) {
+            return isChanged ? "partial" : "unchanged";
+        }
+        return "done";
     }
 
     private static boolean isReadOnly(ManagementProcedure procedure) {
@@ -178,11 +190,14 @@ final class AuditLog {
     }
 
     private static void write(
-            ManagementProcedure procedure, Session caller, Map<String, Object> target) {
+            ManagementProcedure procedure,
+            Session caller,
+            Map<String, Object> target,
+            String outcome) {
         var entry = new LinkedHashMap<String, Object>();
         entry.put("time", Instant.now().toString());
         entry.put("procedure", uri(procedure));
-        entry.put("outcome", "done");
+        entry.put("outcome", outcome);
         entry.put("authid", abbreviate(caller.identity().authid()));
         entry.put("authrole", abbreviate(caller.identity().authrole()));
         entry.put("authmethod", caller.identity().authmethod());

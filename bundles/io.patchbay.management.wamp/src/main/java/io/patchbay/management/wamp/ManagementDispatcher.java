@@ -156,7 +156,7 @@ final class ManagementDispatcher {
                     .whenComplete(
                             (result, failure) -> {
                                 try {
-                                    auditLog.logCompleted(procedure, call, failure);
+                                    auditLog.logCompleted(procedure, call, result, failure);
                                 } finally {
                                     finish(result, failure);
                                 }

@@ -270,6 +270,27 @@ class ManagementDispatcherTest {
     }
 
     @Test
+    void auditsRemovalWithoutEffectAsUnchanged() {
+        Payload result = Payload.of(List.of(), Map.of("changed", false, "message", "no grant"));
+        registry.add(
+                () ->
+                        List.of(
+                                ManagementProcedure.inRealm(
+                                        "some.revoke",
+                                        call -> CompletableFuture.completedStage(result))),
+                Map.of());
+        var log = new ListAppender<ILoggingEvent>();
+        log.start();
+        var logger = (Logger) LoggerFactory.getLogger(AuditLog.LOGGER_NAME);
+        logger.addAppender(log);
+
+        call(caller(ACME, "ops"), "bondy.some.revoke").join();
+        logger.detachAppender(log);
+
+        assertThat(log.list.getFirst().getFormattedMessage()).contains("\"outcome\":\"unchanged\"");
+    }
+
+    @Test
     void auditsOnlyChangesWithBoundedValuesAndTheActualCaller() {
         registry.add(
                 () ->
