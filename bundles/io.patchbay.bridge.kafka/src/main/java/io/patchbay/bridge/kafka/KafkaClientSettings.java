@@ -215,6 +215,9 @@ final class KafkaClientSettings {
         }
         config.put(SaslConfigs.SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL, tokenUrl.get());
         allowTokenUrl(tokenUrl.get());
+        if (isDefaultTokenRequest(tokenUrl.get(), settings)) {
+            config.put(SaslConfigs.SASL_OAUTHBEARER_JWT_RETRIEVER_CLASS, BoundedJwtRetriever.class);
+        }
         // The default validator verifies signatures, which is the broker's task and requires
         // an additional library.
         config.put(
@@ -226,6 +229,16 @@ final class KafkaClientSettings {
         String secret = quote(settings.getString("password"));
         String scope = settings.findString("scope").map(name -> " scope=" + quote(name)).orElse("");
         return module + " clientId=" + username + " clientSecret=" + secret + scope + ";";
+    }
+
+    /** Token files and properties that change the request need Kafka's own retrievers. */
+    private static boolean isDefaultTokenRequest(String url, ConfigReader settings) {
+        return url.startsWith("http")
+                && properties(settings).keySet().stream()
+                        .noneMatch(
+                                name ->
+                                        name.startsWith("sasl.oauthbearer.")
+                                                || name.equals(SaslConfigs.SASL_JAAS_CONFIG));
     }
 
     /**

@@ -1,7 +1,10 @@
 package io.patchbay.bridge.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+
+import com.sun.net.httpserver.HttpServer;
 
 import io.patchbay.api.bridge.BrokerConnection;
 import io.patchbay.api.bridge.Source;
@@ -15,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
@@ -78,6 +82,28 @@ class WrongPortIT {
 
         try (BrokerConnection connection = connect()) {
             awaitError(connection::currentError, "a Kafka listener with TLS");
+        }
+    }
+
+    @Test
+    void limitsResponseOfTokenEndpoint() throws IOException {
+        var endpoint = HttpServer.create(new InetSocketAddress(server.getInetAddress(), 0), 0);
+        endpoint.createContext(
+                "/",
+                exchange -> {
+                    try (exchange) {
+                        exchange.sendResponseHeaders(200, 0);
+                        exchange.getResponseBody().write(new byte[1 << 20]);
+                    }
+                });
+        endpoint.start();
+        settings.putAll(Map.of("sasl", "oauthbearer", "username", "joe", "password", "secret"));
+        settings.put("token_url", "http://127.0.0.1:" + endpoint.getAddress().getPort());
+
+        try {
+            assertThatThrownBy(this::connect).hasStackTraceContaining("ResponseTooLargeException");
+        } finally {
+            endpoint.stop(0);
         }
     }
 
