@@ -27,7 +27,10 @@ import java.util.regex.Pattern;
 /** Reads and writes complete JSON documents. Thread-safe. */
 public final class Json {
     private static final JsonFactory JSON =
-            JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
+            JsonFactory.builder()
+                    .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                    .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+                    .build();
 
     /** The estimated heap size of the objects created for one token. */
     private static final int TOKEN_BYTES = 80;
@@ -36,7 +39,6 @@ public final class Json {
 
     private static final JsonFactory LIMITED_JSON =
             JSON.rebuild()
-                    .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
                     .streamReadConstraints(
                             StreamReadConstraints.builder().maxTokenCount(MAX_TOKENS).build())
                     .build();
@@ -48,15 +50,13 @@ public final class Json {
     private Json() {}
 
     /**
-     * Reads a document received from a peer. Unlike {@link #read(byte[])}, it does not cache member
-     * names and limits the number of objects to about one eighth of the maximum heap size. The
-     * caller limits the encoded length.
+     * Reads a document received from a peer. Unlike {@link #read(byte[])}, it limits the number of
+     * objects to about one eighth of the maximum heap size. The caller limits the encoded length.
      *
      * @throws InvalidJsonException if the document is malformed or exceeds the limit
      */
     public static @Nullable Object readUntrusted(byte[] json) throws InvalidJsonException {
-        // A factory retains thousands of member names of any length, so each document gets a copy.
-        return read(LIMITED_JSON.copy(), json);
+        return read(LIMITED_JSON, json);
     }
 
     /** Returns an upper estimate of the heap size of a document's objects, without their text. */
@@ -83,7 +83,8 @@ public final class Json {
 
     private static @Nullable Object read(JsonFactory factory, byte[] json)
             throws InvalidJsonException {
-        try (JsonParser parser = factory.createParser(json)) {
+        // A factory retains thousands of member names of any length, so each document gets a copy.
+        try (JsonParser parser = factory.copy().createParser(json)) {
             if (parser.nextToken() == null) {
                 throw invalid(parser.currentTokenLocation(), "the document is empty");
             }

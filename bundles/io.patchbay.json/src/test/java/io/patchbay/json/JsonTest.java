@@ -3,6 +3,7 @@ package io.patchbay.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -12,6 +13,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 class JsonTest {
     @Test
@@ -29,6 +32,19 @@ class JsonTest {
                         "{\"z\":[1,-2,0.5,\"ü\\\"\\n\",true,[]],\"a\":null,\"big\":"
                                 + "9".repeat(30)
                                 + "}");
+    }
+
+    @Test
+    void retainsNoMemberNames() throws Exception {
+        byte[] json = "{\"chosen by a peer\": 1}".getBytes(StandardCharsets.UTF_8);
+
+        assertThat(firstName(Json.read(json))).isNotSameAs(firstName(Json.read(json)));
+        assertThat(firstName(Json.readUntrusted(json)))
+                .isNotSameAs(firstName(Json.readUntrusted(json)));
+    }
+
+    private static Object firstName(@Nullable Object document) {
+        return ((Map<?, ?>) Objects.requireNonNull(document)).keySet().iterator().next();
     }
 
     @Test
