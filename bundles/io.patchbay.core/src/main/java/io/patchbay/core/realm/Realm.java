@@ -152,6 +152,8 @@ public final class Realm implements RealmPeers {
         }
         if (previous != newSecurity) {
             sessions.values().forEach(member -> member.session().refreshPermissions());
+        } else {
+            sessions.values().forEach(member -> member.session().releaseOutdatedPermissions());
         }
         sessions.values().forEach(ReauthorizationTask::start);
         if (previous instanceof SuspendedSecurity suspended) {

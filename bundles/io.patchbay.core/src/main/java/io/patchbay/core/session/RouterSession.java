@@ -63,7 +63,7 @@ public final class RouterSession implements Session, FlowControlled {
     /** The same as {@link #memory} unless the outbound queue is shared. */
     private final SessionMemory queueMemory;
 
-    private volatile SessionPermissions permissions;
+    private volatile @Nullable SessionPermissions permissions;
     private volatile Dict attributes;
     private volatile boolean leaveEventsSuppressed;
     private @Nullable SlowConsumerHandler slowConsumerHandler;
@@ -94,7 +94,6 @@ public final class RouterSession implements Session, FlowControlled {
         this.context = context;
         this.loopState = loopState;
         this.output = output;
-        this.permissions = policy.security().permissions(identity);
         SessionMemory shared = output.sharedQueueMemory();
         this.memory =
                 new SessionMemory(
@@ -349,13 +348,25 @@ public final class RouterSession implements Session, FlowControlled {
     @Override
     public SessionPermissions permissions() {
         SessionPermissions current = permissions;
-        return current.isCurrent() ? current : refreshPermissions();
+        return current != null && current.isCurrent() ? current : refreshPermissions();
     }
 
     /** Reloads the permissions from the realm's security policy. Thread-safe. */
     public synchronized SessionPermissions refreshPermissions() {
-        permissions = policy.security().permissions(identity);
-        return permissions;
+        SessionPermissions loaded = policy.security().permissions(identity);
+        permissions = loaded;
+        return loaded;
+    }
+
+    /**
+     * Drops outdated permissions, with which an idle session would retain all grants of a replaced
+     * policy. Thread-safe.
+     */
+    public synchronized void releaseOutdatedPermissions() {
+        SessionPermissions current = permissions;
+        if (current != null && !current.isCurrent()) {
+            permissions = null;
+        }
     }
 
     /**

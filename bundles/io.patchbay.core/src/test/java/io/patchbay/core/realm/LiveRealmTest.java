@@ -136,6 +136,15 @@ class LiveRealmTest {
 
     @Test
     void closesSessionJoiningDuringRealmRemoval() {
+        var early = kit.local("joe");
+
+        kit.realms("[]");
+
+        assertThat(early.isOpen()).isFalse();
+    }
+
+    @Test
+    void refusesLoginThatEndsAfterRealmRemoval() {
         var decision = new CompletableFuture<AuthOutcome>();
         kit.handshakeService()
                 .add("ticket", new ScriptedAuth(() -> decision, signature -> decision));
@@ -149,8 +158,8 @@ class LiveRealmTest {
         kit.realms("[]");
         ScriptedAuth.accepted("all").thenAccept(decision::complete);
 
-        alice.next(Message.Welcome.class);
-        assertThat(alice.next(Message.Goodbye.class).reason()).isEqualTo(WampError.CLOSE_REALM);
+        assertThat(alice.next(Message.Abort.class).reason())
+                .isEqualTo(WampError.AUTHENTICATION_FAILED);
     }
 
     @Test

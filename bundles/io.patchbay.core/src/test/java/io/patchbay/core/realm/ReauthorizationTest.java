@@ -1,15 +1,18 @@
 package io.patchbay.core.realm;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.access.Decision;
 import io.patchbay.api.auth.AuthOutcome;
+import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.core.RouterKit;
 import io.patchbay.core.ScriptedAuth;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -21,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -131,6 +135,24 @@ class ReauthorizationTest {
         TestClient caller = kit.join();
         caller.call(URI.toString());
         assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.NO_SUCH_PROCEDURE);
+    }
+
+    @Test
+    void idleSessionDoesNotRetainAReplacedPolicy() {
+        kit.realms(REALM.formatted("", GRANT));
+        LocalSession idle = kit.local("staff");
+        kit.settle();
+        var replaced = new WeakReference<>(idle.permissions());
+
+        kit.realms(REALM.formatted("", DENIAL));
+
+        await().until(
+                        () -> {
+                            System.gc();
+                            return replaced.get() == null;
+                        });
+        assertThat(idle.permissions().isAllowed(Action.SUBSCRIBE, URI, MatchPolicy.EXACT))
+                .isFalse();
     }
 
     /** Returns the number of events and invocations that the new session has received so far. */

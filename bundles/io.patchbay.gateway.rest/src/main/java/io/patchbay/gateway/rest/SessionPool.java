@@ -14,6 +14,7 @@ import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
+import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -177,9 +178,11 @@ final class SessionPool implements AutoCloseable {
 
         /**
          * The rights at login. The realm keeps a session open that changes its own password, so
-         * stale rights force a new login.
+         * stale rights force a new login. The reference is weak, because they hold a replaced
+         * policy.
          */
-        private volatile @Nullable SessionPermissions permissions;
+        private volatile WeakReference<@Nullable SessionPermissions> permissions =
+                new WeakReference<>(null);
 
         /** The expiry of the session's ticket or token, in seconds since the epoch. */
         private volatile long tokenExpiresAt = Authentication.NO_EXPIRY;
@@ -189,7 +192,7 @@ final class SessionPool implements AutoCloseable {
             this.session =
                     session.thenApply(
                             joined -> {
-                                permissions = joined.permissions();
+                                permissions = new WeakReference<>(joined.permissions());
                                 Authentication verified = joined.identity().authentication();
                                 if (verified != null) {
                                     tokenExpiresAt = verified.expiresAt();
@@ -224,7 +227,7 @@ final class SessionPool implements AutoCloseable {
 
         private boolean isReusable() {
             var joined = session.toCompletableFuture();
-            SessionPermissions atLogin = permissions;
+            SessionPermissions atLogin = permissions.get();
             return clock.getAsLong() - expiresAtNanos < 0
                     && System.currentTimeMillis() / 1000 < tokenExpiresAt
                     && (atLogin == null || atLogin.isCurrent())
@@ -235,7 +238,7 @@ final class SessionPool implements AutoCloseable {
         /** The permissions are another instance after the security bundle was replaced. */
         @SuppressWarnings("ReferenceEquality")
         private boolean isUnchanged(LocalSession joined) {
-            return joined.isOpen() && joined.permissions() == permissions;
+            return joined.isOpen() && joined.permissions() == permissions.get();
         }
 
         private synchronized boolean tryRetain() {

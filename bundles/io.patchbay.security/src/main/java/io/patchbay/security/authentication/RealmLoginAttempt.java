@@ -50,7 +50,6 @@ final class RealmLoginAttempt implements LoginAttempt {
 
     private final LoginService service;
     private final StoredRealmSecurity security;
-    private final EffectiveRealmPolicy policy;
     private final @Nullable String authid;
     private final ConnectionInfo connection;
     // Set on another thread if the user is found by public key.
@@ -73,13 +72,17 @@ final class RealmLoginAttempt implements LoginAttempt {
             ConnectionInfo connection) {
         this.service = service;
         this.security = security;
-        this.policy = security.policy();
         this.authid = authid;
         this.connection = connection;
         if (authid != null) {
             loadAccount(authid);
         }
         this.tokenAuthenticator = new TokenAuthenticator(service.tokenResolver, security.uri());
+    }
+
+    /** Not a field, with which each pending login could retain another replaced policy. */
+    private EffectiveRealmPolicy policy() {
+        return security.policy();
     }
 
     private void loadAccount(String name) {
@@ -90,7 +93,7 @@ final class RealmLoginAttempt implements LoginAttempt {
 
     /** Treats a user without a source for the method as unknown. */
     private Principal resolvePrincipal(String method) {
-        account = account.filter(found -> policy.hasSource(method, found.username(), connection));
+        account = account.filter(found -> policy().hasSource(method, found.username(), connection));
         if (account.isPresent()) {
             return new StoredUserPrincipal(account.get(), unknownUser(), this::onPasswordVerified);
         }
@@ -106,7 +109,7 @@ final class RealmLoginAttempt implements LoginAttempt {
         String name = PrincipalNames.normalize(String.valueOf(authid));
         PasswordRecord dummy =
                 service.dummyRecords.record(
-                        security.uri().toString(), name, policy.passwordOptions());
+                        security.uri().toString(), name, policy().passwordOptions());
         return new UnknownUserPrincipal(
                 service.hashExecutor(), security.uri(), name, dummy, tokenAuthenticator);
     }
@@ -150,7 +153,7 @@ final class RealmLoginAttempt implements LoginAttempt {
             return true;
         }
         if (TOKEN_METHODS.contains(method)) {
-            return method.equals(TICKET) && policy.acceptsStaticTickets();
+            return method.equals(TICKET) && policy().acceptsStaticTickets();
         }
         return !method.equals(PrincipalNames.ANONYMOUS)
                 && (authid != null || !KEY_METHODS.contains(method));
@@ -168,15 +171,15 @@ final class RealmLoginAttempt implements LoginAttempt {
 
     @Override
     public boolean allowsMethod(String method) {
-        return policy.acceptsMethod(method)
+        return policy().acceptsMethod(method)
                 && (method.equals(PrincipalNames.ANONYMOUS)
-                        ? policy.hasSource(method, PrincipalNames.ANONYMOUS, connection)
-                        : policy.allowsAnyUser(method, connection));
+                        ? policy().hasSource(method, PrincipalNames.ANONYMOUS, connection)
+                        : policy().allowsAnyUser(method, connection));
     }
 
     @Override
     public CompletionStage<String> selectMethod(List<String> methods, Dict details) {
-        return new MethodSelector(security, policy, connection).select(methods, details);
+        return new MethodSelector(security, policy(), connection).select(methods, details);
     }
 
     @Override
@@ -185,7 +188,7 @@ final class RealmLoginAttempt implements LoginAttempt {
     }
 
     private Optional<AuthenticatorConfig> authenticator(String method) {
-        return policy.authenticator(method, connection);
+        return policy().authenticator(method, connection);
     }
 
     @Override
@@ -224,7 +227,7 @@ final class RealmLoginAttempt implements LoginAttempt {
         if (config == null
                 || (config.allowsStoredUsers() && hasStoredCredential(user, method, details))
                 || (method.equals("tls") && connection.peerCertificates().isEmpty())) {
-            boolean isStatic = method.equals(TICKET) && policy.acceptsStaticTickets();
+            boolean isStatic = method.equals(TICKET) && policy().acceptsStaticTickets();
             return CompletableFuture.completedStage(
                     isStatic ? TicketPrincipal.withStaticTicket(user) : user);
         }
@@ -259,7 +262,7 @@ final class RealmLoginAttempt implements LoginAttempt {
                 && switch (method) {
                     case "password", "wamp-scram" -> user.has(CredentialType.PASSWORD);
                     case TICKET ->
-                            policy.acceptsStaticTickets() && user.has(CredentialType.PASSWORD);
+                            policy().acceptsStaticTickets() && user.has(CredentialType.PASSWORD);
                     case "wampcra" -> user.has(CredentialType.CRA);
                     // Only an authenticator accepts a HELLO without the key; an error would reveal
                     // the user.
@@ -336,7 +339,7 @@ final class RealmLoginAttempt implements LoginAttempt {
         if (dynamicLogin != null || !identity.authmethod().equals(PrincipalNames.ANONYMOUS)) {
             return identity;
         }
-        return policy.anonymousRole(connection)
+        return policy().anonymousRole(connection)
                 .map(
                         role ->
                                 Identity.ofExternal(
@@ -414,15 +417,17 @@ final class RealmLoginAttempt implements LoginAttempt {
     private boolean isSourceAllowed(Identity identity) {
         Optional<String> username = security.account(identity.authid()).map(Account::username);
         if (identity.authprovider().equals(Identity.REALM_USER) || identity.authrole().isEmpty()) {
-            return policy.hasSource(
-                    identity.authmethod(), username.orElse(PrincipalNames.ALL), connection);
+            return policy().hasSource(
+                            identity.authmethod(), username.orElse(PrincipalNames.ALL), connection);
         }
         String method = method(identity);
         if (method.equals(PrincipalNames.ANONYMOUS)) {
-            return identity.authrole().equals(PrincipalNames.ANONYMOUS)
-                    || username.map(name -> policy.allowsUser(name, connection)).orElse(true);
+            return allowsMethod(method)
+                    && (identity.authrole().equals(PrincipalNames.ANONYMOUS)
+                            || username.map(name -> policy().allowsUser(name, connection))
+                                    .orElse(true));
         }
-        return policy.hasSource(method, username.orElse(PrincipalNames.ALL), connection);
+        return policy().hasSource(method, username.orElse(PrincipalNames.ALL), connection);
     }
 
     private void recordFailure(String method) {
@@ -454,7 +459,7 @@ final class RealmLoginAttempt implements LoginAttempt {
         if (!user.isEnabled()) {
             return "the user is disabled";
         }
-        return policy.hasSource(method, user.username(), connection)
+        return policy().hasSource(method, user.username(), connection)
                 ? "invalid credentials"
                 : NO_SOURCE;
     }

@@ -56,9 +56,7 @@ record AuthorizeProcedure(StoredRealmSecurity security, ManagementCall call) {
         Uri resource = Uri.of(call.stringArg("resource"));
         Dict context = context(call.keywords());
         MatchPolicy match = match(context, resource);
-        var report =
-                new PermissionReport(
-                        security.policy(), call.stringArg("authid"), permission, resource);
+        var report = new PermissionReport(security, call.stringArg("authid"), permission, resource);
         // A source can assign a role to anonymous clients.
         String anonymousRole =
                 context.get("authrole") instanceof String role ? role : PrincipalNames.ANONYMOUS;

@@ -1,8 +1,8 @@
 package io.patchbay.security.procedure;
 
 import io.patchbay.security.operation.GrantOperations;
-import io.patchbay.security.realm.EffectiveRealmPolicy;
 import io.patchbay.security.realm.GrantEvaluation;
+import io.patchbay.security.realm.StoredRealmSecurity;
 import io.patchbay.security.record.GrantRecord;
 import io.patchbay.wamp.Uri;
 
@@ -13,7 +13,7 @@ import java.util.Map;
 
 /** Builds the result of {@code bondy.rbac.explain}. */
 record PermissionReport(
-        EffectiveRealmPolicy policy, String authid, String permission, Uri resource) {
+        StoredRealmSecurity security, String authid, String permission, Uri resource) {
     Map<String, Object> userDisabled() {
         String message = "user '" + authid + "' is disabled";
         return result(false, "user_disabled", message, List.of(), List.of());
@@ -71,7 +71,7 @@ record PermissionReport(
     /** Adds the realm that defines the grant, which may be the prototype. */
     private Map<String, Object> view(GrantRecord grant) {
         var view = new LinkedHashMap<>(GrantOperations.view(grant));
-        view.put("realm", policy.definingRealm(grant).toString());
+        view.put("realm", security.policy().definingRealm(grant).toString());
         return view;
     }
 }

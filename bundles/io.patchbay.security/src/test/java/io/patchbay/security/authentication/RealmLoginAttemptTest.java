@@ -103,6 +103,22 @@ class RealmLoginAttemptTest {
     }
 
     @Test
+    void pendingLoginUsesTheCurrentPolicy() {
+        LoginAttempt user = login("joe");
+        LoginAttempt anonymous = login(null);
+        var guest = new Identity("guest", "anonymous", "anonymous", "anonymous", Dict.EMPTY);
+        assertThat(anonymous.authorizeJoin(guest, Dict.EMPTY))
+                .isInstanceOf(JoinDecision.Admitted.class);
+
+        realmFixture.loadRealms(REALMS.replace("0.0.0.0/0", "10.0.0.0/8").replace("127.", "10."));
+
+        assertThat(authorizeJoin(user, "joe", "password"))
+                .isEqualTo(JoinDecision.AUTHENTICATION_FAILED);
+        assertThat(anonymous.authorizeJoin(guest, Dict.EMPTY))
+                .isEqualTo(JoinDecision.AUTHENTICATION_FAILED);
+    }
+
+    @Test
     void verifiesUserPassword() {
         Principal joe = principal(login("joe"));
 
