@@ -30,7 +30,7 @@ public record Outcome(boolean isChanged, String message, List<Object> results) {
      *
      * @param list describes the list, such as "the groups of user 'alice'"
      */
-    static Outcome ofRemoval(Collection<String> removed, List<String> current, String list) {
+    static Outcome ofRemoval(Collection<String> removed, Collection<String> current, String list) {
         List<String> names = removed.stream().map(PrincipalNames::normalize).toList();
         boolean isChanged = names.stream().anyMatch(current::contains);
         for (String name : names) {

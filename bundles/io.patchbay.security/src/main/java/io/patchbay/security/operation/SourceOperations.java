@@ -16,10 +16,10 @@ import io.patchbay.wamp.Uri;
 import org.jspecify.annotations.Nullable;
 
 import java.net.InetAddress;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,9 +52,10 @@ public record SourceOperations(OperationExecutor executor) {
                 (transaction, events) -> {
                     requireRealm(transaction, realm);
                     Cidr range = parseCidr(cidr);
-                    var users = new ArrayList<String>();
+                    var users = new LinkedHashSet<String>();
                     // Selecting by key also finds the sources that cannot be read.
-                    for (String name : PrincipalNames.normalize(List.copyOf(usernames))) {
+                    for (String name :
+                            new LinkedHashSet<>(PrincipalNames.normalize(List.copyOf(usernames)))) {
                         for (RecordId id :
                                 transaction.storedIds(
                                         RecordId.SOURCES,

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  * The stored records without deletion markers, orphans and dangling references. Every node derives
  * the same view from the same records, so no repair needs to be written after a merge.
  *
- * <p>An instance caches the state of realms and groups and must be used for one read only. Not
+ * <p>An instance caches the state of realms and groups and must not be used after a write. Not
  * thread-safe.
  */
 final class CurrentRecords implements RecordView {
@@ -52,7 +52,7 @@ final class CurrentRecords implements RecordView {
         if (!id.isRealmScoped()) {
             return Optional.of(value);
         }
-        RecordEnvelope record = RecordEnvelope.decode(value);
+        RecordEnvelope record = RecordEnvelope.decodeWithoutHistory(value);
         if (record.isDeleted() || checkParents(id, record) != Reference.CURRENT) {
             return Optional.empty();
         }
@@ -97,7 +97,11 @@ final class CurrentRecords implements RecordView {
         if (id.map().equals(RecordId.REALMS)) {
             return realms.computeIfAbsent(
                     id.realm(),
-                    uri -> stored.envelope(id).map(Incarnation::of).orElse(Incarnation.UNKNOWN));
+                    uri ->
+                            stored.read(id)
+                                    .map(RecordEnvelope::decodeLineage)
+                                    .map(Incarnation::of)
+                                    .orElse(Incarnation.UNKNOWN));
         }
         if (id.map().equals(RecordId.GROUPS)) {
             return groups.computeIfAbsent(id, this::groupIncarnation);
@@ -108,7 +112,8 @@ final class CurrentRecords implements RecordView {
 
     private Incarnation ownIncarnation(RecordId id) {
         Incarnation realm = incarnation(RecordId.realm(id.realm()));
-        return stored.envelope(id)
+        return stored.read(id)
+                .map(RecordEnvelope::decodeLineage)
                 .filter(record -> realm.check(record.lineage().realm()) == Reference.CURRENT)
                 .map(Incarnation::of)
                 .orElse(Incarnation.UNKNOWN);

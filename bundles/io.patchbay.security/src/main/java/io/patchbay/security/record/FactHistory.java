@@ -23,6 +23,9 @@ record FactHistory(Map<String, Changes> byFact, long prunedUpTo) {
 
     static final FactHistory EMPTY = new FactHistory(Map.of(), 0);
 
+    /** The key in a record's header. It sorts last, so that readers can skip it. */
+    static final String FIELD = "versions";
+
     private static final int MAX_ANCESTORS = 8;
     private static final int MAX_REMOVED_FACTS = 256;
 
@@ -100,7 +103,7 @@ record FactHistory(Map<String, Changes> byFact, long prunedUpTo) {
 
     static FactHistory read(ConfigReader header) {
         var byFact = new HashMap<String, Changes>();
-        ConfigReader history = header.get("history");
+        ConfigReader history = header.get(FIELD);
         for (String fact : history.asMap().keySet()) {
             ConfigReader changes = history.get(fact);
             byFact.put(fact, new Changes(ids(changes.get("heads")), ids(changes.get("ancestors"))));
@@ -126,7 +129,7 @@ record FactHistory(Map<String, Changes> byFact, long prunedUpTo) {
                                         "ancestors",
                                         changes.ancestors())));
         if (!history.isEmpty()) {
-            header.put("history", history);
+            header.put(FIELD, history);
         }
         if (prunedUpTo != 0) {
             header.put("pruned", prunedUpTo);

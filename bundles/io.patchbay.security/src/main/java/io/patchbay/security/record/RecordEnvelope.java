@@ -4,6 +4,7 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -85,6 +86,31 @@ record RecordEnvelope(
         } catch (ConfigException e) {
             return of(Lineage.INITIAL, stored); // reported by the code that parses the payload
         }
+    }
+
+    /** Decodes a value without its history, which can take 100 KiB and only writers need. */
+    static RecordEnvelope decodeWithoutHistory(byte[] stored) {
+        return decode(cutHeader(stored, FactHistory.FIELD));
+    }
+
+    /** Like {@link #decodeWithoutHistory}, but also omits the targets. */
+    static RecordEnvelope decodeLineage(byte[] stored) {
+        return decode(cutHeader(cutHeader(stored, "targets"), FactHistory.FIELD));
+    }
+
+    /** Removes an object and all later fields from the header, without parsing it. */
+    private static byte[] cutHeader(byte[] stored, String field) {
+        if (!hasHeader(stored)) {
+            return stored;
+        }
+        var text = new String(stored, StandardCharsets.ISO_8859_1);
+        int end = text.indexOf(HEADER_END);
+        int cut = end < 0 ? -1 : text.indexOf('"' + field + "\":{", 0, end);
+        if (cut < 0) {
+            return stored;
+        }
+        String kept = text.substring(0, text.charAt(cut - 1) == ',' ? cut - 1 : cut);
+        return (kept + "}" + text.substring(end)).getBytes(StandardCharsets.ISO_8859_1);
     }
 
     /** Returns the payload of a stored value without decoding its header. */

@@ -49,6 +49,7 @@ public final class RecordTransaction implements RecordView {
                 new RecordTransaction(stored, writer.origin(), writer.clock(), writer.random());
         T result = operation.apply(nested);
         stored.writes.putAll(nested.stored.writes);
+        stored.view = null;
         orphans.addAll(nested.orphans);
         return result;
     }
@@ -201,7 +202,7 @@ public final class RecordTransaction implements RecordView {
 
     @Override
     public Optional<byte[]> bytes(RecordId id) {
-        return new CurrentRecords(stored).bytes(id);
+        return stored.view().bytes(id);
     }
 
     @Override
@@ -215,13 +216,24 @@ public final class RecordTransaction implements RecordView {
         private final Map<RecordId, Optional<byte[]>> writes = new LinkedHashMap<>();
         private final Map<RecordId, Optional<byte[]>> reads = new HashMap<>();
 
+        private @Nullable CurrentRecords view;
+
         Overlay(StoredRecords base) {
             this.base = base;
+        }
+
+        /** Lookups between two writes share a view, so that each group is resolved only once. */
+        CurrentRecords view() {
+            if (view == null) {
+                view = new CurrentRecords(this);
+            }
+            return view;
         }
 
         void write(RecordId id, byte @Nullable [] value) {
             reads.computeIfAbsent(id, base::read);
             writes.put(id, Optional.ofNullable(value));
+            view = null;
         }
 
         @Override
