@@ -29,6 +29,10 @@ import java.util.Iterator;
 final class ReauthorizationTask {
     private static final Logger LOG = LoggerFactory.getLogger(ReauthorizationTask.class);
     private static final int BATCH_SIZE = 500;
+
+    /** A pattern counts as this many entries, because it is compared with each grant. */
+    private static final int PATTERN_WEIGHT = 50;
+
     private static final String REASON = WampError.NOT_AUTHORIZED.toString();
 
     private final RouterSession session;
@@ -73,14 +77,16 @@ final class ReauthorizationTask {
         if (added == null && permissions instanceof SuspendedSecurity.Permissions) {
             return false; // the realm starts another task when it resumes
         }
-        for (int i = 0; i < BATCH_SIZE && hasMore(); i++) {
+        for (int work = 0; work < BATCH_SIZE && hasMore(); ) {
             if (subscriptions.hasNext()) {
                 Subscription entry = subscriptions.next().subscription();
+                work += weight(entry);
                 if (!isAllowed(entry, permissions)) {
                     member.revokeSubscription(entry.id(), REASON);
                 }
             } else {
                 Callee callee = registrations.next();
+                work += weight(callee.registration());
                 if (!isAllowed(callee, permissions)) {
                     member.revokeRegistration(callee.registration().id(), REASON);
                 }
@@ -115,6 +121,10 @@ final class ReauthorizationTask {
             PluginGuard.logFailure(LOG, "Authorizer failed; keeping the route", authorizer, e);
             return false;
         }
+    }
+
+    private static int weight(RegistryEntry entry) {
+        return entry.match() == MatchPolicy.EXACT ? 1 : PATTERN_WEIGHT;
     }
 
     private boolean isEnabled(RegistryEntry entry, Feature patternFeature) {

@@ -68,8 +68,11 @@ record CompiledGrant(
             case PREFIX -> match == MatchPolicy.PREFIX && pattern.startsWith(uri);
             case WILDCARD ->
                     switch (match) {
-                        case EXACT -> pattern.isValid(UriRule.LOOSE) && pattern.equals(uri);
-                        case PREFIX -> literalPrefix(pattern.toString()).startsWith(uri.toString());
+                        case EXACT -> pattern.equals(uri) && pattern.isValid(UriRule.LOOSE);
+                        case PREFIX ->
+                                pattern.startsWith(uri)
+                                        && literalPrefix(pattern.toString())
+                                                .startsWith(uri.toString());
                         case WILDCARD -> covers(pattern);
                     };
         };
@@ -90,47 +93,43 @@ record CompiledGrant(
             case EXACT -> policy.matches(pattern, uri);
             case PREFIX ->
                     policy == MatchPolicy.WILDCARD
-                            ? prefixIntersectsWildcard(uri.toString(), pattern.toString())
+                            ? intersectsWildcard(uri, match, pattern)
                             : pattern.startsWith(uri) || policy.matches(pattern, uri);
             case WILDCARD ->
-                    switch (policy) {
-                        case EXACT -> covers(pattern);
-                        case PREFIX -> prefixIntersectsWildcard(pattern.toString(), uri.toString());
-                        case WILDCARD -> wildcardsIntersect(split(uri), split(pattern));
-                    };
+                    policy == MatchPolicy.EXACT
+                            ? covers(pattern)
+                            : intersectsWildcard(pattern, policy, uri);
         };
     }
 
-    /** Returns whether any URI matches both the prefix and the wildcard pattern. */
-    private static boolean prefixIntersectsWildcard(String prefix, String pattern) {
-        String[] prefixComponents = prefix.split("\\.", -1);
-        String[] components = pattern.split("\\.", -1);
-        if (prefixComponents.length > components.length) {
-            return false;
-        }
-        int last = prefixComponents.length - 1;
-        for (int i = 0; i < last; i++) {
-            if (prefixComponents[i].isEmpty()
-                    || !(components[i].isEmpty() || components[i].equals(prefixComponents[i]))) {
-                return false;
+    /**
+     * Returns whether any URI matches both a prefix or wildcard pattern and a wildcard pattern.
+     * Stops at the first difference, because a request is compared with every denial.
+     */
+    private static boolean intersectsWildcard(Uri pattern, MatchPolicy policy, Uri wildcard) {
+        String first = pattern.toString();
+        String second = wildcard.toString();
+        boolean isPrefix = policy == MatchPolicy.PREFIX;
+        for (int i = 0, j = 0; ; ) {
+            int length = componentLength(first, i);
+            int otherLength = componentLength(second, j);
+            boolean isLast = i + length == first.length();
+            boolean isOtherLast = j + otherLength == second.length();
+            if (isPrefix && isLast) {
+                return otherLength == 0 || first.regionMatches(i, second, j, length);
             }
+            boolean isEqual = length == otherLength && first.regionMatches(i, second, j, length);
+            boolean isCompatible = length == 0 ? !isPrefix : otherLength == 0 || isEqual;
+            if (!isCompatible || isLast || isOtherLast) {
+                return isCompatible && isLast && isOtherLast;
+            }
+            i += length + 1;
+            j += otherLength + 1;
         }
-        return components[last].isEmpty() || components[last].startsWith(prefixComponents[last]);
     }
 
-    private static String[] split(Uri pattern) {
-        return pattern.toString().split("\\.", -1);
-    }
-
-    private static boolean wildcardsIntersect(String[] first, String[] second) {
-        if (first.length != second.length) {
-            return false;
-        }
-        for (int i = 0; i < first.length; i++) {
-            if (!first[i].isEmpty() && !second[i].isEmpty() && !first[i].equals(second[i])) {
-                return false;
-            }
-        }
-        return true;
+    private static int componentLength(String pattern, int start) {
+        int dot = pattern.indexOf('.', start);
+        return (dot < 0 ? pattern.length() : dot) - start;
     }
 }

@@ -9,8 +9,10 @@ import io.patchbay.wamp.Uri;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 class CompiledPermissionsTest {
     @ParameterizedTest(name = "{0} {1} covers {2}: {3}")
@@ -63,6 +65,48 @@ class CompiledPermissionsTest {
         assertThat(permissions.isAllowed(Action.SUBSCRIBE, Uri.of(pattern), policy))
                 .isEqualTo(covered);
         assertThat(permissions.isAllowed(Action.PUBLISH, Uri.of(pattern), policy)).isFalse();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PREFIX", "WILDCARD"})
+    void patternsIntersectIfSomeUriMatchesBoth(MatchPolicy policy) {
+        List<Uri> patterns = uris(List.of("", "a", "ab"));
+        List<Uri> uris = uris(List.of("a", "ab", "c"));
+        for (Uri first : patterns) {
+            for (Uri second : patterns) {
+                boolean expected =
+                        uris.stream()
+                                .anyMatch(
+                                        uri ->
+                                                policy.matches(first, uri)
+                                                        && MatchPolicy.WILDCARD.matches(
+                                                                second, uri));
+
+                assertThat(
+                                new CompiledGrant(true, 1, first, policy)
+                                        .intersects(second, MatchPolicy.WILDCARD))
+                        .as("%s and %s", first, second)
+                        .isEqualTo(expected);
+                assertThat(
+                                new CompiledGrant(true, 1, second, MatchPolicy.WILDCARD)
+                                        .intersects(first, policy))
+                        .as("%s and %s", second, first)
+                        .isEqualTo(expected);
+            }
+        }
+    }
+
+    /** Returns all URIs with two or three of the components. */
+    private static List<Uri> uris(List<String> components) {
+        return components.stream()
+                .flatMap(first -> components.stream().map(second -> first + "." + second))
+                .flatMap(
+                        two ->
+                                Stream.concat(
+                                        Stream.of(two),
+                                        components.stream().map(third -> two + "." + third)))
+                .map(Uri::of)
+                .toList();
     }
 
     @Test
