@@ -11,6 +11,7 @@ import io.patchbay.wamp.Uri;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -34,6 +35,12 @@ final class RecordQuota {
 
     /** The decoded size up to which a record that is not cached costs only its stored bytes. */
     private static final int TYPICAL_DECODED_BYTES = 4096;
+
+    /** The entry of a public key in the index that logins without an authid use. */
+    private static final int KEY_INDEX_BYTES = 320;
+
+    /** The hexadecimal digits, quotes and comma of a public key. */
+    private static final int KEY_JSON_LENGTH = 67;
 
     /** A revocation adds merge metadata, so small changes may exceed the limit by a quarter. */
     private static final int SMALL_CHANGE_BYTES = 16 * 1024;
@@ -192,11 +199,19 @@ final class RecordQuota {
         return (long) RECORD_OVERHEAD_BYTES + id.key().length() + value.length;
     }
 
-    /** Returns the bytes that are charged for caching or listing a record. */
+    /** Returns the bytes that are charged for caching, indexing or listing a record. */
     private static long decodedSize(RecordId id, byte[] value) {
-        long size = RecordLimits.heapSize(id, RecordEnvelope.payloadOf(value));
+        byte[] payload = RecordEnvelope.payloadOf(value);
+        long size = RecordLimits.heapSize(id, payload);
         return RecordId.CACHED_MAPS.contains(id.map())
                 ? size
-                : Math.max(0, size - TYPICAL_DECODED_BYTES);
+                : Math.max(0, size - TYPICAL_DECODED_BYTES) + KEY_INDEX_BYTES * countKeys(payload);
+    }
+
+    /** Returns the number of a user's authorized keys without decoding the record. */
+    private static long countKeys(byte[] payload) {
+        var json = new String(payload, StandardCharsets.ISO_8859_1);
+        int start = json.indexOf('"' + Fact.KEYS + "\":[");
+        return start < 0 ? 0 : Math.max(0, json.indexOf(']', start) - start) / KEY_JSON_LENGTH;
     }
 }

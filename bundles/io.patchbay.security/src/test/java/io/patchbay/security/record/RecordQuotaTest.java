@@ -56,6 +56,19 @@ class RecordQuotaTest {
     }
 
     @Test
+    void chargesTheIndexEntriesOfPublicKeys() {
+        byte[] user =
+                RecordJsonCodec.write(
+                        Map.of("authorized_keys", Collections.nCopies(16, "ab".repeat(32))));
+        int count = 0;
+        while (count < 200 && write(RecordId.user(FULL, "u" + count).put(user))) {
+            count++;
+        }
+
+        assertThat(count).isBetween(70, 80);
+    }
+
+    @Test
     void admitsRevocationsAndDeletionsInAFullRealm() {
         fill(FULL);
         fill(Uri.of("second"));
