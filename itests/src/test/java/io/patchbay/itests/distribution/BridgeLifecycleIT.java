@@ -91,7 +91,7 @@ class BridgeLifecycleIT {
             publishBacklog();
             router.terminate();
             for (var message = subscriber.receive();
-                    message.getFirst().equals(Wamp.EVENT);
+                    message != null;
                     message = subscriber.receive()) {
                 delivered.add(value(message));
             }
