@@ -36,9 +36,9 @@
     <!-- Tests are too short to benefit from optimizing JIT compilation. -->
     <test.jvm.short>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.short>
     <test.jvm.options>-Xmx768m</test.jvm.options>
-    <!-- JUnit tags that select the integration tests: "smoke" runs in every build, "soak" only on request. -->
+    <!-- JUnit tags that select the integration tests: "smoke" runs in every build, "extended" only on request. -->
     <it.groups>smoke</it.groups>
-    <it.excludedGroups>soak</it.excludedGroups>
+    <it.excludedGroups>extended</it.excludedGroups>
     <!-- Tests record missing prerequisites in this file, one per build; itests/summary prints it. -->
     <maven.build.timestamp.format>yyyyMMdd-HHmmss</maven.build.timestamp.format>
     <skip.report>${maven.multiModuleProjectDirectory}/target/skipped-${maven.build.timestamp}.txt</skip.report>
@@ -422,7 +422,7 @@
     </profile>
 
     <profile>
-      <!-- Runs all integration tests except the soak tests. -->
+      <!-- Runs all integration tests except the extended ones. -->
       <id>it</id>
       <properties>
         <it.groups/>

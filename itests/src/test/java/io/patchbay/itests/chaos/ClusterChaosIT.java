@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
  * access does not return, and the cluster converges afterwards. The Maven profile {@code chaos}
  * runs five nodes for ten minutes.
  */
-@Tag("soak")
+@Tag("extended")
 class ClusterChaosIT {
     private static final int NODES = Integer.getInteger("chaos.nodes", 3);
     private static final Duration DURATION = Duration.ofSeconds(Long.getLong("chaos.seconds", 9));

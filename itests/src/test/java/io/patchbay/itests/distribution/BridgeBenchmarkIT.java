@@ -36,7 +36,7 @@ import java.util.Map;
  * Not part of the build; see {@code bench/README.md}.
  */
 @TestMethodOrder(MethodOrderer.MethodName.class)
-@Tag("soak")
+@Tag("extended")
 class BridgeBenchmarkIT {
     private static final int RECORDS = Integer.getInteger("benchmark.records", 500_000);
     private static final int ROUNDS = Integer.getInteger("benchmark.rounds", 3);

@@ -30,7 +30,7 @@ import java.util.concurrent.Future;
  * Fuzzes RawSocket and WebSocket with each format. {@code -Dpatchbay.fuzz.seconds} sets the
  * duration (default 10), and {@code -Dpatchbay.fuzz.seed} selects other inputs.
  */
-@Tag("soak")
+@Tag("extended")
 class FuzzIT {
     /** The number of the router's own registrations in {@code realm1} and the master realm. */
     private static final int BUILT_IN_REGISTRATIONS = 6;

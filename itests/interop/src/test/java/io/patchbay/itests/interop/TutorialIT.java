@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.patchbay.itests.brokers.MqttBroker;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
  * and files differ from the page only in their ports and directory, and {@code npm install} links
  * the locked modules of this project instead of resolving them again.
  */
+@Tag("extended")
 class TutorialIT {
     private static final Path DOCS = Path.of("../../distribution/docs").toAbsolutePath();
     private static final Path PAGE = DOCS.resolve("getting-started/tutorial.md");
