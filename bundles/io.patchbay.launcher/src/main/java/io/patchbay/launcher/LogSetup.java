@@ -17,6 +17,7 @@ import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.util.FileSize;
 
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * Configures Logback from {@code etc/logging.properties}: the console, a size-rotated log file and
@@ -60,10 +61,16 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
             Path directory = base.resolve("log");
             root.addAppender(
                     fileAppender(directory, "patchbay", encoder(settings, FILE_PATTERN), settings));
-            Logger audit = logging.getLogger(AUDIT_LOGGER);
-            audit.addAppender(
-                    fileAppender(directory, "audit", started(patternEncoder("%msg%n")), settings));
-            audit.setAdditive(false);
+            for (String name : List.of("audit", "audit.overflow")) {
+                Logger audit = logging.getLogger("io.patchbay." + name);
+                audit.addAppender(
+                        fileAppender(
+                                directory,
+                                name.replace('.', '-'),
+                                started(patternEncoder("%msg%n")),
+                                settings));
+                audit.setAdditive(false);
+            }
             accessTarget =
                     fileAppender(directory, "access", encoder(settings, ACCESS_PATTERN), settings);
         }

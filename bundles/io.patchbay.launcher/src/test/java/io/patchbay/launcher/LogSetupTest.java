@@ -76,6 +76,7 @@ class LogSetupTest {
         configure("format = json");
 
         logging.getLogger("io.patchbay.audit").info("{\"who\":\"ann\"}");
+        logging.getLogger("io.patchbay.audit.overflow").info("excess");
 
         assertThat(Files.readAllLines(base.resolve("log/audit.log")))
                 .containsExactly("{\"who\":\"ann\"}");

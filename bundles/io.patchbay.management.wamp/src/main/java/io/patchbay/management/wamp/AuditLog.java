@@ -2,9 +2,11 @@ package io.patchbay.management.wamp;
 
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.realm.RealmDirectory;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.session.WampException;
 import io.patchbay.json.Json;
+import io.patchbay.support.log.LogThrottle;
 import io.patchbay.support.log.SecurityEventLog;
 import io.patchbay.wamp.Payload;
 
@@ -26,12 +28,17 @@ import java.util.function.BiConsumer;
  * Writes one JSON line for each successful call of a procedure that is not read-only. Only
  * identifying values are logged; other fields are listed by name, because they may contain secrets.
  * Failed calls go to the rate-limited security event log instead, so that they cannot displace the
- * record of a change. Thread-safe.
+ * record of a change. For the same reason, a tenant's entries beyond a rate go to an overflow log.
+ * Thread-safe.
  */
 final class AuditLog {
     static final String LOGGER_NAME = "io.patchbay.audit";
 
     private static final Logger LOG = LoggerFactory.getLogger(LOGGER_NAME);
+    private static final Logger OVERFLOW_LOG = LoggerFactory.getLogger(LOGGER_NAME + ".overflow");
+
+    private static final int MAX_ENTRIES_PER_TENANT_AND_MINUTE = 60;
+    private static final int MAX_TENANT_ENTRIES_PER_MINUTE = 600;
 
     /** The number of characters after which a string or a list is cut. */
     private static final int MAX_VALUE_LENGTH = 1024;
@@ -86,6 +93,8 @@ final class AuditLog {
                     "usernames");
 
     private final SecurityEventLog failureLog;
+    private final LogThrottle tenantThrottle =
+            new LogThrottle(MAX_ENTRIES_PER_TENANT_AND_MINUTE, MAX_TENANT_ENTRIES_PER_MINUTE);
 
     AuditLog(SecurityEventLog failureLog) {
         this.failureLog = failureLog;
@@ -189,7 +198,7 @@ final class AuditLog {
         return kept;
     }
 
-    private static void write(
+    private void write(
             ManagementProcedure procedure,
             Session caller,
             Map<String, Object> target,
@@ -206,7 +215,11 @@ final class AuditLog {
         entry.put("transport", caller.connection().transport());
         entry.put("remote", caller.connection().remote().toString());
         target.forEach(entry::putIfAbsent);
-        LOG.info("{}", new String(Json.write(entry), StandardCharsets.UTF_8));
+        boolean isWithinRate =
+                caller.realm().equals(RealmDirectory.MASTER)
+                        || tenantThrottle.tryAcquire(caller.realm(), System.nanoTime());
+        Logger log = isWithinRate ? LOG : OVERFLOW_LOG;
+        log.info("{}", new String(Json.write(entry), StandardCharsets.UTF_8));
     }
 
     private static String reason(Throwable failure) {

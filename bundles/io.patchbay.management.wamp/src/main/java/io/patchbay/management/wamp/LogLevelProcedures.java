@@ -89,7 +89,7 @@ public final class LogLevelProcedures implements ManagementProcedures {
         if (!LOGGER_NAME.matcher(name).matches()) {
             throw invalid(LOGGER, "a logger name such as io.patchbay.core, or ROOT");
         }
-        if (name.equals(AuditLog.LOGGER_NAME)) {
+        if (name.startsWith(AuditLog.LOGGER_NAME)) {
             throw invalid(LOGGER, "allowed: the audit log cannot be changed at runtime");
         }
         return name.equalsIgnoreCase(Logger.ROOT_LOGGER_NAME) ? Logger.ROOT_LOGGER_NAME : name;

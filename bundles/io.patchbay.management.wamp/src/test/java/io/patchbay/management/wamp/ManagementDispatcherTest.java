@@ -122,12 +122,16 @@ class ManagementDispatcherTest {
 
     private CompletableFuture<Payload> call(
             Session caller, Map<String, Object> details, Payload payload) {
-        return new ManagementDispatcher(
-                        new StubSessions(caller),
-                        registry,
-                        (realm, client, bytes, work) -> CompletableFuture.runAsync(work, queue))
+        return dispatcher(caller)
                 .dispatch(caller.realm(), Dict.of(details), payload)
                 .toCompletableFuture();
+    }
+
+    private ManagementDispatcher dispatcher(Session caller) {
+        return new ManagementDispatcher(
+                new StubSessions(caller),
+                registry,
+                (realm, client, bytes, work) -> CompletableFuture.runAsync(work, queue));
     }
 
     private static WampException failure(CompletableFuture<Payload> response) {
@@ -288,6 +292,30 @@ class ManagementDispatcherTest {
         logger.detachAppender(log);
 
         assertThat(log.list.getFirst().getFormattedMessage()).contains("\"outcome\":\"unchanged\"");
+    }
+
+    @Test
+    void movesExcessAuditEntriesOfTenantToOverflowLog() {
+        var procedure =
+                ManagementProcedure.inRealm(
+                        "some.set", call -> CompletableFuture.completedStage(Payload.EMPTY));
+        registry.add(() -> List.of(procedure), Map.of());
+        var log = new ListAppender<ILoggingEvent>();
+        log.start();
+        var logger = (Logger) LoggerFactory.getLogger(AuditLog.LOGGER_NAME);
+        logger.addAppender(log);
+
+        ManagementDispatcher dispatcher = dispatcher(caller(ACME, "ops"));
+        Dict details = Dict.of("procedure", "bondy.some.set").with("caller", StubCaller.ID);
+        for (int i = 0; i < 100; i++) {
+            dispatcher.dispatch(ACME, details, Payload.EMPTY).toCompletableFuture().join();
+        }
+        logger.detachAppender(log);
+
+        assertThat(log.list)
+                .hasSize(100)
+                .filteredOn(event -> event.getLoggerName().equals(AuditLog.LOGGER_NAME))
+                .hasSize(60);
     }
 
     @Test
