@@ -44,7 +44,7 @@ final class InboundRequest {
             new HttpResponseStatus(
                     HttpResponseStatus.MISDIRECTED_REQUEST.code(),
                     "Local clients may not request this host. Add it to the listener's"
-                            + " allowed.hosts");
+                            + " allowed.hosts. A proxy on this machine also belongs in proxy.trusted");
 
     /** The largest unread body that is drained to keep the connection alive. */
     private static final int MAX_DRAIN_BYTES = 64 * 1024;
