@@ -130,8 +130,10 @@ final class Plugins {
 
     /** Waits until the class loaders of all removed plug-ins have been garbage collected. */
     static void awaitLoadersCollected() {
-        await().atMost(Duration.ofSeconds(20))
+        // Timers and idle threads can hold a class loader for a while without leaking it.
+        await().atMost(Duration.ofMinutes(3))
                 .pollInterval(Duration.ofMillis(200))
+                .pollInSameThread()
                 .untilAsserted(
                         () -> {
                             // The serialization cache drops cleared entries only when it is used.
