@@ -21,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
@@ -29,6 +30,7 @@ import java.nio.file.Path;
 
 /** Tests that invalid peers are rejected without affecting existing links. */
 @Timeout(300)
+@Isolated("captures the log, which another thread may still be initializing")
 class UntrustedPeerIT {
     @TempDir Path directory;
     private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
