@@ -36,13 +36,14 @@
     <!-- Microbenchmark subjects and baselines -->
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.api</artifactId></dependency>
+    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.spi</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.core</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.security</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.auth.cryptosign</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.auth.ticket</artifactId></dependency>
     <dependency>
       <!-- Provides the in-memory store; its test libraries are excluded. -->
-      <groupId>io.patchbay</groupId><artifactId>io.patchbay.testkit</artifactId>
+      <groupId>io.patchbay</groupId><artifactId>io.patchbay.testsupport</artifactId>
       <exclusions>
         <exclusion><groupId>org.junit.jupiter</groupId><artifactId>*</artifactId></exclusion>
         <exclusion><groupId>org.assertj</groupId><artifactId>*</artifactId></exclusion>

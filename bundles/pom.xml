@@ -17,10 +17,12 @@
   <modules>
     <module>io.patchbay.wamp</module>
     <module>io.patchbay.api</module>
+    <module>io.patchbay.spi</module>
     <module>io.patchbay.json</module>
     <module>io.patchbay.support</module>
     <module>io.patchbay.expression</module>
     <module>io.patchbay.testkit</module>
+    <module>io.patchbay.testsupport</module>
     <module>io.patchbay.security</module>
     <module>io.patchbay.core</module>
     <module>io.patchbay.net</module>

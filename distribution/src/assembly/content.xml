@@ -87,6 +87,7 @@
       <includes>
         <include>com.fasterxml.jackson.core:jackson-core</include>
         <include>io.patchbay:io.patchbay.api</include>
+        <include>io.patchbay:io.patchbay.spi</include>
         <include>io.patchbay:io.patchbay.wamp</include>
         <include>io.patchbay:io.patchbay.json</include>
         <include>io.patchbay:io.patchbay.deployer</include>

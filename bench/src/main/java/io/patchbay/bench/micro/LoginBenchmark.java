@@ -10,7 +10,7 @@ import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.security.ticket.TicketIssuer;
 import io.patchbay.security.ticket.TicketRequest;
 import io.patchbay.security.ticket.TicketSettings;
-import io.patchbay.testkit.MemoryStore;
+import io.patchbay.testsupport.MemoryStore;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
 

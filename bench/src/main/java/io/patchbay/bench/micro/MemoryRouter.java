@@ -27,7 +27,7 @@ import io.patchbay.security.password.DummyPasswordRecords;
 import io.patchbay.security.password.PasswordHashExecutor;
 import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.record.SecurityRepository;
-import io.patchbay.testkit.MemoryStore;
+import io.patchbay.testsupport.MemoryStore;
 import io.patchbay.wamp.Dict;
 
 import java.io.IOException;

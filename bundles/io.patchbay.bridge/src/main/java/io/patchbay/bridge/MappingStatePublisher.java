@@ -1,8 +1,8 @@
 package io.patchbay.bridge;
 
 import io.patchbay.api.management.ManagementEvents;
-import io.patchbay.api.realm.RealmDirectory;
 import io.patchbay.bridge.mapping.RunningMapping;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 

@@ -1,11 +1,5 @@
 package io.patchbay.cluster;
 
-import io.patchbay.api.cluster.Cluster;
-import io.patchbay.api.cluster.ClusterIdentity;
-import io.patchbay.api.cluster.ClusterProtocol;
-import io.patchbay.api.cluster.Gossip;
-import io.patchbay.api.cluster.Node;
-import io.patchbay.api.cluster.NodeRemovalListener;
 import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
@@ -23,6 +17,12 @@ import io.patchbay.cluster.membership.MembershipRuntime;
 import io.patchbay.cluster.swim.ReactorThreads;
 import io.patchbay.cluster.swim.SwimGossip;
 import io.patchbay.net.EventLoops;
+import io.patchbay.spi.cluster.Cluster;
+import io.patchbay.spi.cluster.ClusterIdentity;
+import io.patchbay.spi.cluster.ClusterProtocol;
+import io.patchbay.spi.cluster.Gossip;
+import io.patchbay.spi.cluster.Node;
+import io.patchbay.spi.cluster.NodeRemovalListener;
 import io.patchbay.support.plugin.Providers;
 
 import org.jspecify.annotations.Nullable;

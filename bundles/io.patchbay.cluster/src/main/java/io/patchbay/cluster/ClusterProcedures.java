@@ -2,16 +2,16 @@ package io.patchbay.cluster;
 
 import static io.patchbay.api.management.ManagementProcedure.onMaster;
 
-import io.patchbay.api.cluster.Node;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementEvents;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
-import io.patchbay.api.realm.RealmDirectory;
 import io.patchbay.cluster.config.HostPortFormat;
 import io.patchbay.cluster.link.NodeLink;
+import io.patchbay.spi.cluster.Node;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 

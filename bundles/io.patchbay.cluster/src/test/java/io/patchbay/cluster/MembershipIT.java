@@ -3,9 +3,9 @@ package io.patchbay.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.patchbay.api.cluster.Node;
 import io.patchbay.cluster.RecordingProtocol.RecordedChannel;
 import io.patchbay.cluster.link.NodeLink;
+import io.patchbay.spi.cluster.Node;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

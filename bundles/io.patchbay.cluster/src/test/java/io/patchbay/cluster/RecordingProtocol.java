@@ -3,11 +3,11 @@ package io.patchbay.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.patchbay.api.cluster.ClusterProtocol;
-import io.patchbay.api.cluster.Node;
-import io.patchbay.api.cluster.ResumableChannelHandler;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.spi.cluster.ClusterProtocol;
+import io.patchbay.spi.cluster.Node;
+import io.patchbay.spi.cluster.ResumableChannelHandler;
 import io.patchbay.wamp.Uri;
 
 import java.util.Arrays;

@@ -2,11 +2,11 @@ package io.patchbay.core;
 
 import io.patchbay.api.access.Authorizer;
 import io.patchbay.api.access.Decision;
-import io.patchbay.api.deploy.RequiredAuthorizer;
 import io.patchbay.api.permission.Action;
-import io.patchbay.api.realm.RealmDirectory;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
+import io.patchbay.spi.deploy.RequiredAuthorizer;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;

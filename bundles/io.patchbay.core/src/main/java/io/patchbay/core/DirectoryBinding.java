@@ -1,11 +1,11 @@
 package io.patchbay.core;
 
 import io.patchbay.api.listener.ListenerRegistration;
-import io.patchbay.api.realm.RealmDirectory;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.connection.HandshakeService;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmRegistry;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.WampError;
 

@@ -1,6 +1,5 @@
 package io.patchbay.core;
 
-import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementProcedures;
@@ -10,6 +9,7 @@ import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.SessionTerminator;
 import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.core.meta.RoutingProcedures;
+import io.patchbay.spi.cluster.ClusterProtocol;
 import io.patchbay.support.deploy.BundleAbsenceWatcher;
 import io.patchbay.support.deploy.PendingStart;
 

@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.access.Authorizer;
 import io.patchbay.api.auth.AuthMethod;
-import io.patchbay.api.cluster.Node;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
-import io.patchbay.api.store.Store;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.api.transport.ConnectionHandler;
@@ -41,12 +39,14 @@ import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.serializer.json.JsonSerializer;
 import io.patchbay.serializer.msgpack.MsgPackSerializer;
+import io.patchbay.spi.cluster.Node;
+import io.patchbay.spi.store.Store;
 import io.patchbay.support.memory.NodeMemory;
-import io.patchbay.testkit.InMemoryChannel;
 import io.patchbay.testkit.InMemoryConnection;
 import io.patchbay.testkit.ManualLoop;
-import io.patchbay.testkit.MemoryStore;
 import io.patchbay.testkit.TestClient;
+import io.patchbay.testsupport.InMemoryChannel;
+import io.patchbay.testsupport.MemoryStore;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 

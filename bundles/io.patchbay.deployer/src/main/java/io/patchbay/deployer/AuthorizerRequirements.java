@@ -1,8 +1,8 @@
 package io.patchbay.deployer;
 
-import io.patchbay.api.deploy.RequiredAuthorizer;
 import io.patchbay.deployer.repository.BundleJar;
 import io.patchbay.deployer.repository.BundleRepository;
+import io.patchbay.spi.deploy.RequiredAuthorizer;
 
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;

@@ -79,7 +79,7 @@ final class BundleReport {
         }
         for (int i = 0; references != null && i < references.length; i++) {
             for (String type : (String[]) references[i].getProperty(Constants.OBJECTCLASS)) {
-                if (type.startsWith("io.patchbay.api.")) {
+                if (type.startsWith("io.patchbay.api.") || type.startsWith("io.patchbay.spi.")) {
                     String simpleName = type.substring(type.lastIndexOf('.') + 1);
                     Object name =
                             references[i].getProperty(NAME_PROPERTIES.getOrDefault(simpleName, ""));

@@ -1,8 +1,6 @@
 package io.patchbay.deployer;
 
 import io.patchbay.api.config.ConfigException;
-import io.patchbay.api.deploy.Deployment;
-import io.patchbay.api.deploy.RequiredAuthorizer;
 import io.patchbay.deployer.BundleTransaction.Failed;
 import io.patchbay.deployer.BundleTransaction.Result;
 import io.patchbay.deployer.BundleTransaction.SingletonBlocked;
@@ -16,6 +14,8 @@ import io.patchbay.deployer.framework.ComponentInspector;
 import io.patchbay.deployer.repository.BundleJar;
 import io.patchbay.deployer.repository.BundleRepository;
 import io.patchbay.deployer.repository.InvalidBundleException;
+import io.patchbay.spi.deploy.Deployment;
+import io.patchbay.spi.deploy.RequiredAuthorizer;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;

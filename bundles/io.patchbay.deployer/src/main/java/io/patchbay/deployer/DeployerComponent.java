@@ -1,7 +1,5 @@
 package io.patchbay.deployer;
 
-import io.patchbay.api.cluster.Cluster;
-import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
@@ -11,6 +9,8 @@ import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.deployer.feature.FeatureSelection;
 import io.patchbay.deployer.framework.ComponentInspector;
+import io.patchbay.spi.cluster.Cluster;
+import io.patchbay.spi.cluster.ClusterProtocol;
 
 import org.apache.felix.fileinstall.ArtifactInstaller;
 import org.jspecify.annotations.Nullable;

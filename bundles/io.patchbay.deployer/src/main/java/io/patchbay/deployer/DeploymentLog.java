@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.management.ManagementEvents;
 import io.patchbay.api.metrics.MetricSource;
-import io.patchbay.api.realm.RealmDirectory;
 import io.patchbay.deployer.repository.BundleJar;
 import io.patchbay.json.Json;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 

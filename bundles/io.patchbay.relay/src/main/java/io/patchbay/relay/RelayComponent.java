@@ -1,6 +1,5 @@
 package io.patchbay.relay;
 
-import io.patchbay.api.cluster.Cluster;
 import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.health.ReadyCheck;
@@ -10,12 +9,13 @@ import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.session.LocalSessions;
-import io.patchbay.api.store.Store;
 import io.patchbay.api.transport.ClientTransport;
 import io.patchbay.relay.link.RealmLink;
 import io.patchbay.relay.link.RelayCounters;
 import io.patchbay.relay.spec.RelaySpec;
 import io.patchbay.relay.spec.RelaySpecReader;
+import io.patchbay.spi.cluster.Cluster;
+import io.patchbay.spi.store.Store;
 import io.patchbay.support.metrics.ScopedSink;
 import io.patchbay.support.plugin.Providers;
 import io.patchbay.support.spec.SpecRepository;

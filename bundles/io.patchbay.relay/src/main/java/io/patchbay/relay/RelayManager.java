@@ -1,8 +1,8 @@
 package io.patchbay.relay;
 
-import io.patchbay.api.cluster.Cluster;
 import io.patchbay.relay.link.RealmLink;
 import io.patchbay.relay.spec.RelaySpec;
+import io.patchbay.spi.cluster.Cluster;
 
 import org.jspecify.annotations.Nullable;
 

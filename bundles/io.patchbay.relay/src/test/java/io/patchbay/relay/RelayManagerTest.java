@@ -2,8 +2,6 @@ package io.patchbay.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.cluster.Cluster;
-import io.patchbay.api.cluster.Node;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.transport.ClientTransport;
@@ -14,6 +12,8 @@ import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.relay.link.RealmLink;
 import io.patchbay.relay.spec.RelaySpec;
 import io.patchbay.relay.spec.RelaySpecReader;
+import io.patchbay.spi.cluster.Cluster;
+import io.patchbay.spi.cluster.Node;
 import io.patchbay.testkit.ManualLoop;
 import io.patchbay.testkit.StubSerializer;
 

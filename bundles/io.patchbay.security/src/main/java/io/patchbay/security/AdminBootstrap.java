@@ -3,13 +3,13 @@ package io.patchbay.security;
 import static io.patchbay.security.password.PasswordHashExecutor.MAX_PASSWORD_LENGTH;
 import static io.patchbay.security.password.PasswordHashExecutor.MIN_PASSWORD_LENGTH;
 
-import io.patchbay.api.store.StoreException;
 import io.patchbay.security.authentication.RealmPasswordHasher;
 import io.patchbay.security.operation.MasterRealmCreator;
 import io.patchbay.security.password.Kdf;
 import io.patchbay.security.password.PasswordHashExecutor;
 import io.patchbay.security.password.PasswordOptions;
 import io.patchbay.security.password.PasswordRecord;
+import io.patchbay.spi.store.StoreException;
 import io.patchbay.support.crypto.RandomSecrets;
 import io.patchbay.support.io.PrivateFiles;
 

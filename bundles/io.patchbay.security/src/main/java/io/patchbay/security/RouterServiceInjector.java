@@ -1,13 +1,13 @@
 package io.patchbay.security;
 
 import io.patchbay.api.listener.ListenerRegistration;
-import io.patchbay.api.realm.RealmDirectory;
-import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.SessionTerminator;
 import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.security.operation.SessionCloser;
 import io.patchbay.security.realm.TokenSessionCloser;
+import io.patchbay.spi.realm.RealmDirectory;
+import io.patchbay.spi.realm.RealmSecurity;
 
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;

@@ -1,9 +1,6 @@
 package io.patchbay.security;
 
 import io.patchbay.api.auth.AuthOutcome;
-import io.patchbay.api.realm.JoinDecision;
-import io.patchbay.api.realm.LoginAttempt;
-import io.patchbay.api.realm.LoginRejectedException;
 import io.patchbay.api.session.WampException;
 import io.patchbay.security.authentication.LoginService;
 import io.patchbay.security.dynamic.AuthProcedureClient;
@@ -11,6 +8,9 @@ import io.patchbay.security.dynamic.DynamicAuthenticator;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
 import io.patchbay.security.password.DummyPasswordRecords;
 import io.patchbay.security.password.PasswordHashExecutor;
+import io.patchbay.spi.realm.JoinDecision;
+import io.patchbay.spi.realm.LoginAttempt;
+import io.patchbay.spi.realm.LoginRejectedException;
 
 import java.time.Duration;
 import java.util.Optional;

@@ -3,10 +3,10 @@ package io.patchbay.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.session.Session;
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordJsonCodec;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.AfterEach;

@@ -9,7 +9,7 @@ import io.patchbay.security.realm.StoredRealmSecurity;
 import io.patchbay.security.record.BlockingPasswordHasher;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.SecurityRepository;
-import io.patchbay.testkit.MemoryStore;
+import io.patchbay.testsupport.MemoryStore;
 import io.patchbay.wamp.Uri;
 
 import java.io.IOException;

@@ -3,9 +3,9 @@ package io.patchbay.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.patchbay.api.store.Change;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordJsonCodec;
+import io.patchbay.spi.store.Change;
 import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.AfterEach;

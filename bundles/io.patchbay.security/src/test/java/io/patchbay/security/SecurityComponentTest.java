@@ -3,10 +3,10 @@ package io.patchbay.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.patchbay.api.realm.RealmDirectory;
-import io.patchbay.api.realm.RealmSecurity;
-import io.patchbay.testkit.MemoryStore;
+import io.patchbay.spi.realm.RealmDirectory;
+import io.patchbay.spi.realm.RealmSecurity;
 import io.patchbay.testkit.TestClient;
+import io.patchbay.testsupport.MemoryStore;
 import io.patchbay.wamp.Dict;
 
 import org.junit.jupiter.api.Test;

@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.patchbay.api.auth.AccessTokens.Grant;
 import io.patchbay.api.auth.TokenKind;
 import io.patchbay.api.permission.SessionPermissions;
-import io.patchbay.api.realm.LoginAttempt;
 import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
+import io.patchbay.spi.realm.LoginAttempt;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 

@@ -1,7 +1,7 @@
 package io.patchbay.store;
 
-import io.patchbay.api.store.BackupSummary;
-import io.patchbay.api.store.StoreException;
+import io.patchbay.spi.store.BackupSummary;
+import io.patchbay.spi.store.StoreException;
 
 import org.jspecify.annotations.Nullable;
 

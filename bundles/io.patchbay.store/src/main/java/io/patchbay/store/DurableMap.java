@@ -1,7 +1,7 @@
 package io.patchbay.store;
 
-import io.patchbay.api.store.CorruptRecordException;
-import io.patchbay.api.store.RecordMap;
+import io.patchbay.spi.store.CorruptRecordException;
+import io.patchbay.spi.store.RecordMap;
 import io.patchbay.store.file.StoredRecord;
 
 import org.jspecify.annotations.Nullable;

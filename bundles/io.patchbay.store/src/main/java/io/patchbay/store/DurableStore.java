@@ -1,11 +1,11 @@
 package io.patchbay.store;
 
 import io.patchbay.api.listener.ListenerRegistration;
-import io.patchbay.api.store.BackupSummary;
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.LocalStore;
-import io.patchbay.api.store.RecordMap;
-import io.patchbay.api.store.StoreException;
+import io.patchbay.spi.store.BackupSummary;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.LocalStore;
+import io.patchbay.spi.store.RecordMap;
+import io.patchbay.spi.store.StoreException;
 import io.patchbay.store.backup.BackupFile;
 import io.patchbay.store.file.IoStats;
 import io.patchbay.store.file.StoreFiles;

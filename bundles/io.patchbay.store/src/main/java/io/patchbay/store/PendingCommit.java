@@ -1,6 +1,6 @@
 package io.patchbay.store;
 
-import io.patchbay.api.store.Change;
+import io.patchbay.spi.store.Change;
 import io.patchbay.store.file.StoredRecord;
 
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,7 @@ import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.metrics.MetricSource;
-import io.patchbay.api.store.LocalStore;
+import io.patchbay.spi.store.LocalStore;
 import io.patchbay.store.file.CorruptStoreException;
 
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.patchbay.store;
 
-import io.patchbay.api.store.StoreException;
+import io.patchbay.spi.store.StoreException;
 
 import java.util.concurrent.CompletableFuture;
 

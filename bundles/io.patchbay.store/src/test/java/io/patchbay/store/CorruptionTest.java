@@ -2,8 +2,8 @@ package io.patchbay.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.CorruptRecordException;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.CorruptRecordException;
 import io.patchbay.store.file.CorruptStoreException;
 
 import org.junit.jupiter.api.BeforeEach;

@@ -2,8 +2,8 @@ package io.patchbay.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.Store;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.Store;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.StoreException;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.StoreException;
 import io.patchbay.store.file.LossyDisk;
 
 import org.junit.jupiter.api.AfterEach;

@@ -1,6 +1,6 @@
 package io.patchbay.store;
 
-import io.patchbay.api.store.Change;
+import io.patchbay.spi.store.Change;
 
 import java.io.FileOutputStream;
 import java.io.IOException;

@@ -3,11 +3,11 @@ package io.patchbay.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.patchbay.api.store.BackupSummary;
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.RecordMap;
-import io.patchbay.api.store.Store;
-import io.patchbay.api.store.StoreException;
+import io.patchbay.spi.store.BackupSummary;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.RecordMap;
+import io.patchbay.spi.store.Store;
+import io.patchbay.spi.store.StoreException;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

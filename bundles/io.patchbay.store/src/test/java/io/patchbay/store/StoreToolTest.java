@@ -2,7 +2,7 @@ package io.patchbay.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.store.Change;
+import io.patchbay.spi.store.Change;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

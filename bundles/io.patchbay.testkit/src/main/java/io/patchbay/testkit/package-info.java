@@ -11,8 +11,7 @@
  *       DiagnosticNotation}.
  *   <li>Transports: {@link TransportContract}, with {@link RecordingAcceptor}, {@link
  *       StubSerializer}, {@link HttpTransportClient} and {@link TestCertificate}.
- *   <li>Users of the router's services: {@link ManualLoop}, {@link TestClient}, {@link
- *       InMemoryChannel} and {@link MemoryStore}.
+ *   <li>Users of the router's services: {@link ManualLoop} and {@link TestClient}.
  * </ul>
  */
 @Export

@@ -2,10 +2,10 @@ package io.patchbay.tracing;
 
 import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
 import io.patchbay.api.bridge.Sink;
-import io.patchbay.api.cluster.Cluster;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.metrics.MetricSource;
+import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.support.trace.Tracer;
 import io.patchbay.support.trace.Tracing;
 

@@ -46,6 +46,7 @@ class DependencyDirectionTest {
     /** Bundles that other bundles may depend on. Each may depend on those listed before it. */
     private static final List<String> SHARED_LAYERS =
             List.of(
+                    "io.patchbay.spi",
                     "io.patchbay.json",
                     "io.patchbay.support",
                     "io.patchbay.expression",
@@ -56,6 +57,7 @@ class DependencyDirectionTest {
             List.of(
                     WAMP,
                     API,
+                    "io.patchbay.spi",
                     "io.patchbay.json",
                     "io.patchbay.support",
                     "io.patchbay.expression",
@@ -108,6 +110,7 @@ class DependencyDirectionTest {
                     LAUNCHER,
                     CLI,
                     "io.patchbay.testkit",
+                    "io.patchbay.testsupport",
                     "io.patchbay.itests.brokers");
 
     /** Packages that are always allowed: build-time annotations and the JDK. */
@@ -129,6 +132,16 @@ class DependencyDirectionTest {
             classes()
                     .that(resideInAPackage(API + ".."))
                     .should(onlyDependOnClassesThat(packages(ANNOTATIONS, WAMP, API)));
+
+    /** The SDK contains neither the SPI nor the shared layers. */
+    @ArchTest
+    static final ArchRule testKitDependsOnlyOnTheSdk =
+            noClasses()
+                    .that()
+                    .resideInAPackage("io.patchbay.testkit..")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAnyPackage("io.patchbay.spi..", "io.patchbay.support..");
 
     @ArchTest
     static final ArchRule noBundleDependsOnCore =
@@ -174,6 +187,7 @@ class DependencyDirectionTest {
                             CLI + "..",
                             "io.patchbay.migration..",
                             "io.patchbay.testkit..",
+                            "io.patchbay.testsupport..",
                             "io.patchbay.itests..")
                     .and()
                     .haveNameNotMatching(

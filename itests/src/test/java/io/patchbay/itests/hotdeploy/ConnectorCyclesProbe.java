@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
-import io.patchbay.api.deploy.Deployment;
 import io.patchbay.api.metrics.MetricSource;
+import io.patchbay.spi.deploy.Deployment;
 import io.patchbay.support.plugin.PluginGuard;
 
 import org.osgi.framework.Bundle;

@@ -3,9 +3,9 @@ package io.patchbay.itests.hotdeploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.patchbay.api.deploy.Deployment;
 import io.patchbay.api.transport.Transport;
 import io.patchbay.itests.client.PluginJar;
+import io.patchbay.spi.deploy.Deployment;
 
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Identity;
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.json.Json;
 import io.patchbay.security.realm.StoredRealmSecurity;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.UserRecord;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 

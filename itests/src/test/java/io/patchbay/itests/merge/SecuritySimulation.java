@@ -11,7 +11,7 @@ import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.UserRecord;
 import io.patchbay.store.replication.replica.ConflictPriority;
-import io.patchbay.testkit.MemoryStore;
+import io.patchbay.testsupport.MemoryStore;
 import io.patchbay.wamp.Uri;
 
 import java.util.ArrayList;

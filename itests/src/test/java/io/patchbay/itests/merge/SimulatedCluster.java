@@ -2,12 +2,12 @@ package io.patchbay.itests.merge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.store.MergeRule;
 import io.patchbay.security.record.SecurityMergeRule;
+import io.patchbay.spi.store.MergeRule;
 import io.patchbay.store.replication.replica.ConflictPriority;
 import io.patchbay.store.replication.replica.Replica;
 import io.patchbay.store.replication.replica.ReplicationMessage;
-import io.patchbay.testkit.MemoryStore;
+import io.patchbay.testsupport.MemoryStore;
 
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;

@@ -1,11 +1,6 @@
 package io.patchbay.itests.merge;
 
 import io.patchbay.api.listener.ListenerRegistration;
-import io.patchbay.api.store.BackupSummary;
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.RecordMap;
-import io.patchbay.api.store.Store;
-import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
 import io.patchbay.security.operation.AsyncPasswordHasher;
@@ -23,11 +18,16 @@ import io.patchbay.security.record.SecurityMergeRule;
 import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.security.ticket.TicketIssuer;
 import io.patchbay.security.ticket.TicketSettings;
+import io.patchbay.spi.store.BackupSummary;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.RecordMap;
+import io.patchbay.spi.store.Store;
+import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.store.replication.replica.Replica;
 import io.patchbay.store.replication.replica.ReplicaCounters;
 import io.patchbay.store.replication.replica.ReplicaEffects;
 import io.patchbay.store.replication.replica.ReplicaStorage;
-import io.patchbay.testkit.MemoryStore;
+import io.patchbay.testsupport.MemoryStore;
 import io.patchbay.wamp.Uri;
 
 import java.nio.charset.StandardCharsets;

@@ -12,7 +12,7 @@ import org.osgi.annotation.versioning.ConsumerType;
  * action is allowed only if the grants and all authorizers allow it.
  *
  * <p>While a deployed bundle that imports this package provides no authorizer, the node refuses
- * requests; see {@link io.patchbay.api.deploy.RequiredAuthorizer}.
+ * requests.
  */
 @ConsumerType
 public interface Authorizer {

@@ -1,9 +1,9 @@
 package io.patchbay.bridge.failover;
 
-import io.patchbay.api.cluster.Node;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.spi.cluster.Node;
 import io.patchbay.wamp.Uri;
 
 import org.slf4j.Logger;

@@ -1,15 +1,15 @@
 package io.patchbay.bridge.failover;
 
-import io.patchbay.api.cluster.Cluster;
-import io.patchbay.api.cluster.ClusterProtocol;
-import io.patchbay.api.cluster.Node;
-import io.patchbay.api.cluster.NodeRemovalListener;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.bridge.queue.DurableOutbox;
 import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.queue.QueuedEventCodec;
+import io.patchbay.spi.cluster.Cluster;
+import io.patchbay.spi.cluster.ClusterProtocol;
+import io.patchbay.spi.cluster.Node;
+import io.patchbay.spi.cluster.NodeRemovalListener;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

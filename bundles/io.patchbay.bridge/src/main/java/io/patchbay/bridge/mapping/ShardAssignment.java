@@ -1,7 +1,7 @@
 package io.patchbay.bridge.mapping;
 
-import io.patchbay.api.cluster.Cluster;
 import io.patchbay.api.listener.ListenerRegistration;
+import io.patchbay.spi.cluster.Cluster;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.api.session.WampException;
-import io.patchbay.api.store.Store;
 import io.patchbay.bridge.spec.BridgeSpecFile;
 import io.patchbay.bridge.spec.LinkSpec;
+import io.patchbay.spi.store.Store;
 import io.patchbay.support.spec.UnknownKeyPolicy;
-import io.patchbay.testkit.MemoryCluster;
-import io.patchbay.testkit.MemoryStore;
+import io.patchbay.testsupport.MemoryCluster;
+import io.patchbay.testsupport.MemoryStore;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,14 +1,14 @@
 package io.patchbay.bridge.failover;
 
-import io.patchbay.api.cluster.Cluster;
-import io.patchbay.api.cluster.Node;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.bridge.queue.DurableOutbox;
 import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.queue.Outbox;
 import io.patchbay.bridge.queue.QueuedEvent;
-import io.patchbay.testkit.InMemoryChannel;
+import io.patchbay.spi.cluster.Cluster;
+import io.patchbay.spi.cluster.Node;
 import io.patchbay.testkit.ManualLoop;
+import io.patchbay.testsupport.InMemoryChannel;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 

@@ -2,8 +2,8 @@ package io.patchbay.bridge.mapping;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.cluster.Node;
-import io.patchbay.api.cluster.RendezvousHash;
+import io.patchbay.spi.cluster.Node;
+import io.patchbay.spi.cluster.RendezvousHash;
 
 import org.junit.jupiter.api.Test;
 

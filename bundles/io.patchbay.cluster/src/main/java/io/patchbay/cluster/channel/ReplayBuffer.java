@@ -1,6 +1,6 @@
 package io.patchbay.cluster.channel;
 
-import io.patchbay.api.cluster.ResumableChannelHandler;
+import io.patchbay.spi.cluster.ResumableChannelHandler;
 import io.patchbay.wamp.format.ByteArrayAccess;
 
 import java.util.ArrayDeque;

@@ -1,8 +1,5 @@
 package io.patchbay.cluster.channel;
 
-import io.patchbay.api.cluster.ClusterProtocol;
-import io.patchbay.api.cluster.Node;
-import io.patchbay.api.cluster.ResumableChannelHandler;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
@@ -12,6 +9,9 @@ import io.patchbay.cluster.wire.FrameType;
 import io.patchbay.cluster.wire.LinkConnection;
 import io.patchbay.cluster.wire.NetworkPath;
 import io.patchbay.net.NettyLoop;
+import io.patchbay.spi.cluster.ClusterProtocol;
+import io.patchbay.spi.cluster.Node;
+import io.patchbay.spi.cluster.ResumableChannelHandler;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,9 +1,9 @@
 package io.patchbay.cluster.config;
 
-import io.patchbay.api.cluster.ClusterIdentity;
-import io.patchbay.api.cluster.Node;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.net.EventLoops;
+import io.patchbay.spi.cluster.ClusterIdentity;
+import io.patchbay.spi.cluster.Node;
 
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.patchbay.cluster.handshake;
 
-import io.patchbay.api.cluster.ClusterIdentity.Claim;
-import io.patchbay.api.cluster.Node;
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
 import io.patchbay.cluster.wire.ControlMessage;
+import io.patchbay.spi.cluster.ClusterIdentity.Claim;
+import io.patchbay.spi.cluster.Node;
 
 /**
  * Identifies the connecting node and the purpose of the connection.

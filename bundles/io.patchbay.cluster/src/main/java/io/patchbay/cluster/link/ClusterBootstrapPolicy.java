@@ -1,11 +1,11 @@
 package io.patchbay.cluster.link;
 
-import io.patchbay.api.cluster.ClusterIdentity;
-import io.patchbay.api.cluster.ClusterIdentity.Claim;
-import io.patchbay.api.cluster.ClusterIdentity.State;
-import io.patchbay.api.cluster.ClusterIdentity.Verdict;
 import io.patchbay.cluster.config.ClusterSettings;
 import io.patchbay.cluster.handshake.HandshakeRequest;
+import io.patchbay.spi.cluster.ClusterIdentity;
+import io.patchbay.spi.cluster.ClusterIdentity.Claim;
+import io.patchbay.spi.cluster.ClusterIdentity.State;
+import io.patchbay.spi.cluster.ClusterIdentity.Verdict;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -66,7 +66,7 @@ final class ClusterBootstrapPolicy {
         return localBlocker(self, links).isEmpty() ? BootstrapVote.READY : BootstrapVote.WAIT;
     }
 
-    /** See {@link io.patchbay.api.cluster.Cluster#bootstrapBlocker}. */
+    /** See {@link io.patchbay.spi.cluster.Cluster#bootstrapBlocker}. */
     Optional<String> blocker(
             HandshakeRequest self, Collection<NodeLink> links, Set<String> emptyNodes) {
         List<NodeLink> linked = links.stream().filter(link -> link.node() != null).toList();

@@ -1,9 +1,5 @@
 package io.patchbay.cluster.link;
 
-import io.patchbay.api.cluster.ClusterIdentity.Claim;
-import io.patchbay.api.cluster.ClusterIdentity.State;
-import io.patchbay.api.cluster.ClusterProtocol;
-import io.patchbay.api.cluster.Node;
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.cluster.channel.ChannelKey;
@@ -22,6 +18,10 @@ import io.patchbay.cluster.wire.LinkConnection;
 import io.patchbay.cluster.wire.NetworkPath;
 import io.patchbay.net.NettyLoop;
 import io.patchbay.net.TrafficCounters;
+import io.patchbay.spi.cluster.ClusterIdentity.Claim;
+import io.patchbay.spi.cluster.ClusterIdentity.State;
+import io.patchbay.spi.cluster.ClusterProtocol;
+import io.patchbay.spi.cluster.Node;
 import io.patchbay.support.memory.NodeMemory;
 
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.patchbay.cluster.link;
 
-import io.patchbay.api.cluster.Node;
 import io.patchbay.cluster.channel.ResumableChannel;
 import io.patchbay.cluster.config.LinkSettings;
 import io.patchbay.cluster.wire.NetworkPath;
+import io.patchbay.spi.cluster.Node;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

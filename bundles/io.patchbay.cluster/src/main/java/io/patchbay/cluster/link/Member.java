@@ -1,6 +1,6 @@
 package io.patchbay.cluster.link;
 
-import io.patchbay.api.cluster.Node;
+import io.patchbay.spi.cluster.Node;
 
 import java.util.Set;
 

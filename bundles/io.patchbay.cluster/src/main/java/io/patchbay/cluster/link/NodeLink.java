@@ -1,10 +1,10 @@
 package io.patchbay.cluster.link;
 
-import io.patchbay.api.cluster.Node;
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.cluster.channel.ResumableChannel;
 import io.patchbay.cluster.wire.NetworkPath;
 import io.patchbay.net.TrafficCounters;
+import io.patchbay.spi.cluster.Node;
 import io.patchbay.support.metrics.ScopedSink;
 
 import org.jspecify.annotations.Nullable;

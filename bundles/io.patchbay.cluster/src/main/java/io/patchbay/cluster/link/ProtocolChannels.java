@@ -1,8 +1,6 @@
 package io.patchbay.cluster.link;
 
 import io.netty.channel.EventLoop;
-import io.patchbay.api.cluster.ClusterProtocol;
-import io.patchbay.api.cluster.Node;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.cluster.channel.ChannelKey;
 import io.patchbay.cluster.channel.ChannelResources;
@@ -19,6 +17,8 @@ import io.patchbay.cluster.wire.LinkConnection;
 import io.patchbay.cluster.wire.NetworkPath;
 import io.patchbay.net.EventLoops;
 import io.patchbay.net.NettyLoop;
+import io.patchbay.spi.cluster.ClusterProtocol;
+import io.patchbay.spi.cluster.Node;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

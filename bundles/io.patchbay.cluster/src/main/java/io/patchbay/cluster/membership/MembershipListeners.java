@@ -1,8 +1,8 @@
 package io.patchbay.cluster.membership;
 
-import io.patchbay.api.cluster.Cluster.Listener;
-import io.patchbay.api.cluster.Node;
 import io.patchbay.api.listener.ListenerRegistration;
+import io.patchbay.spi.cluster.Cluster.Listener;
+import io.patchbay.spi.cluster.Node;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -3,7 +3,6 @@ package io.patchbay.cluster.membership;
 import static io.patchbay.cluster.handshake.HandshakeRejectedException.tlsFailure;
 
 import io.netty.channel.Channel;
-import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.api.transport.ConnectionInfo;
@@ -24,6 +23,7 @@ import io.patchbay.cluster.wire.LinkConnection;
 import io.patchbay.cluster.wire.LinkInitializer;
 import io.patchbay.net.ListenerSettings;
 import io.patchbay.net.SocketListener;
+import io.patchbay.spi.cluster.ClusterProtocol;
 import io.patchbay.wamp.WampError;
 
 import org.slf4j.Logger;

@@ -1,11 +1,11 @@
 package io.patchbay.cluster.membership;
 
-import io.patchbay.api.cluster.Node;
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.cluster.config.ClusterSettings.Quorum;
 import io.patchbay.cluster.link.ReachabilityTracker;
 import io.patchbay.cluster.membership.MembershipListeners.View;
+import io.patchbay.spi.cluster.Node;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

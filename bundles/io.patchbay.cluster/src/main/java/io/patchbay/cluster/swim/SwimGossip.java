@@ -1,8 +1,8 @@
 package io.patchbay.cluster.swim;
 
-import io.patchbay.api.cluster.Gossip;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.metrics.MetricSource.Sink;
+import io.patchbay.spi.cluster.Gossip;
 import io.scalecube.cluster.Cluster;
 import io.scalecube.cluster.gossip.GossipConfig;
 import io.scalecube.cluster.transport.api.Message;

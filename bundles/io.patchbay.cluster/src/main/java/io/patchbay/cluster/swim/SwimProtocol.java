@@ -2,10 +2,10 @@ package io.patchbay.cluster.swim;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.patchbay.api.cluster.Node;
 import io.patchbay.cluster.link.ClusterLinkManager;
 import io.patchbay.cluster.link.Member;
 import io.patchbay.cluster.link.MembershipProtocol;
+import io.patchbay.spi.cluster.Node;
 import io.scalecube.cluster.Cluster;
 import io.scalecube.cluster.ClusterConfig;
 import io.scalecube.cluster.ClusterImpl;

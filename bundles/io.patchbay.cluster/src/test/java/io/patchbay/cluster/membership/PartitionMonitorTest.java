@@ -2,10 +2,10 @@ package io.patchbay.cluster.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.cluster.Node;
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.cluster.config.ClusterSettings;
 import io.patchbay.cluster.membership.MembershipListeners.View;
+import io.patchbay.spi.cluster.Node;
 import io.patchbay.testkit.ManualLoop;
 
 import org.junit.jupiter.api.Test;

@@ -1,9 +1,6 @@
 package io.patchbay.core.broker;
 
 import io.patchbay.api.permission.Action;
-import io.patchbay.api.realm.DisclosurePolicy;
-import io.patchbay.api.realm.Feature;
-import io.patchbay.api.realm.HistoryRule;
 import io.patchbay.api.session.EventTaps.TapHandler;
 import io.patchbay.api.session.Identity;
 import io.patchbay.core.registry.UriRegistry;
@@ -21,6 +18,9 @@ import io.patchbay.core.session.RequestSpans;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionMemory;
+import io.patchbay.spi.realm.DisclosurePolicy;
+import io.patchbay.spi.realm.Feature;
+import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.support.trace.Span;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;

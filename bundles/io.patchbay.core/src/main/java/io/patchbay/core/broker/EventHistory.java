@@ -1,7 +1,7 @@
 package io.patchbay.core.broker;
 
-import io.patchbay.api.realm.HistoryRule;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.support.memory.RealmMemory;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.codec.CodecCache;

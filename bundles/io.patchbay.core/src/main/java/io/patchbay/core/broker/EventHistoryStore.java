@@ -1,7 +1,7 @@
 package io.patchbay.core.broker;
 
-import io.patchbay.api.store.RecordMap;
-import io.patchbay.api.store.Store;
+import io.patchbay.spi.store.RecordMap;
+import io.patchbay.spi.store.Store;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;

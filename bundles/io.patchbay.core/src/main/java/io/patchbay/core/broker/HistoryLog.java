@@ -1,8 +1,8 @@
 package io.patchbay.core.broker;
 
-import io.patchbay.api.realm.HistoryRule;
 import io.patchbay.core.registry.LongMap;
 import io.patchbay.core.runtime.WallClock;
+import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.support.memory.StorageAccount;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;

@@ -1,9 +1,9 @@
 package io.patchbay.core.broker;
 
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.Store;
-import io.patchbay.api.store.StoreException;
-import io.patchbay.api.store.StoreException.Reason;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.Store;
+import io.patchbay.spi.store.StoreException;
+import io.patchbay.spi.store.StoreException.Reason;
 import io.patchbay.support.spec.Quarantine;
 
 import org.jspecify.annotations.Nullable;

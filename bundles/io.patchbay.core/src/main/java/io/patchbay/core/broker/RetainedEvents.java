@@ -1,7 +1,7 @@
 package io.patchbay.core.broker;
 
-import io.patchbay.api.realm.RetentionLimits;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.spi.realm.RetentionLimits;
 import io.patchbay.support.memory.StorageAccount;
 import io.patchbay.wamp.Uri;
 

@@ -1,7 +1,7 @@
 package io.patchbay.core.cluster;
 
-import io.patchbay.api.cluster.Node;
 import io.patchbay.core.realm.Realm;
+import io.patchbay.spi.cluster.Node;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.Message;

@@ -1,7 +1,7 @@
 package io.patchbay.core.cluster;
 
-import io.patchbay.api.cluster.Cluster;
-import io.patchbay.api.cluster.Node;
+import io.patchbay.spi.cluster.Cluster;
+import io.patchbay.spi.cluster.Node;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,6 +1,5 @@
 package io.patchbay.core.cluster;
 
-import io.patchbay.api.cluster.ResumableChannelHandler;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.EventLoopExecutor;
@@ -10,6 +9,7 @@ import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionMemory;
+import io.patchbay.spi.cluster.ResumableChannelHandler;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.Format;

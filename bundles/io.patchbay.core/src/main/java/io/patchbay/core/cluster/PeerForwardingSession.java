@@ -2,7 +2,6 @@ package io.patchbay.core.cluster;
 
 import static io.patchbay.core.meta.SurrogateSession.NODE_IDENTITY;
 
-import io.patchbay.api.realm.Feature;
 import io.patchbay.core.dealer.DealerSession;
 import io.patchbay.core.dealer.RemoteDealer;
 import io.patchbay.core.realm.Realm;
@@ -11,6 +10,7 @@ import io.patchbay.core.session.ClientFeatures;
 import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.spi.realm.Feature;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message.Call;
 import io.patchbay.wamp.Message.Cancel;

@@ -1,11 +1,11 @@
 package io.patchbay.core.cluster;
 
-import io.patchbay.api.cluster.Node;
 import io.patchbay.core.broker.Broker;
 import io.patchbay.core.dealer.Dealer;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.spi.cluster.Node;
 
 import org.jspecify.annotations.Nullable;
 

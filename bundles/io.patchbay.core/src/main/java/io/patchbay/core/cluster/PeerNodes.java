@@ -1,6 +1,5 @@
 package io.patchbay.core.cluster;
 
-import io.patchbay.api.cluster.Node;
 import io.patchbay.core.realm.ClusterPeerView;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmRegistry;
@@ -8,6 +7,7 @@ import io.patchbay.core.remote.RegistryEntry;
 import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.remote.RouteDigest;
 import io.patchbay.core.runtime.CopyOnWriteArrays;
+import io.patchbay.spi.cluster.Node;
 
 import org.jspecify.annotations.Nullable;
 

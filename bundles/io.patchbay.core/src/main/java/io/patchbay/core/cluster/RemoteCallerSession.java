@@ -1,6 +1,5 @@
 package io.patchbay.core.cluster;
 
-import io.patchbay.api.realm.Feature;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.core.dealer.RemoteCallerNode;
@@ -10,6 +9,7 @@ import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionDetails;
+import io.patchbay.spi.realm.Feature;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.ToClient;

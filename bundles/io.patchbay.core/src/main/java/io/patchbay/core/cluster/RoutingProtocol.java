@@ -1,7 +1,5 @@
 package io.patchbay.core.cluster;
 
-import io.patchbay.api.cluster.ClusterProtocol;
-import io.patchbay.api.cluster.Node;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.EventLoopExecutor;
@@ -10,6 +8,8 @@ import io.patchbay.core.realm.RealmRegistry;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.session.RouterHost;
 import io.patchbay.core.session.SessionContext;
+import io.patchbay.spi.cluster.ClusterProtocol;
+import io.patchbay.spi.cluster.Node;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.Format;
 

@@ -1,13 +1,13 @@
 package io.patchbay.core.connection;
 
 import io.patchbay.api.auth.AuthMethod;
-import io.patchbay.api.deploy.Deployment;
-import io.patchbay.api.realm.RealmDirectory;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmRegistry;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.spi.deploy.Deployment;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.support.log.SecurityEventLog;
 import io.patchbay.support.metrics.LatencyHistogramFamily;
 import io.patchbay.support.plugin.Providers;

@@ -1,12 +1,12 @@
 package io.patchbay.core.dealer;
 
-import io.patchbay.api.realm.Feature;
 import io.patchbay.core.balance.Balancer;
 import io.patchbay.core.balance.JumpHashBalancer;
 import io.patchbay.core.runtime.SizeEstimator;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.spi.realm.Feature;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.IntegerCoercion;
 import io.patchbay.wamp.InvalidOptionException;

@@ -2,11 +2,11 @@ package io.patchbay.core.dealer;
 
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.permission.SessionPermissions;
-import io.patchbay.api.realm.Feature;
 import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.runtime.WallClock;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.spi.realm.Feature;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message.Interrupt;
 import io.patchbay.wamp.Message.Invocation;

@@ -1,11 +1,11 @@
 package io.patchbay.core.dealer;
 
-import io.patchbay.api.realm.Feature;
 import io.patchbay.core.runtime.ErrorTextLimit;
 import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionMemory;
+import io.patchbay.spi.realm.Feature;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.Result;
 import io.patchbay.wamp.Message.ToClient;

@@ -4,7 +4,6 @@ import static io.patchbay.core.dealer.CallerSide.CALLEE_LEFT;
 
 import io.patchbay.api.access.Decision;
 import io.patchbay.api.permission.Action;
-import io.patchbay.api.realm.Feature;
 import io.patchbay.core.registry.UriRegistry;
 import io.patchbay.core.remote.RealmPeers;
 import io.patchbay.core.remote.RouteRegistry;
@@ -16,6 +15,7 @@ import io.patchbay.core.session.RequestSpans;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionMemory;
+import io.patchbay.spi.realm.Feature;
 import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.support.trace.Span;
 import io.patchbay.wamp.Dict;

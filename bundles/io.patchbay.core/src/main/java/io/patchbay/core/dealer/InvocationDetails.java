@@ -1,9 +1,9 @@
 package io.patchbay.core.dealer;
 
-import io.patchbay.api.realm.DisclosurePolicy;
-import io.patchbay.api.realm.Feature;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.SessionDetails;
+import io.patchbay.spi.realm.DisclosurePolicy;
+import io.patchbay.spi.realm.Feature;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 

@@ -1,7 +1,7 @@
 package io.patchbay.core.dealer;
 
-import io.patchbay.api.realm.Feature;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.spi.realm.Feature;
 import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.support.trace.Span;
 import io.patchbay.wamp.Dict;

@@ -2,7 +2,6 @@ package io.patchbay.core.dealer;
 
 import io.patchbay.api.access.Decision;
 import io.patchbay.api.permission.Action;
-import io.patchbay.api.realm.Feature;
 import io.patchbay.core.balance.InvocationPolicy;
 import io.patchbay.core.registry.UriRegistry;
 import io.patchbay.core.remote.RealmPeers;
@@ -12,6 +11,7 @@ import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionMemory;
+import io.patchbay.spi.realm.Feature;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message.Register;

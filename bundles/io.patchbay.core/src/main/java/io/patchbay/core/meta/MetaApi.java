@@ -1,7 +1,5 @@
 package io.patchbay.core.meta;
 
-import io.patchbay.api.cluster.Node;
-import io.patchbay.api.realm.Feature;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmMetaApi;
 import io.patchbay.core.remote.RemoteRealm;
@@ -9,6 +7,8 @@ import io.patchbay.core.runtime.SizeEstimator;
 import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.spi.cluster.Node;
+import io.patchbay.spi.realm.Feature;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;

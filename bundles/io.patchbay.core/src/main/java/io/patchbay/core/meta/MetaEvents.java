@@ -1,10 +1,9 @@
 package io.patchbay.core.meta;
 
-import static io.patchbay.api.realm.Feature.REGISTRATION_META_API;
-import static io.patchbay.api.realm.Feature.SESSION_META_API;
-import static io.patchbay.api.realm.Feature.SUBSCRIPTION_META_API;
+import static io.patchbay.spi.realm.Feature.REGISTRATION_META_API;
+import static io.patchbay.spi.realm.Feature.SESSION_META_API;
+import static io.patchbay.spi.realm.Feature.SUBSCRIPTION_META_API;
 
-import io.patchbay.api.realm.Feature;
 import io.patchbay.api.session.Identity;
 import io.patchbay.core.broker.Subscription;
 import io.patchbay.core.dealer.Registration;
@@ -13,6 +12,7 @@ import io.patchbay.core.realm.RealmEventListener;
 import io.patchbay.core.remote.RegistryEntry;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionDetails;
+import io.patchbay.spi.realm.Feature;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 

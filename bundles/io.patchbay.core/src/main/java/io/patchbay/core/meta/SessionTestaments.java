@@ -3,13 +3,13 @@ package io.patchbay.core.meta;
 import static io.patchbay.core.meta.MetaCallException.invalidArgument;
 
 import io.patchbay.api.permission.Action;
-import io.patchbay.api.realm.Feature;
 import io.patchbay.core.broker.Broker;
 import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.runtime.SizeEstimator;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.spi.realm.Feature;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message.Publish;

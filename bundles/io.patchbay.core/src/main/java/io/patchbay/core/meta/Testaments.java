@@ -1,8 +1,6 @@
 package io.patchbay.core.meta;
 
-import io.patchbay.api.cluster.Node;
 import io.patchbay.api.permission.Action;
-import io.patchbay.api.realm.Feature;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.broker.Broker;
@@ -12,6 +10,8 @@ import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.IdentityCodec;
 import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.spi.cluster.Node;
+import io.patchbay.spi.realm.Feature;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;

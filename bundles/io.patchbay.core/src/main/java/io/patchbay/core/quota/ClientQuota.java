@@ -1,8 +1,8 @@
 package io.patchbay.core.quota;
 
-import io.patchbay.api.realm.Quota;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.runtime.FlowControlled;
+import io.patchbay.spi.realm.Quota;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.patchbay.core.quota;
 
-import io.patchbay.api.realm.Quota;
 import io.patchbay.core.runtime.ErrorTextLimit;
+import io.patchbay.spi.realm.Quota;
 import io.patchbay.wamp.Uri;
 
 import org.slf4j.Logger;

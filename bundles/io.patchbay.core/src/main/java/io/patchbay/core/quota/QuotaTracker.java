@@ -1,11 +1,11 @@
 package io.patchbay.core.quota;
 
 import io.patchbay.api.metrics.MetricSource;
-import io.patchbay.api.realm.Quota;
-import io.patchbay.api.realm.RealmQuotas;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.quota.QuotaEvents.Action;
+import io.patchbay.spi.realm.Quota;
+import io.patchbay.spi.realm.RealmQuotas;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;

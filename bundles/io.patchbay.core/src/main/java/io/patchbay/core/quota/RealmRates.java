@@ -1,7 +1,7 @@
 package io.patchbay.core.quota;
 
-import io.patchbay.api.realm.Quota;
-import io.patchbay.api.realm.RealmQuotas;
+import io.patchbay.spi.realm.Quota;
+import io.patchbay.spi.realm.RealmQuotas;
 
 /**
  * The rate limits of a realm and the buckets that its sessions share. Replaced when a rate limit

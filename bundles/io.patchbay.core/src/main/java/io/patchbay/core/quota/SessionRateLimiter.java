@@ -1,6 +1,6 @@
 package io.patchbay.core.quota;
 
-import io.patchbay.api.realm.Quota;
+import io.patchbay.spi.realm.Quota;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.patchbay.core.realm;
 
-import io.patchbay.api.cluster.Node;
 import io.patchbay.core.remote.RegistryEntry;
 import io.patchbay.core.remote.RemoteRealm;
+import io.patchbay.spi.cluster.Node;
 
 import org.jspecify.annotations.Nullable;
 

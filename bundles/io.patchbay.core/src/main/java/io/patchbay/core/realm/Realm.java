@@ -1,8 +1,6 @@
 package io.patchbay.core.realm;
 
 import io.patchbay.api.access.Authorizer;
-import io.patchbay.api.realm.Feature;
-import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.api.session.Identity;
 import io.patchbay.core.broker.Broker;
 import io.patchbay.core.broker.EventHistoryStore;
@@ -15,6 +13,8 @@ import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.remote.RouteDigest;
 import io.patchbay.core.session.RealmPolicy;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.spi.realm.Feature;
+import io.patchbay.spi.realm.RealmSecurity;
 import io.patchbay.support.memory.RealmMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;

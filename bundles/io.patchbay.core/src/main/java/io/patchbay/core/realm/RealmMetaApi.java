@@ -1,8 +1,8 @@
 package io.patchbay.core.realm;
 
-import io.patchbay.api.cluster.Node;
 import io.patchbay.core.dealer.BuiltInProcedures;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.spi.cluster.Node;
 import io.patchbay.wamp.Message;
 
 import java.time.Duration;

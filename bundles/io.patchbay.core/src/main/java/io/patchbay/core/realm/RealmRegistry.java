@@ -1,12 +1,12 @@
 package io.patchbay.core.realm;
 
 import io.patchbay.api.listener.ListenerRegistration;
-import io.patchbay.api.realm.RealmDirectory;
-import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.api.session.LocalSessions.RealmListener;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.session.SessionTerminator;
 import io.patchbay.core.broker.EventHistoryStore;
+import io.patchbay.spi.realm.RealmDirectory;
+import io.patchbay.spi.realm.RealmSecurity;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;

@@ -4,11 +4,11 @@ import io.patchbay.api.permission.Action;
 import io.patchbay.api.permission.AuthorizationRequest;
 import io.patchbay.api.permission.AuthorizerDecision;
 import io.patchbay.api.permission.SessionPermissions;
-import io.patchbay.api.realm.LoginAttempt;
-import io.patchbay.api.realm.RealmRules;
-import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.spi.realm.LoginAttempt;
+import io.patchbay.spi.realm.RealmRules;
+import io.patchbay.spi.realm.RealmSecurity;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 

@@ -1,11 +1,11 @@
 package io.patchbay.core.session;
 
-import static io.patchbay.api.realm.Feature.CALL_CANCELING;
-import static io.patchbay.api.realm.Feature.PAYLOAD_PASSTHRU_MODE;
-import static io.patchbay.api.realm.Feature.PROGRESSIVE_CALL_INVOCATIONS;
-import static io.patchbay.api.realm.Feature.PROGRESSIVE_CALL_RESULTS;
+import static io.patchbay.spi.realm.Feature.CALL_CANCELING;
+import static io.patchbay.spi.realm.Feature.PAYLOAD_PASSTHRU_MODE;
+import static io.patchbay.spi.realm.Feature.PROGRESSIVE_CALL_INVOCATIONS;
+import static io.patchbay.spi.realm.Feature.PROGRESSIVE_CALL_RESULTS;
 
-import io.patchbay.api.realm.Feature;
+import io.patchbay.spi.realm.Feature;
 import io.patchbay.wamp.Dict;
 
 /** The features that a client supports in each role. Immutable. */

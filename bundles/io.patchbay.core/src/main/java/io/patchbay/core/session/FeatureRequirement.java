@@ -1,20 +1,20 @@
 package io.patchbay.core.session;
 
-import static io.patchbay.api.realm.Feature.CALLER_IDENTIFICATION;
-import static io.patchbay.api.realm.Feature.CALL_CANCELING;
-import static io.patchbay.api.realm.Feature.CALL_TIMEOUT;
-import static io.patchbay.api.realm.Feature.PATTERN_BASED_REGISTRATION;
-import static io.patchbay.api.realm.Feature.PATTERN_BASED_SUBSCRIPTION;
-import static io.patchbay.api.realm.Feature.PROGRESSIVE_CALL_INVOCATIONS;
-import static io.patchbay.api.realm.Feature.PROGRESSIVE_CALL_RESULTS;
-import static io.patchbay.api.realm.Feature.PUBLISHER_EXCLUSION;
-import static io.patchbay.api.realm.Feature.PUBLISHER_IDENTIFICATION;
-import static io.patchbay.api.realm.Feature.SHARDED_REGISTRATION;
-import static io.patchbay.api.realm.Feature.SHARDED_SUBSCRIPTION;
-import static io.patchbay.api.realm.Feature.SHARED_REGISTRATION;
-import static io.patchbay.api.realm.Feature.SUBSCRIBER_BLACKWHITE_LISTING;
+import static io.patchbay.spi.realm.Feature.CALLER_IDENTIFICATION;
+import static io.patchbay.spi.realm.Feature.CALL_CANCELING;
+import static io.patchbay.spi.realm.Feature.CALL_TIMEOUT;
+import static io.patchbay.spi.realm.Feature.PATTERN_BASED_REGISTRATION;
+import static io.patchbay.spi.realm.Feature.PATTERN_BASED_SUBSCRIPTION;
+import static io.patchbay.spi.realm.Feature.PROGRESSIVE_CALL_INVOCATIONS;
+import static io.patchbay.spi.realm.Feature.PROGRESSIVE_CALL_RESULTS;
+import static io.patchbay.spi.realm.Feature.PUBLISHER_EXCLUSION;
+import static io.patchbay.spi.realm.Feature.PUBLISHER_IDENTIFICATION;
+import static io.patchbay.spi.realm.Feature.SHARDED_REGISTRATION;
+import static io.patchbay.spi.realm.Feature.SHARDED_SUBSCRIPTION;
+import static io.patchbay.spi.realm.Feature.SHARED_REGISTRATION;
+import static io.patchbay.spi.realm.Feature.SUBSCRIBER_BLACKWHITE_LISTING;
 
-import io.patchbay.api.realm.Feature;
+import io.patchbay.spi.realm.Feature;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.OpaquePayload;

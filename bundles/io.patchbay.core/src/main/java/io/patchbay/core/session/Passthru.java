@@ -1,6 +1,6 @@
 package io.patchbay.core.session;
 
-import io.patchbay.api.realm.Feature;
+import io.patchbay.spi.realm.Feature;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.Payload;

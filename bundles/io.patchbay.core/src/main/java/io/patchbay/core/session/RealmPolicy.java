@@ -1,13 +1,13 @@
 package io.patchbay.core.session;
 
-import io.patchbay.api.realm.Conventions;
-import io.patchbay.api.realm.DisclosurePolicy;
-import io.patchbay.api.realm.Feature;
-import io.patchbay.api.realm.HistoryRule;
-import io.patchbay.api.realm.RealmRules;
-import io.patchbay.api.realm.RealmSecurity;
-import io.patchbay.api.realm.RetentionLimits;
 import io.patchbay.core.runtime.RealmCounters;
+import io.patchbay.spi.realm.Conventions;
+import io.patchbay.spi.realm.DisclosurePolicy;
+import io.patchbay.spi.realm.Feature;
+import io.patchbay.spi.realm.HistoryRule;
+import io.patchbay.spi.realm.RealmRules;
+import io.patchbay.spi.realm.RealmSecurity;
+import io.patchbay.spi.realm.RetentionLimits;
 import io.patchbay.support.memory.RealmMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;

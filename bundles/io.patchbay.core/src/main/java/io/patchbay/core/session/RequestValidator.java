@@ -2,10 +2,10 @@ package io.patchbay.core.session;
 
 import io.patchbay.api.access.Decision;
 import io.patchbay.api.permission.Action;
-import io.patchbay.api.realm.DisclosurePolicy;
 import io.patchbay.api.session.WampException;
 import io.patchbay.core.quota.SessionQuota;
 import io.patchbay.core.runtime.ErrorTextLimit;
+import io.patchbay.spi.realm.DisclosurePolicy;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;

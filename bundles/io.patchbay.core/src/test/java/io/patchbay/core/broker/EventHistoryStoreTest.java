@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.serializer.Serializer;
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.Store;
 import io.patchbay.core.RouterKit;
-import io.patchbay.testkit.MemoryStore;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.Store;
 import io.patchbay.testkit.TestClient;
+import io.patchbay.testsupport.MemoryStore;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;

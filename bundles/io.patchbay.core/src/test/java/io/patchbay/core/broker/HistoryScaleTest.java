@@ -2,8 +2,8 @@ package io.patchbay.core.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.realm.HistoryRule;
 import io.patchbay.api.session.Identity;
+import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;

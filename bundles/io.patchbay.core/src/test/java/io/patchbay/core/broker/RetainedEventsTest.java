@@ -2,7 +2,7 @@ package io.patchbay.core.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.realm.RetentionLimits;
+import io.patchbay.spi.realm.RetentionLimits;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;

@@ -2,15 +2,15 @@ package io.patchbay.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.cluster.Node;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.core.RouterKit;
 import io.patchbay.core.dealer.Registration;
 import io.patchbay.core.realm.Realm;
-import io.patchbay.testkit.InMemoryChannel;
+import io.patchbay.spi.cluster.Node;
 import io.patchbay.testkit.ManualLoop;
 import io.patchbay.testkit.TestClient;
+import io.patchbay.testsupport.InMemoryChannel;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;

@@ -1,9 +1,9 @@
 package io.patchbay.core.cluster;
 
 import io.patchbay.core.RouterKit;
-import io.patchbay.testkit.InMemoryChannel;
 import io.patchbay.testkit.ManualLoop;
 import io.patchbay.testkit.TestClient;
+import io.patchbay.testsupport.InMemoryChannel;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.support.memory.MemoryBudget;
-import io.patchbay.testkit.InMemoryChannel;
 import io.patchbay.testkit.TestClient;
+import io.patchbay.testsupport.InMemoryChannel;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.WampError;

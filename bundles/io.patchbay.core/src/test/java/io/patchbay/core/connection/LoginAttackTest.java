@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.auth.PlainSecretExchange;
 import io.patchbay.api.auth.TokenKind;
-import io.patchbay.api.realm.JoinDecision;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.auth.anonymous.AnonymousAuth;
 import io.patchbay.auth.cryptosign.CryptosignAuth;
@@ -16,6 +15,7 @@ import io.patchbay.auth.trust.TrustAuth;
 import io.patchbay.auth.wampcra.CraAuth;
 import io.patchbay.core.RouterKit;
 import io.patchbay.core.ScriptedAuth;
+import io.patchbay.spi.realm.JoinDecision;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;

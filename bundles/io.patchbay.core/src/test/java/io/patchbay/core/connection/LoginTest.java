@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.CredentialType;
-import io.patchbay.api.realm.JoinDecision;
 import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.core.RouterKit;
 import io.patchbay.core.ScriptedAuth;
 import io.patchbay.core.ScriptedRealmSecurity;
+import io.patchbay.spi.realm.JoinDecision;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.testkit.TestPrincipal;
 import io.patchbay.wamp.Dict;

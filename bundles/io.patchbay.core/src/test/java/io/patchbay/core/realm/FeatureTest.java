@@ -2,9 +2,9 @@ package io.patchbay.core.realm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.realm.Feature;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.core.RouterKit;
+import io.patchbay.spi.realm.Feature;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;

@@ -10,9 +10,9 @@ import io.patchbay.core.RouterKit;
 import io.patchbay.relay.link.RealmLink;
 import io.patchbay.relay.spec.RelaySpec;
 import io.patchbay.relay.spec.RelaySpecReader;
-import io.patchbay.testkit.InMemoryChannel;
 import io.patchbay.testkit.ManualLoop;
 import io.patchbay.testkit.TestClient;
+import io.patchbay.testsupport.InMemoryChannel;
 
 import java.io.IOException;
 import java.nio.file.Path;

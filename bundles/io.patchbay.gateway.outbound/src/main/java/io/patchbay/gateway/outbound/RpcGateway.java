@@ -11,7 +11,7 @@ import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.session.LocalSessions;
-import io.patchbay.api.store.Store;
+import io.patchbay.spi.store.Store;
 import io.patchbay.support.concurrent.InFlightCounter;
 import io.patchbay.support.http.BoundedHttpClient;
 import io.patchbay.support.secret.SecretReferences;

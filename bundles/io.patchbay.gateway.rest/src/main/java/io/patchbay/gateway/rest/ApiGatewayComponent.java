@@ -1,7 +1,6 @@
 package io.patchbay.gateway.rest;
 
 import io.patchbay.api.bridge.Sink;
-import io.patchbay.api.cluster.Cluster;
 import io.patchbay.api.gateway.GatewayActionHandler;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.http.HttpRoute;
@@ -12,14 +11,15 @@ import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.session.LocalSessions;
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.Store;
 import io.patchbay.gateway.rest.action.ForwardAction;
 import io.patchbay.gateway.rest.action.StaticAction;
 import io.patchbay.gateway.rest.action.WampCallAction;
 import io.patchbay.gateway.rest.action.WampPublishAction;
 import io.patchbay.gateway.rest.traffic.CircuitBreakerRegistry;
 import io.patchbay.http.client.HttpClient;
+import io.patchbay.spi.cluster.Cluster;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.Store;
 import io.patchbay.support.plugin.Providers;
 import io.patchbay.support.reload.FileOwnership;
 import io.patchbay.support.reload.FileReloader;

@@ -2,11 +2,11 @@ package io.patchbay.gateway.rest;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.CorruptRecordException;
-import io.patchbay.api.store.Store;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.CorruptRecordException;
+import io.patchbay.spi.store.Store;
 import io.patchbay.support.spec.Quarantine;
 
 import org.jspecify.annotations.Nullable;

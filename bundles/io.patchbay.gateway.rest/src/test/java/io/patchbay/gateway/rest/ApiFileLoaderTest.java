@@ -2,9 +2,9 @@ package io.patchbay.gateway.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.store.Store;
 import io.patchbay.json.Json;
-import io.patchbay.testkit.MemoryCluster;
+import io.patchbay.spi.store.Store;
+import io.patchbay.testsupport.MemoryCluster;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

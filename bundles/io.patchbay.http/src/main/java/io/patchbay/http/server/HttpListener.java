@@ -2,7 +2,6 @@ package io.patchbay.http.server;
 
 import io.netty.channel.Channel;
 import io.patchbay.api.config.ConfigException;
-import io.patchbay.api.deploy.Deployment;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.metrics.MetricSource;
@@ -12,6 +11,7 @@ import io.patchbay.http.stream.RequestBodyBudget;
 import io.patchbay.net.EventLoops;
 import io.patchbay.net.ListenerSettings;
 import io.patchbay.net.SocketListener;
+import io.patchbay.spi.deploy.Deployment;
 import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package io.patchbay.http.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.deploy.Deployment;
+import io.patchbay.spi.deploy.Deployment;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

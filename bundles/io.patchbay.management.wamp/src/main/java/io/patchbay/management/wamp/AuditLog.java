@@ -2,10 +2,10 @@ package io.patchbay.management.wamp;
 
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementProcedure;
-import io.patchbay.api.realm.RealmDirectory;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.session.WampException;
 import io.patchbay.json.Json;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.support.log.LogThrottle;
 import io.patchbay.support.log.SecurityEventLog;
 import io.patchbay.wamp.Payload;

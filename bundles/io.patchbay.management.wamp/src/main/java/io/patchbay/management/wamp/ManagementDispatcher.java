@@ -7,7 +7,7 @@ import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.session.WampException;
-import io.patchbay.api.store.StoreException;
+import io.patchbay.spi.store.StoreException;
 import io.patchbay.support.log.SecurityEventLog;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget.Use;

@@ -2,7 +2,7 @@ package io.patchbay.management.wamp;
 
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementError;
-import io.patchbay.api.realm.RealmDirectory;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.concurrent.FairQueue;
 import io.patchbay.support.concurrent.LoopWatchdog;

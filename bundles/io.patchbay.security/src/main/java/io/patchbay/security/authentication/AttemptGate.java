@@ -1,8 +1,8 @@
 package io.patchbay.security.authentication;
 
-import io.patchbay.api.realm.JoinDecision;
-import io.patchbay.api.realm.LoginRejectedException;
 import io.patchbay.api.session.WampException;
+import io.patchbay.spi.realm.JoinDecision;
+import io.patchbay.spi.realm.LoginRejectedException;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.WampError;
 

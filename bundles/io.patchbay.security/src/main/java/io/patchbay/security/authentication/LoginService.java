@@ -1,13 +1,13 @@
 package io.patchbay.security.authentication;
 
 import io.patchbay.api.metrics.MetricSource;
-import io.patchbay.api.realm.LoginAttempt;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.dynamic.DynamicAuthenticator;
 import io.patchbay.security.password.DummyPasswordRecords;
 import io.patchbay.security.password.PasswordHashExecutor;
 import io.patchbay.security.realm.LoginAttemptFactory;
 import io.patchbay.security.realm.StoredRealmSecurity;
+import io.patchbay.spi.realm.LoginAttempt;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.patchbay.security.authentication;
 
 import io.patchbay.api.metrics.MetricSource;
-import io.patchbay.api.realm.LoginRejectedException;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.cache.LruMap;
+import io.patchbay.spi.realm.LoginRejectedException;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;

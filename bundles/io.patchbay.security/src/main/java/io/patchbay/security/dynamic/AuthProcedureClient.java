@@ -1,12 +1,12 @@
 package io.patchbay.security.dynamic;
 
 import io.patchbay.api.metrics.MetricSource;
-import io.patchbay.api.realm.Feature;
-import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.WampException;
+import io.patchbay.spi.realm.Feature;
+import io.patchbay.spi.realm.RealmSecurity;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;

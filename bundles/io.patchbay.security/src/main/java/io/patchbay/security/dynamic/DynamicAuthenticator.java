@@ -1,10 +1,10 @@
 package io.patchbay.security.dynamic;
 
-import io.patchbay.api.realm.JoinDecision;
-import io.patchbay.api.realm.LoginRejectedException;
-import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.api.session.WampException;
 import io.patchbay.security.record.AuthenticatorConfig;
+import io.patchbay.spi.realm.JoinDecision;
+import io.patchbay.spi.realm.LoginRejectedException;
+import io.patchbay.spi.realm.RealmSecurity;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;

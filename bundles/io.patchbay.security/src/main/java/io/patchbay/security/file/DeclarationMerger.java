@@ -2,13 +2,13 @@ package io.patchbay.security.file;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.api.store.Change;
 import io.patchbay.security.record.GroupRecord;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordJsonCodec;
 import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.security.record.UserRecord;
+import io.patchbay.spi.store.Change;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

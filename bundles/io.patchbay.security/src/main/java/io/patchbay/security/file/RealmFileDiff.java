@@ -1,6 +1,5 @@
 package io.patchbay.security.file;
 
-import io.patchbay.api.store.Change;
 import io.patchbay.security.record.BlockingPasswordHasher;
 import io.patchbay.security.record.RealmDefinition;
 import io.patchbay.security.record.RealmRecord;
@@ -10,6 +9,7 @@ import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.security.record.UserDefinition;
 import io.patchbay.security.record.UserRecordBuilder;
+import io.patchbay.spi.store.Change;
 import io.patchbay.support.crypto.Hashes;
 import io.patchbay.support.reload.FileOwnership;
 import io.patchbay.wamp.Uri;

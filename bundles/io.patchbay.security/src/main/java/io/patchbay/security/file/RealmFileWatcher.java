@@ -2,8 +2,6 @@ package io.patchbay.security.file;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.metrics.MetricSource.Sink;
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.security.record.BlockingPasswordHasher;
 import io.patchbay.security.record.RealmDefinition;
 import io.patchbay.security.record.RealmRecord;
@@ -12,6 +10,8 @@ import io.patchbay.security.record.RecordReferenceException;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.security.record.UserRecord;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.support.reload.FileOwnership;
 import io.patchbay.support.reload.FileReloader;
 import io.patchbay.wamp.Uri;

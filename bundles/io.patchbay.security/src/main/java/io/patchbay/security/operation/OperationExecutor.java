@@ -4,14 +4,14 @@ import static io.patchbay.security.operation.OperationRejectedException.TOO_MANY
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.session.WampException;
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.StoreException;
-import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SecurityRepository;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.StoreException;
+import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.support.concurrent.FairQueue;
 import io.patchbay.support.log.RateLimitedLog;
 import io.patchbay.support.plugin.PluginGuard;

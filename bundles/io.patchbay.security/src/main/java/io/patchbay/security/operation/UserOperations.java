@@ -6,7 +6,6 @@ import static io.patchbay.security.operation.OperationRejectedException.BAD_SIGN
 import static io.patchbay.security.operation.OperationRejectedException.NOT_ALLOWED;
 
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.security.operation.OperationExecutor.Operation;
 import io.patchbay.security.operation.OperationExecutor.Requester;
 import io.patchbay.security.operation.OperationExecutor.VoidOperation;
@@ -21,6 +20,7 @@ import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.UserDefinition;
 import io.patchbay.security.record.UserRecord;
 import io.patchbay.security.record.UserRecordBuilder;
+import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;

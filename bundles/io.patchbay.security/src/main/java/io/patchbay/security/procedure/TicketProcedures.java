@@ -5,7 +5,6 @@ import static io.patchbay.security.operation.OperationRejectedException.BAD_SIGN
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.permission.Action;
-import io.patchbay.api.realm.RealmDirectory;
 import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
@@ -15,6 +14,7 @@ import io.patchbay.security.ticket.Ticket;
 import io.patchbay.security.ticket.TicketIssuer;
 import io.patchbay.security.ticket.TicketRequest;
 import io.patchbay.security.ticket.TicketScope;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;

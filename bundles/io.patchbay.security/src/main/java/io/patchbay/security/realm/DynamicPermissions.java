@@ -4,9 +4,9 @@ import io.patchbay.api.permission.Action;
 import io.patchbay.api.permission.AuthorizationRequest;
 import io.patchbay.api.permission.AuthorizerDecision;
 import io.patchbay.api.permission.SessionPermissions;
-import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.api.session.Identity;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
+import io.patchbay.spi.realm.RealmSecurity;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 

@@ -1,6 +1,5 @@
 package io.patchbay.security.realm;
 
-import io.patchbay.api.realm.RealmRules;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.key.KeyRing;
 import io.patchbay.security.password.PasswordOptions;
@@ -14,6 +13,7 @@ import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RoleNameFormat;
 import io.patchbay.security.record.SourceRecord;
+import io.patchbay.spi.realm.RealmRules;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;

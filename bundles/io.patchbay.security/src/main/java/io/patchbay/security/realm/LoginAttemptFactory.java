@@ -1,7 +1,7 @@
 package io.patchbay.security.realm;
 
-import io.patchbay.api.realm.LoginAttempt;
 import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.spi.realm.LoginAttempt;
 
 import org.jspecify.annotations.Nullable;
 

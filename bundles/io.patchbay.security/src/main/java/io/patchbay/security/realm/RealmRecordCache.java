@@ -1,7 +1,6 @@
 package io.patchbay.security.realm;
 
 import io.patchbay.api.config.ConfigException;
-import io.patchbay.api.store.Change;
 import io.patchbay.security.record.GrantRecord;
 import io.patchbay.security.record.GroupRecord;
 import io.patchbay.security.record.RealmRecord;
@@ -9,6 +8,7 @@ import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordLimits;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SourceRecord;
+import io.patchbay.spi.store.Change;
 import io.patchbay.support.spec.Quarantine;
 
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,5 @@
 package io.patchbay.security.realm;
 
-import io.patchbay.api.realm.JoinDecision;
 import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 import io.patchbay.json.Json;
@@ -8,6 +7,7 @@ import io.patchbay.security.dynamic.DynamicAuthResult;
 import io.patchbay.security.record.GroupRecord;
 import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.RecordLimits;
+import io.patchbay.spi.realm.JoinDecision;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;

@@ -2,14 +2,14 @@ package io.patchbay.security.realm;
 
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.metrics.MetricSource.Sink;
-import io.patchbay.api.realm.RealmDirectory;
-import io.patchbay.api.realm.RealmSecurity;
-import io.patchbay.api.store.Change;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordLimits;
 import io.patchbay.security.record.SecurityRepository;
+import io.patchbay.spi.realm.RealmDirectory;
+import io.patchbay.spi.realm.RealmSecurity;
+import io.patchbay.spi.store.Change;
 import io.patchbay.support.spec.Quarantine;
 import io.patchbay.wamp.Uri;
 

@@ -5,9 +5,9 @@ import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Authentication.TokenRecord;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.session.SessionTerminator;
-import io.patchbay.api.store.Change;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordView;
+import io.patchbay.spi.store.Change;
 import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.patchbay.security.record;
 
 import io.patchbay.api.listener.ListenerRegistration;
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.Store;
 import io.patchbay.security.record.Incarnation.Reference;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.Store;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;

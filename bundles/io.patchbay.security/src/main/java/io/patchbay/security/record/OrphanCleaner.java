@@ -1,6 +1,6 @@
 package io.patchbay.security.record;
 
-import io.patchbay.api.store.WriteOrigin;
+import io.patchbay.spi.store.WriteOrigin;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

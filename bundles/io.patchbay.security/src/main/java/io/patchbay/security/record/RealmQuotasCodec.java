@@ -1,8 +1,8 @@
 package io.patchbay.security.record;
 
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.api.realm.Quota;
-import io.patchbay.api.realm.RealmQuotas;
+import io.patchbay.spi.realm.Quota;
+import io.patchbay.spi.realm.RealmQuotas;
 
 import java.util.EnumMap;
 import java.util.Map;

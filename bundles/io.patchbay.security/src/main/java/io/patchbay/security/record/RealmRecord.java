@@ -1,9 +1,9 @@
 package io.patchbay.security.record;
 
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.api.realm.RealmDirectory;
-import io.patchbay.api.realm.RealmRules;
 import io.patchbay.security.password.PasswordOptions;
+import io.patchbay.spi.realm.RealmDirectory;
+import io.patchbay.spi.realm.RealmRules;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
 

@@ -1,12 +1,12 @@
 package io.patchbay.security.record;
 
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.api.realm.Conventions;
-import io.patchbay.api.realm.DisclosurePolicy;
-import io.patchbay.api.realm.Feature;
-import io.patchbay.api.realm.HistoryRule;
-import io.patchbay.api.realm.RealmRules;
-import io.patchbay.api.realm.RetentionLimits;
+import io.patchbay.spi.realm.Conventions;
+import io.patchbay.spi.realm.DisclosurePolicy;
+import io.patchbay.spi.realm.Feature;
+import io.patchbay.spi.realm.HistoryRule;
+import io.patchbay.spi.realm.RealmRules;
+import io.patchbay.spi.realm.RetentionLimits;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;

@@ -1,7 +1,7 @@
 package io.patchbay.security.record;
 
 import io.patchbay.api.session.Authentication.TokenRecord;
-import io.patchbay.api.store.Change;
+import io.patchbay.spi.store.Change;
 import io.patchbay.support.net.Cidr;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;

@@ -1,9 +1,9 @@
 package io.patchbay.security.record;
 
-import io.patchbay.api.realm.RealmDirectory;
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.Store;
-import io.patchbay.api.store.WriteOrigin;
+import io.patchbay.spi.realm.RealmDirectory;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.Store;
+import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.support.memory.PressureAction;
 import io.patchbay.wamp.Uri;

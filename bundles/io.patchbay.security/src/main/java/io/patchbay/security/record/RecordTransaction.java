@@ -1,8 +1,8 @@
 package io.patchbay.security.record;
 
 import io.patchbay.api.config.ConfigException;
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.WriteOrigin;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.WriteOrigin;
 
 import org.jspecify.annotations.Nullable;
 

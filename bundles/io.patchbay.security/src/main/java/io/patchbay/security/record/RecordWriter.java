@@ -1,8 +1,8 @@
 package io.patchbay.security.record;
 
-import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.security.record.Incarnation.Reference;
 import io.patchbay.security.record.RecordEnvelope.Lineage;
+import io.patchbay.spi.store.WriteOrigin;
 
 import java.time.InstantSource;
 import java.util.ArrayList;

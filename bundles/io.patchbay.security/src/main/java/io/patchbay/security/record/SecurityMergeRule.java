@@ -1,8 +1,8 @@
 package io.patchbay.security.record;
 
 import io.patchbay.api.config.ConfigException;
-import io.patchbay.api.store.MergeRule;
 import io.patchbay.security.record.RecordEnvelope.Lineage;
+import io.patchbay.spi.store.MergeRule;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;

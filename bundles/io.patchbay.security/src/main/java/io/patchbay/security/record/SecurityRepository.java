@@ -1,10 +1,10 @@
 package io.patchbay.security.record;
 
 import io.patchbay.api.listener.ListenerRegistration;
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.Store;
-import io.patchbay.api.store.StoreException;
-import io.patchbay.api.store.WriteOrigin;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.Store;
+import io.patchbay.spi.store.StoreException;
+import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.wamp.Uri;
 
 import org.slf4j.Logger;

@@ -1,7 +1,7 @@
 package io.patchbay.security.record;
 
-import io.patchbay.api.store.CorruptRecordException;
-import io.patchbay.api.store.Store;
+import io.patchbay.spi.store.CorruptRecordException;
+import io.patchbay.spi.store.Store;
 
 import org.slf4j.LoggerFactory;
 

@@ -6,11 +6,9 @@ import static io.patchbay.security.operation.OperationRejectedException.NO_SUCH_
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.listener.ListenerRegistration;
-import io.patchbay.api.realm.JoinDecision;
 import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Authentication.TokenRecord;
 import io.patchbay.api.session.Identity;
-import io.patchbay.api.store.Change;
 import io.patchbay.security.authentication.TokenSubject;
 import io.patchbay.security.key.SigningKey;
 import io.patchbay.security.operation.OperationExecutor;
@@ -28,6 +26,8 @@ import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.security.record.UserRecord;
 import io.patchbay.security.token.Jws;
+import io.patchbay.spi.realm.JoinDecision;
+import io.patchbay.spi.store.Change;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.api.realm.JoinDecision;
-import io.patchbay.api.realm.LoginAttempt;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.LoginFixture;
 import io.patchbay.security.RealmFixture;
 import io.patchbay.security.record.SourceRecord;
+import io.patchbay.spi.realm.JoinDecision;
+import io.patchbay.spi.realm.LoginAttempt;
 import io.patchbay.wamp.Dict;
 
 import org.jspecify.annotations.Nullable;

@@ -13,8 +13,8 @@ import io.patchbay.security.operation.UserOperations;
 import io.patchbay.security.password.DummyPasswordRecords;
 import io.patchbay.security.password.PasswordHashExecutor;
 import io.patchbay.security.password.PasswordRecord;
-import io.patchbay.testkit.MemoryStore;
 import io.patchbay.testkit.TestClient;
+import io.patchbay.testsupport.MemoryStore;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 

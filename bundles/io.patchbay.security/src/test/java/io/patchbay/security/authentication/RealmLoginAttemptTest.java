@@ -8,12 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.patchbay.api.auth.CredentialType;
 import io.patchbay.api.auth.Principal;
 import io.patchbay.api.metrics.MetricSource;
-import io.patchbay.api.realm.JoinDecision;
-import io.patchbay.api.realm.LoginAttempt;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.LoginFixture;
 import io.patchbay.security.RealmFixture;
+import io.patchbay.spi.realm.JoinDecision;
+import io.patchbay.spi.realm.LoginAttempt;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 

@@ -9,9 +9,9 @@ import io.patchbay.api.auth.CraKey;
 import io.patchbay.api.auth.CredentialType;
 import io.patchbay.api.auth.Principal;
 import io.patchbay.api.auth.TokenKind;
-import io.patchbay.api.realm.LoginAttempt;
 import io.patchbay.security.LoginFixture;
 import io.patchbay.security.RealmFixture;
+import io.patchbay.spi.realm.LoginAttempt;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 

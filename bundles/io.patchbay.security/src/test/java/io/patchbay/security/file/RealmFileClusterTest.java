@@ -6,7 +6,7 @@ import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordJsonCodec;
 import io.patchbay.security.record.SecurityRepository;
-import io.patchbay.testkit.MemoryCluster;
+import io.patchbay.testsupport.MemoryCluster;
 import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.BeforeEach;

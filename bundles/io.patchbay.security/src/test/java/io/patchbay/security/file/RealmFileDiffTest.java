@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Identity;
-import io.patchbay.api.store.Change;
 import io.patchbay.security.RealmFixture;
 import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
@@ -14,7 +13,8 @@ import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordJsonCodec;
 import io.patchbay.security.record.UserRecord;
 import io.patchbay.security.record.UserRevision;
-import io.patchbay.testkit.MemoryStore;
+import io.patchbay.spi.store.Change;
+import io.patchbay.testsupport.MemoryStore;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;

@@ -9,8 +9,6 @@ import ch.qos.logback.core.read.ListAppender;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.listener.ListenerRegistration;
-import io.patchbay.api.realm.RealmDirectory;
-import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
 import io.patchbay.security.realm.LoginAttemptFactory;
@@ -21,7 +19,9 @@ import io.patchbay.security.record.RealmDefinition;
 import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SecurityRepository;
-import io.patchbay.testkit.MemoryStore;
+import io.patchbay.spi.realm.RealmDirectory;
+import io.patchbay.spi.realm.RealmSecurity;
+import io.patchbay.testsupport.MemoryStore;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

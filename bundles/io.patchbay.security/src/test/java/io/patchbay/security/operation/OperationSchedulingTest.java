@@ -1,16 +1,16 @@
 package io.patchbay.security.operation;
 
-import static io.patchbay.api.realm.RealmDirectory.MASTER;
+import static io.patchbay.spi.realm.RealmDirectory.MASTER;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.Store;
-import io.patchbay.api.store.StoreException;
 import io.patchbay.security.operation.OperationExecutor.Requester;
 import io.patchbay.security.record.SecurityRepository;
-import io.patchbay.testkit.MemoryStore;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.Store;
+import io.patchbay.spi.store.StoreException;
+import io.patchbay.testsupport.MemoryStore;
 import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.AfterEach;

@@ -3,10 +3,10 @@ package io.patchbay.security.realm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.permission.Action;
-import io.patchbay.api.realm.JoinDecision;
 import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 import io.patchbay.security.RealmFixture;
+import io.patchbay.spi.realm.JoinDecision;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;

@@ -2,15 +2,15 @@ package io.patchbay.security.realm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.realm.JoinDecision;
 import io.patchbay.api.session.Identity;
-import io.patchbay.api.store.Change;
 import io.patchbay.security.LoginFixture;
 import io.patchbay.security.RealmFixture;
 import io.patchbay.security.authentication.LoginService;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordJsonCodec;
+import io.patchbay.spi.realm.JoinDecision;
+import io.patchbay.spi.store.Change;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 

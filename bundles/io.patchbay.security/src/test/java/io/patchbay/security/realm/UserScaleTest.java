@@ -2,7 +2,6 @@ package io.patchbay.security.realm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.store.Change;
 import io.patchbay.security.LoginFixture;
 import io.patchbay.security.authentication.LoginService;
 import io.patchbay.security.dynamic.AuthProcedureClient;
@@ -14,7 +13,8 @@ import io.patchbay.security.record.RecordJsonCodec;
 import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.security.record.UserRecord;
 import io.patchbay.security.record.UserRevision;
-import io.patchbay.testkit.MemoryStore;
+import io.patchbay.spi.store.Change;
+import io.patchbay.testsupport.MemoryStore;
 import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.Test;

@@ -2,10 +2,10 @@ package io.patchbay.security.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.realm.RealmDirectory;
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.Store;
-import io.patchbay.testkit.MemoryStore;
+import io.patchbay.spi.realm.RealmDirectory;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.Store;
+import io.patchbay.testsupport.MemoryStore;
 import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package io.patchbay.store.replication;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.LocalStore;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.LocalStore;
 
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package io.patchbay.store.replication;
 
-import io.patchbay.api.store.CorruptRecordException;
-import io.patchbay.api.store.LocalStore;
+import io.patchbay.spi.store.CorruptRecordException;
+import io.patchbay.spi.store.LocalStore;
 import io.patchbay.store.replication.replica.ReplicaStorage;
 
 import org.jspecify.annotations.Nullable;

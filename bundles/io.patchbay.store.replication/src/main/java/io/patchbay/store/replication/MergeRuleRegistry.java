@@ -1,6 +1,6 @@
 package io.patchbay.store.replication;
 
-import io.patchbay.api.store.MergeRule;
+import io.patchbay.spi.store.MergeRule;
 import io.patchbay.store.replication.replica.ConflictPriority;
 import io.patchbay.support.plugin.Providers;
 

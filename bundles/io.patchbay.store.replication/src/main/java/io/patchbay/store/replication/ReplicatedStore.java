@@ -1,15 +1,15 @@
 package io.patchbay.store.replication;
 
-import io.patchbay.api.cluster.ClusterIdentity.State;
 import io.patchbay.api.listener.ListenerRegistration;
-import io.patchbay.api.store.BackupSummary;
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.LocalStore;
-import io.patchbay.api.store.RecordMap;
-import io.patchbay.api.store.Store;
-import io.patchbay.api.store.StoreException;
-import io.patchbay.api.store.StoreException.Reason;
-import io.patchbay.api.store.WriteOrigin;
+import io.patchbay.spi.cluster.ClusterIdentity.State;
+import io.patchbay.spi.store.BackupSummary;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.LocalStore;
+import io.patchbay.spi.store.RecordMap;
+import io.patchbay.spi.store.Store;
+import io.patchbay.spi.store.StoreException;
+import io.patchbay.spi.store.StoreException.Reason;
+import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.store.replication.replica.Replica;
 
 import org.jspecify.annotations.Nullable;

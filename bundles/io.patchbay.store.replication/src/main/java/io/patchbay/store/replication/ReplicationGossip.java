@@ -1,7 +1,7 @@
 package io.patchbay.store.replication;
 
-import io.patchbay.api.cluster.Gossip;
 import io.patchbay.api.listener.ListenerRegistration;
+import io.patchbay.spi.cluster.Gossip;
 import io.patchbay.store.replication.replica.ReplicationCodec;
 import io.patchbay.store.replication.replica.ReplicationMessage.Announcement;
 

@@ -1,12 +1,12 @@
 package io.patchbay.store.replication;
 
-import io.patchbay.api.cluster.ClusterIdentity;
-import io.patchbay.api.cluster.Gossip;
 import io.patchbay.api.listener.ListenerRegistration;
-import io.patchbay.api.store.LocalStore;
-import io.patchbay.api.store.Store;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.spi.cluster.ClusterIdentity;
+import io.patchbay.spi.cluster.Gossip;
+import io.patchbay.spi.store.LocalStore;
+import io.patchbay.spi.store.Store;
 import io.patchbay.store.replication.replica.DisseminationSettings;
 import io.patchbay.store.replication.replica.RecordConflict;
 import io.patchbay.store.replication.replica.Replica;
@@ -34,7 +34,7 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
      * The services that cluster initialization needs. Never called with this object's monitor held.
      */
     interface BootstrapContext {
-        /** See {@link io.patchbay.api.cluster.Cluster#bootstrapBlocker}. */
+        /** See {@link io.patchbay.spi.cluster.Cluster#bootstrapBlocker}. */
         Optional<String> blocker(Set<String> emptyNodes);
 
         void announceIdentity();

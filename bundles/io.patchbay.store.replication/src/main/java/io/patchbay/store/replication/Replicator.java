@@ -1,11 +1,11 @@
 package io.patchbay.store.replication;
 
 import io.patchbay.api.listener.ListenerRegistration;
-import io.patchbay.api.store.BackupSummary;
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.LocalStore;
-import io.patchbay.api.store.StoreException;
-import io.patchbay.api.store.WriteOrigin;
+import io.patchbay.spi.store.BackupSummary;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.LocalStore;
+import io.patchbay.spi.store.StoreException;
+import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.store.replication.replica.DisseminationSettings;
 import io.patchbay.store.replication.replica.RecordConflict;
 import io.patchbay.store.replication.replica.Replica;

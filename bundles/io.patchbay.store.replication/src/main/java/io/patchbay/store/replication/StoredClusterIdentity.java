@@ -2,11 +2,11 @@ package io.patchbay.store.replication;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.patchbay.api.cluster.ClusterIdentity.Claim;
-import io.patchbay.api.cluster.ClusterIdentity.State;
-import io.patchbay.api.cluster.ClusterIdentity.Verdict;
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.LocalStore;
+import io.patchbay.spi.cluster.ClusterIdentity.Claim;
+import io.patchbay.spi.cluster.ClusterIdentity.State;
+import io.patchbay.spi.cluster.ClusterIdentity.Verdict;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.LocalStore;
 import io.patchbay.store.replication.replica.Replica;
 
 import org.slf4j.Logger;

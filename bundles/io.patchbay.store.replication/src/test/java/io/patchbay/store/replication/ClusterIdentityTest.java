@@ -5,12 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.patchbay.api.cluster.ClusterIdentity.Claim;
-import io.patchbay.api.cluster.ClusterIdentity.State;
-import io.patchbay.api.cluster.ClusterIdentity.Verdict;
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.Store;
-import io.patchbay.api.store.WriteOrigin;
+import io.patchbay.spi.cluster.ClusterIdentity.Claim;
+import io.patchbay.spi.cluster.ClusterIdentity.State;
+import io.patchbay.spi.cluster.ClusterIdentity.Verdict;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.Store;
+import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.store.replication.InProcessCluster.Member;
 
 import org.junit.jupiter.api.AfterEach;

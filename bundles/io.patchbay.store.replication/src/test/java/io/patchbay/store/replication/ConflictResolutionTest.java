@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.WriteOrigin;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.store.replication.InProcessCluster.Member;
 
 import org.junit.jupiter.api.AfterEach;

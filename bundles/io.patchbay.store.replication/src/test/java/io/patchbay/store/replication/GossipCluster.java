@@ -2,9 +2,9 @@ package io.patchbay.store.replication;
 
 import static org.awaitility.Awaitility.await;
 
-import io.patchbay.api.cluster.Node;
 import io.patchbay.cluster.swim.SwimGossip;
 import io.patchbay.cluster.swim.SwimProtocol;
+import io.patchbay.spi.cluster.Node;
 import io.patchbay.store.replication.InProcessCluster.Member;
 import io.patchbay.store.replication.replica.DisseminationSettings;
 import io.scalecube.cluster.Cluster;

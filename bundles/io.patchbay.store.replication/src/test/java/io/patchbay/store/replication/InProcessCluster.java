@@ -2,11 +2,11 @@ package io.patchbay.store.replication;
 
 import static org.awaitility.Awaitility.await;
 
-import io.patchbay.api.cluster.ClusterIdentity.Verdict;
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.Store;
+import io.patchbay.spi.cluster.ClusterIdentity.Verdict;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.Store;
 import io.patchbay.store.replication.replica.DisseminationSettings;
-import io.patchbay.testkit.MemoryStore;
+import io.patchbay.testsupport.MemoryStore;
 
 import org.jspecify.annotations.Nullable;
 

@@ -8,12 +8,12 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 
-import io.patchbay.api.store.Change;
 import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.spi.store.Change;
 import io.patchbay.store.replication.InProcessCluster.Member;
 import io.patchbay.store.replication.replica.ReplicaCounters;
 import io.patchbay.store.replication.replica.ReplicationAnomaly;
-import io.patchbay.testkit.MemoryStore;
+import io.patchbay.testsupport.MemoryStore;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

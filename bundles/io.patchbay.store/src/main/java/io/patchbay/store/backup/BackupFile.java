@@ -1,6 +1,6 @@
 package io.patchbay.store.backup;
 
-import io.patchbay.api.store.BackupSummary;
+import io.patchbay.spi.store.BackupSummary;
 import io.patchbay.store.file.StoredRecord;
 import io.patchbay.support.io.PrivateFiles;
 

@@ -1,6 +1,6 @@
 package io.patchbay.support.concurrent;
 
-import io.patchbay.api.realm.RealmDirectory;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.patchbay.support.deploy;
 
-import io.patchbay.api.deploy.Deployment;
 import io.patchbay.api.listener.ListenerRegistration;
+import io.patchbay.spi.deploy.Deployment;
 
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;

@@ -1,6 +1,6 @@
 package io.patchbay.support.deploy;
 
-import io.patchbay.api.deploy.Deployment;
+import io.patchbay.spi.deploy.Deployment;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;

@@ -1,6 +1,6 @@
 package io.patchbay.support.memory;
 
-import io.patchbay.api.realm.RealmDirectory;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.wamp.Uri;
 
 import java.lang.ref.WeakReference;

@@ -1,10 +1,10 @@
 package io.patchbay.support.reload;
 
 import io.patchbay.api.metrics.MetricSource.Sink;
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.Store;
-import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.json.Json;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.Store;
+import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.support.crypto.Hashes;
 
 import org.jspecify.annotations.Nullable;

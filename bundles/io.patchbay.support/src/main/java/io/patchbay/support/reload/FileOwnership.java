@@ -5,10 +5,10 @@ import static io.patchbay.support.reload.FileManifests.summarize;
 import static io.patchbay.support.reload.FileManifests.versionOf;
 
 import io.patchbay.api.metrics.MetricSource.Sink;
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.CorruptRecordException;
-import io.patchbay.api.store.Store;
-import io.patchbay.api.store.WriteOrigin;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.CorruptRecordException;
+import io.patchbay.spi.store.Store;
+import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.support.reload.FileManifests.Manifest;
 
 import org.jspecify.annotations.Nullable;

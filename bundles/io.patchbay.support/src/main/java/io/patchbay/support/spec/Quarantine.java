@@ -2,8 +2,8 @@ package io.patchbay.support.spec;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.metrics.MetricSource.Sink;
-import io.patchbay.api.store.CorruptRecordException;
-import io.patchbay.api.store.RecordMap;
+import io.patchbay.spi.store.CorruptRecordException;
+import io.patchbay.spi.store.RecordMap;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -6,10 +6,10 @@ import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.session.WampException;
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.Store;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.Store;
 import io.patchbay.wamp.Uri;
 
 import org.slf4j.Logger;

@@ -1,6 +1,6 @@
 package io.patchbay.support.concurrent;
 
-import static io.patchbay.api.realm.RealmDirectory.MASTER;
+import static io.patchbay.spi.realm.RealmDirectory.MASTER;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

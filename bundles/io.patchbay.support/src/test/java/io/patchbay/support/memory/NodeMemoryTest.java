@@ -2,7 +2,7 @@ package io.patchbay.support.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.realm.RealmDirectory;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.wamp.Uri;
 

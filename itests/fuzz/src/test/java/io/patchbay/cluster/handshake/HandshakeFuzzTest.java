@@ -1,8 +1,6 @@
 package io.patchbay.cluster.handshake;
 
 import io.netty.channel.Channel;
-import io.patchbay.api.cluster.ClusterIdentity.Claim;
-import io.patchbay.api.cluster.Node;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.cluster.config.LinkSettings;
 import io.patchbay.cluster.wire.ControlMessage;
@@ -13,6 +11,8 @@ import io.patchbay.net.ListenerSettings;
 import io.patchbay.net.NettyLoop;
 import io.patchbay.net.SocketListener;
 import io.patchbay.net.TrustedProxies;
+import io.patchbay.spi.cluster.ClusterIdentity.Claim;
+import io.patchbay.spi.cluster.Node;
 import io.patchbay.testkit.StubSerializer;
 
 import java.io.DataInputStream;

@@ -1,6 +1,6 @@
 package io.patchbay.store.replication.replica;
 
-import io.patchbay.api.store.Change;
+import io.patchbay.spi.store.Change;
 
 import org.jspecify.annotations.Nullable;
 

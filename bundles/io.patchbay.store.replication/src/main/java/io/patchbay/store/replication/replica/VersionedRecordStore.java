@@ -1,7 +1,7 @@
 package io.patchbay.store.replication.replica;
 
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.WriteOrigin;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.WriteOrigin;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,8 +2,8 @@ package io.patchbay.store.replication.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.store.Change;
-import io.patchbay.api.store.WriteOrigin;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.WriteOrigin;
 
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;

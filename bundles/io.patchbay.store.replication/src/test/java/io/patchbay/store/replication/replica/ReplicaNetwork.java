@@ -2,7 +2,7 @@ package io.patchbay.store.replication.replica;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.patchbay.api.store.Change;
+import io.patchbay.spi.store.Change;
 
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,9 +1,0 @@
-/** Notifies bundles of deployments; see {@link io.patchbay.api.deploy.Deployment}. */
-@NullMarked
-@Export
-@Version("1.0.0")
-package io.patchbay.api.deploy;
-
-import org.jspecify.annotations.NullMarked;
-import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -1,9 +1,0 @@
-/** The API of the durable key-value store; see {@link io.patchbay.api.store.Store}. */
-@NullMarked
-@Export
-@Version("1.0.0")
-package io.patchbay.api.store;
-
-import org.jspecify.annotations.NullMarked;
-import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

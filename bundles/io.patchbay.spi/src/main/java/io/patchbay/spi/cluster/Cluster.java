@@ -1,0 +1,97 @@
+package io.patchbay.spi.cluster;
+
+import io.patchbay.api.listener.ListenerRegistration;
+
+import org.osgi.annotation.versioning.ConsumerType;
+import org.osgi.annotation.versioning.ProviderType;
+
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The local node's view of cluster membership. This OSGi service is always present if the router
+ * supports clustering, and absent otherwise.
+ *
+ * <p>Thread-safe and non-blocking.
+ */
+@ProviderType
+public interface Cluster {
+    /** Returns the local node, which never changes. */
+    Node self();
+
+    /** Returns the local node and the members to which a direct or relayed path works. */
+    Set<Node> reachableNodes();
+
+    /**
+     * Returns whether this node has seeds but has not discovered another node since startup.
+     * Discovery also ends on a timeout, which does not prove that no other node exists: see {@link
+     * #bootstrapBlocker}.
+     */
+    boolean isDiscovering();
+
+    /**
+     * Returns why this node must not initialize a new cluster now, as text for an operator, or
+     * empty if it may. The result can change without a call to the listeners.
+     *
+     * @param emptyNodes names of the nodes that have confirmed that they are not initialized
+     */
+    default Optional<String> bootstrapBlocker(Set<String> emptyNodes) {
+        return isDiscovering() ? Optional.of("no other node has answered yet") : Optional.empty();
+    }
+
+    /** Sends the current {@link ClusterIdentity#claim} to all linked nodes if it has changed. */
+    default void announceIdentity() {}
+
+    /**
+     * Returns the reachable node that owns a singleton task. Rendezvous hashing lets the nodes
+     * agree without coordination and moves few tasks when membership changes.
+     *
+     * @param task the task name
+     */
+    default Node owner(String task) {
+        return RendezvousHash.of(reachableNodes(), task).orElse(self());
+    }
+
+    /** Returns whether the local node owns the task. Always {@code false} during discovery. */
+    default boolean isLocalOwner(String task) {
+        return !isDiscovering() && self().equals(owner(task));
+    }
+
+    /**
+     * Returns whether this node has reached fewer nodes than the configured minimum for longer than
+     * allowed. An isolated node may have missed access revocations, so it serves only operators.
+     */
+    boolean isIsolated();
+
+    /**
+     * Logs the reason and shuts down the router gracefully, because this node must no longer take
+     * part in the cluster.
+     *
+     * @param reason the cause and the remedy, for the operator
+     */
+    void shutdownNode(String reason);
+
+    /**
+     * Adds a listener, which is notified immediately of the reachable nodes and then of every
+     * change.
+     */
+    ListenerRegistration watch(Listener listener);
+
+    /** Returns the cluster-wide gossip facility. */
+    default Gossip gossip() {
+        return Gossip.STANDALONE;
+    }
+
+    /** A membership listener. Called by one thread at a time; must not block. */
+    @ConsumerType
+    @FunctionalInterface
+    interface Listener {
+        /**
+         * Called when the set of reachable nodes, {@link #isDiscovering} or {@link #isIsolated}
+         * changes.
+         *
+         * @param reachableNodes the reachable nodes, including the local node; must not be modified
+         */
+        void changed(Set<Node> reachableNodes);
+    }
+}

@@ -1,0 +1,81 @@
+package io.patchbay.spi.cluster;
+
+import org.osgi.annotation.versioning.ProviderType;
+
+/**
+ * Identifies the cluster that this node's records belong to. The replication bundle registers this
+ * service, and the cluster bundle consults it in every handshake. Thread-safe and non-blocking.
+ */
+@ProviderType
+public interface ClusterIdentity {
+    /** The progress of a node towards membership of a cluster. */
+    enum State {
+        /** Has no cluster ID, and may join or initialize a cluster. */
+        EMPTY,
+        /** Has no cluster ID, but knows that a cluster exists and must not initialize another. */
+        JOINING,
+        /** Was initialized alone, has never linked, and holds only defaults and file imports. */
+        PROVISIONAL,
+        /** Belongs to its cluster permanently. */
+        ESTABLISHED
+    }
+
+    /**
+     * The identity that a node presents to its peers.
+     *
+     * @param id the creation time in epoch milliseconds (12 hex digits), a hyphen and 16 random hex
+     *     digits; empty in the states {@code EMPTY} and {@code JOINING}
+     */
+    record Claim(State state, String id) {
+        /** The claim of a node with an empty store. */
+        public static final Claim EMPTY = new Claim(State.EMPTY, "");
+
+        /** The claim of all nodes of clusters that were formed before cluster IDs existed. */
+        public static final Claim LEGACY =
+                new Claim(State.ESTABLISHED, "000000000000-0000000000000000");
+
+        /** Throws {@link IllegalArgumentException} if the ID is not valid for the state. */
+        public Claim {
+            boolean hasId = state == State.PROVISIONAL || state == State.ESTABLISHED;
+            if (hasId ? !id.matches("[0-9a-f]{12}-[0-9a-f]{16}") : !id.isEmpty()) {
+                throw new IllegalArgumentException("Invalid cluster ID for state " + state);
+            }
+        }
+
+        /**
+         * Parses the result of {@link #encode}.
+         *
+         * @throws IllegalArgumentException if the text is malformed
+         */
+        public static Claim decode(String text) {
+            String[] parts = text.split(":", 2);
+            return new Claim(State.valueOf(parts[0]), parts.length < 2 ? "" : parts[1]);
+        }
+
+        /** Returns the form used on disk and on the wire. */
+        public String encode() {
+            return state + ":" + id;
+        }
+    }
+
+    /** The outcome of comparing two claims. */
+    enum Verdict {
+        /** The nodes may link. */
+        ACCEPT,
+        /** This node is discarding its defaults; a later attempt can succeed. */
+        RETRY,
+        /** The peer will discard its defaults when it sees this node's claim. */
+        PEER_MUST_RESET,
+        /** The nodes belong to different clusters and must not link. */
+        MISMATCH
+    }
+
+    /** Returns this node's current claim. */
+    Claim claim();
+
+    /**
+     * Compares an authenticated peer's claim with this node's. A node without a cluster ID adopts
+     * the peer's, and a provisional node may start to discard its records.
+     */
+    Verdict negotiate(Claim peer);
+}

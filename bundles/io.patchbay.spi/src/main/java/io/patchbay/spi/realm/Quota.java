@@ -1,0 +1,41 @@
+package io.patchbay.spi.realm;
+
+/** A limit on what the clients of a realm may use on one node. */
+public enum Quota {
+    /** The open sessions of the realm. */
+    SESSIONS("sessions_max"),
+    /** The open sessions with the same authid. */
+    USER_SESSIONS("user_sessions_max"),
+    /** The subscriptions of all sessions. A shared topic counts once per subscriber. */
+    SUBSCRIPTIONS("subscriptions_max"),
+    /** The subscriptions of one session. */
+    SESSION_SUBSCRIPTIONS("session_subscriptions_max"),
+    /** The registrations of all sessions. A shared procedure counts once per callee. */
+    REGISTRATIONS("registrations_max"),
+    /** The registrations of one session. */
+    SESSION_REGISTRATIONS("session_registrations_max"),
+    /** The messages per second that all sessions send. */
+    MESSAGE_RATE("messages_per_s"),
+    /** The messages per second that one session sends. */
+    SESSION_MESSAGE_RATE("session_messages_per_s"),
+    /** The bytes per second that all sessions send. */
+    BYTE_RATE("bytes_per_s"),
+    /** The bytes per second that one session sends. */
+    SESSION_BYTE_RATE("session_bytes_per_s");
+
+    private final String key;
+
+    Quota(String key) {
+        this.key = key;
+    }
+
+    /** Returns the name used in realm definitions, errors and metrics. */
+    public String key() {
+        return key;
+    }
+
+    /** Returns whether this quota limits a rate rather than a count. */
+    public boolean isRate() {
+        return key.endsWith("_per_s");
+    }
+}

@@ -1,0 +1,41 @@
+package io.patchbay.spi.store;
+
+import org.osgi.annotation.versioning.ProviderType;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The unreplicated store on this node's disk. Only the replication bundle uses it, to provide the
+ * cluster-wide {@link Store} for all other bundles. That service is available whenever this one is.
+ */
+@ProviderType
+public interface LocalStore extends Store {
+    /** Returns the names of all non-empty maps, and possibly of empty ones. */
+    Set<String> maps();
+
+    /**
+     * Validates changes as {@link #commit} does, without applying them.
+     *
+     * @throws IllegalArgumentException if a map name, key or value is invalid
+     */
+    void validate(List<Change> changes);
+
+    /**
+     * Like {@link #commit}, but for changes that were validated at their origin. Values may exceed
+     * the local size limit.
+     */
+    CompletionStage<Void> commitPrevalidated(List<Change> changes);
+
+    /**
+     * Like {@link #commitPrevalidated}, but succeeds even if the disk cannot be written. The
+     * changes are then visible and reported to listeners, and become durable when the store
+     * recovers. Only for changes that are durable on another node.
+     */
+    CompletionStage<Void> commitOrRetain(List<Change> changes);
+
+    /** Returns the error with which commits currently fail, or empty if the disk is usable. */
+    Optional<StoreException> failure();
+}

@@ -1,0 +1,188 @@
+package io.patchbay.testsupport;
+
+import io.patchbay.api.listener.ListenerRegistration;
+import io.patchbay.spi.store.BackupSummary;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.LocalStore;
+import io.patchbay.spi.store.RecordMap;
+import io.patchbay.spi.store.StoreException;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** A non-persistent store whose commits complete synchronously. */
+public final class MemoryStore implements LocalStore {
+    private final Map<String, MemoryRecordMap> maps = new ConcurrentHashMap<>();
+    private final List<ChangeListener> listeners = new CopyOnWriteArrayList<>();
+    private final Map<Path, List<Change>> backups = new ConcurrentHashMap<>();
+    private volatile int commits;
+    private volatile int restores;
+    private volatile Optional<StoreException> failure = Optional.empty();
+    private volatile boolean isDiskFull;
+
+    @Override
+    public RecordMap map(String name) {
+        return records(name);
+    }
+
+    private MemoryRecordMap records(String name) {
+        return maps.computeIfAbsent(
+                name, key -> new MemoryRecordMap(key, new ConcurrentSkipListMap<>()));
+    }
+
+    /** Returns the number of commits so far. */
+    public int commits() {
+        return commits;
+    }
+
+    @Override
+    public Set<String> maps() {
+        return maps.keySet();
+    }
+
+    @Override
+    public void validate(List<Change> changes) {
+        for (Change change : changes) {
+            int length = change.key().length();
+            if (!change.map().matches("[a-z][a-z0-9._-]{0,63}") || length == 0 || length > 1024) {
+                throw new IllegalArgumentException(
+                        "invalid map name or key length: map %s, key of %d characters"
+                                .formatted(change.map(), length));
+            }
+        }
+    }
+
+    @Override
+    public CompletionStage<Void> commitPrevalidated(List<Change> changes) {
+        return commit(changes);
+    }
+
+    /** Simulates a full disk, which the store notices at the next commit, or its recovery. */
+    public synchronized void setDiskFull(boolean full) {
+        isDiskFull = full;
+        failure = Optional.empty();
+    }
+
+    @Override
+    public Optional<StoreException> failure() {
+        return failure;
+    }
+
+    @Override
+    public synchronized CompletionStage<Void> commit(List<Change> changes) {
+        validate(changes);
+        if (isDiskFull) {
+            var cause = new StoreException(StoreException.Reason.STOPPED, "the disk is full", null);
+            failure = Optional.of(cause);
+            return CompletableFuture.failedStage(cause);
+        }
+        return commitOrRetain(changes);
+    }
+
+    @Override
+    public synchronized CompletionStage<Void> commitOrRetain(List<Change> changes) {
+        validate(changes);
+        for (Change change : changes) {
+            byte[] value = change.value();
+            if (value == null) {
+                records(change.map()).contents.remove(change.key());
+            } else {
+                records(change.map()).contents.put(change.key(), value);
+            }
+        }
+        commits++;
+        listeners.forEach(listener -> listener.committed(changes));
+        return CompletableFuture.completedStage(null);
+    }
+
+    @Override
+    public ListenerRegistration listen(ChangeListener listener) {
+        listeners.add(listener);
+        return () -> listeners.remove(listener);
+    }
+
+    @Override
+    public String incarnation() {
+        return "memory" + restores;
+    }
+
+    /** Saves a snapshot in memory under the given path. No file is written. */
+    @Override
+    public synchronized CompletionStage<BackupSummary> backup(Path file) {
+        var records = new ArrayList<Change>();
+        maps.values()
+                .forEach(
+                        map ->
+                                map.forEach(
+                                        "",
+                                        (key, value) ->
+                                                records.add(Change.put(map.name(), key, value))));
+        backups.put(file, records);
+        return CompletableFuture.completedStage(summary(file));
+    }
+
+    @Override
+    public synchronized CompletionStage<BackupSummary> restore(Path file) {
+        List<Change> records = backups.get(file);
+        if (records == null) {
+            return CompletableFuture.failedStage(
+                    new StoreException(
+                            StoreException.Reason.BACKUP, "no such backup: " + file, null));
+        }
+        var changes = new ArrayList<Change>();
+        maps.values()
+                .forEach(
+                        map ->
+                                map.forEach(
+                                        "",
+                                        (key, value) ->
+                                                changes.add(Change.remove(map.name(), key))));
+        changes.addAll(records);
+        restores++;
+        return commit(changes).thenApply(done -> summary(file));
+    }
+
+    private BackupSummary summary(Path file) {
+        long records = backups.getOrDefault(file, List.of()).size();
+        return new BackupSummary(file, Instant.EPOCH, incarnation(), records, 0);
+    }
+
+    private record MemoryRecordMap(String name, NavigableMap<String, byte[]> contents)
+            implements RecordMap {
+        @Override
+        public Optional<byte[]> get(String key) {
+            return Optional.ofNullable(contents.get(key)).map(byte[]::clone);
+        }
+
+        @Override
+        public int size() {
+            return contents.size();
+        }
+
+        @Override
+        public void forEach(String prefix, Visitor visitor) {
+            for (var entry : contents.tailMap(prefix).entrySet()) {
+                if (!entry.getKey().startsWith(prefix)) {
+                    return;
+                }
+                visitor.visit(entry.getKey(), entry.getValue().clone());
+            }
+        }
+
+        @Override
+        public Set<String> corruptKeys() {
+            return Set.of();
+        }
+    }
+}
