@@ -1,0 +1,85 @@
+package io.patchbay.support.health;
+
+import java.util.Locale;
+
+/** The kinds of problems. The comment of each names the subject that identifies an instance. */
+public enum ProblemKind {
+    /** A file is invalid, and no earlier version of it is in force. Subject: the file name. */
+    CONFIG_INVALID(Severity.FATAL, "correct the file"),
+
+    /** A changed file is invalid, and the previous version stays in force. Subject: file name. */
+    CONFIG_REJECTED(Severity.ERROR, "correct the file, or the next start will fail"),
+
+    /** A changed file is valid, but waits for confirmation. Subject: the file name. */
+    CONFIG_PENDING(Severity.WARNING, "run 'patchbay config apply', or revert the edit"),
+
+    /** A listener has no socket. Subject: the listener. */
+    BIND_FAILED(Severity.FATAL, "stop the other process, or change the address of the listener"),
+
+    /** A renewed certificate is unusable, and the previous one stays. Subject: the listener. */
+    CERTIFICATE_REJECTED(Severity.ERROR, "replace the certificate and its key"),
+
+    /** A certificate in use expires within 14 days, or has expired. Subject: the listener. */
+    CERTIFICATE_EXPIRING(Severity.WARNING, "renew the certificate"),
+
+    /** The store cannot commit, for example because its disk is full. Subject: {@code store}. */
+    STORE_UNWRITABLE(Severity.ERROR, "free disk space or repair the disk"),
+
+    /** A stored record cannot be loaded. Subject: its kind and name. */
+    RECORD_QUARANTINED(Severity.WARNING, "delete or replace the record"),
+
+    /** A bundle was rejected, has failed or cannot start. Subject: its symbolic name. */
+    BUNDLE_FAILED(Severity.WARNING, "replace or remove the jar; see 'patchbay bundle list'"),
+
+    /** A bundle did not stop, so its code may still run. Subject: its symbolic name. */
+    RESTART_REQUIRED(Severity.ERROR, "restart the node"),
+
+    /** The node refuses requests for lack of an authorizer. Subject: its bundle. */
+    AUTHORIZER_MISSING(Severity.ERROR, "deploy a working version of the bundle"),
+
+    /** A bridge link cannot reach its broker. Subject: the link. */
+    BRIDGE_LINK_DOWN(Severity.ERROR, "check the broker and the settings of the link"),
+
+    /** A relay cannot reach its remote router. Subject: the relay and its realm. */
+    RELAY_DOWN(Severity.WARNING, "check the remote router and the settings of the relay"),
+
+    /** Another member of the cluster cannot be reached. Subject: the node. */
+    NODE_UNREACHABLE(Severity.WARNING, "start the node, or remove it from the cluster");
+
+    /** How urgent a problem is, most urgent first. */
+    public enum Severity {
+        /** The node is not ready. If it is still starting, the process exits with code 1. */
+        FATAL,
+        /** A function of the node has failed, or will fail at the next start. */
+        ERROR,
+        /** The node works, but needs attention. */
+        WARNING;
+
+        /** Returns the name in metrics and JSON. */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    private final Severity severity;
+    private final String fix;
+
+    ProblemKind(Severity severity, String fix) {
+        this.severity = severity;
+        this.fix = fix;
+    }
+
+    public Severity severity() {
+        return severity;
+    }
+
+    /** Returns what the operator should do. */
+    public String fix() {
+        return fix;
+    }
+
+    /** Returns the name in metrics and JSON. */
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

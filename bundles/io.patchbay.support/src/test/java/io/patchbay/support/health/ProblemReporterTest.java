@@ -1,0 +1,60 @@
+package io.patchbay.support.health;
+
+import static io.patchbay.support.health.ProblemKind.BUNDLE_FAILED;
+import static io.patchbay.support.health.ProblemKind.CONFIG_REJECTED;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Map;
+
+class ProblemReporterTest {
+    private final ProblemReporter reporter = new ProblemReporter();
+
+    @AfterEach
+    void close() {
+        reporter.close();
+    }
+
+    @Test
+    void keepsStartTimeWhenMessageChanges() {
+        assertThat(reporter.raise(CONFIG_REJECTED, "a.cfg", "first")).isTrue();
+        Problem first = reporter.problems().getFirst();
+
+        assertThat(reporter.raise(CONFIG_REJECTED, "a.cfg", "first")).isFalse();
+        assertThat(reporter.raise(CONFIG_REJECTED, "a.cfg", "second")).isTrue();
+
+        assertThat(reporter.problems())
+                .containsExactly(new Problem(CONFIG_REJECTED, "a.cfg", "second", first.since()));
+    }
+
+    @Test
+    void replacesOnlyProblemsOfGivenKind() {
+        reporter.raise(CONFIG_REJECTED, "a.cfg", "invalid");
+        reporter.raise(BUNDLE_FAILED, "old", "failed");
+
+        reporter.replaceAll(BUNDLE_FAILED, Map.of("new", "failed"));
+
+        assertThat(reporter.problems())
+                .extracting(Problem::subject)
+                .containsExactly("a.cfg", "new");
+    }
+
+    @Test
+    void listsProblemsBySeverityUntilClearedOrClosed() {
+        reporter.raise(BUNDLE_FAILED, "bundle", "failed");
+        reporter.raise(CONFIG_REJECTED, "a.cfg", "invalid");
+        List<Problem> raised = reporter.problems();
+        assertThat(NodeHealth.problems()).containsSubsequence(raised.reversed());
+
+        assertThat(reporter.clear(CONFIG_REJECTED, "a.cfg")).isTrue();
+        assertThat(NodeHealth.problems()).contains(raised.get(0)).doesNotContain(raised.get(1));
+
+        reporter.close();
+        assertThat(reporter.raise(BUNDLE_FAILED, "late", "failed")).isFalse();
+        assertThat(NodeHealth.REPORTERS).doesNotContain(reporter);
+    }
+}
