@@ -6,7 +6,7 @@ import io.patchbay.auth.ticket.TicketAuth;
 import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.operation.SigningKeyProvider;
 import io.patchbay.security.realm.Account;
-import io.patchbay.security.record.SecurityRepository;
+import io.patchbay.security.repository.SecurityRepository;
 import io.patchbay.security.ticket.TicketIssuer;
 import io.patchbay.security.ticket.TicketRequest;
 import io.patchbay.security.ticket.TicketSettings;

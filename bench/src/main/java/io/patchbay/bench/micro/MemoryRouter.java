@@ -26,7 +26,7 @@ import io.patchbay.security.file.RealmFileWatcher;
 import io.patchbay.security.password.DummyPasswordRecords;
 import io.patchbay.security.password.PasswordHashExecutor;
 import io.patchbay.security.realm.StoredRealmDirectory;
-import io.patchbay.security.record.SecurityRepository;
+import io.patchbay.security.repository.SecurityRepository;
 import io.patchbay.testsupport.MemoryStore;
 import io.patchbay.wamp.Dict;
 

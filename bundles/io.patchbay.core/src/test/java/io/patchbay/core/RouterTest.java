@@ -23,7 +23,7 @@ import io.patchbay.security.file.RealmFileWatcher;
 import io.patchbay.security.password.DummyPasswordRecords;
 import io.patchbay.security.password.PasswordHashExecutor;
 import io.patchbay.security.realm.StoredRealmDirectory;
-import io.patchbay.security.record.SecurityRepository;
+import io.patchbay.security.repository.SecurityRepository;
 import io.patchbay.serializer.msgpack.MsgPackSerializer;
 import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.cluster.Node;

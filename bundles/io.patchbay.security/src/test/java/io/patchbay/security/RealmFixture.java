@@ -3,12 +3,12 @@ package io.patchbay.security;
 import io.patchbay.api.session.Identity;
 import io.patchbay.security.authentication.LoginService;
 import io.patchbay.security.authentication.RealmPasswordHasher;
+import io.patchbay.security.definition.BlockingPasswordHasher;
 import io.patchbay.security.file.RealmFileWatcher;
 import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.realm.StoredRealmSecurity;
-import io.patchbay.security.record.BlockingPasswordHasher;
 import io.patchbay.security.record.RealmRecord;
-import io.patchbay.security.record.SecurityRepository;
+import io.patchbay.security.repository.SecurityRepository;
 import io.patchbay.testsupport.MemoryStore;
 import io.patchbay.wamp.Uri;
 

@@ -2,7 +2,7 @@ package io.patchbay.itests.merge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.security.record.SecurityMergeRule;
+import io.patchbay.security.merge.SecurityMergeRule;
 import io.patchbay.spi.store.MergeRule;
 import io.patchbay.store.replication.replica.ConflictPriority;
 import io.patchbay.store.replication.replica.Replica;

@@ -3,8 +3,8 @@ package io.patchbay.security.authentication;
 import io.patchbay.security.operation.UserOperations;
 import io.patchbay.security.password.PasswordRecord;
 import io.patchbay.security.record.RealmRecord;
-import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.security.record.UserRecord;
+import io.patchbay.security.repository.SecurityRepository;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;

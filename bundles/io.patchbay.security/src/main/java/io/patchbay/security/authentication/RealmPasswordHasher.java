@@ -1,10 +1,10 @@
 package io.patchbay.security.authentication;
 
+import io.patchbay.security.definition.BlockingPasswordHasher;
 import io.patchbay.security.operation.AsyncPasswordHasher;
 import io.patchbay.security.password.PasswordHashExecutor;
 import io.patchbay.security.password.PasswordOptions;
 import io.patchbay.security.password.PasswordRecord;
-import io.patchbay.security.record.BlockingPasswordHasher;
 import io.patchbay.security.record.InheritableSettings;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.wamp.Uri;

@@ -6,8 +6,8 @@ import io.patchbay.security.record.GroupRecord;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordJsonCodec;
-import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.security.record.UserRecord;
+import io.patchbay.security.repository.SecurityRepository;
 import io.patchbay.spi.store.Change;
 
 import org.slf4j.Logger;

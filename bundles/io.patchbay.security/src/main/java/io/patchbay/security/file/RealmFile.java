@@ -1,8 +1,8 @@
 package io.patchbay.security.file;
 
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.security.record.RealmDefinition;
-import io.patchbay.security.record.RealmReader;
+import io.patchbay.security.definition.RealmDefinition;
+import io.patchbay.security.definition.RealmReader;
 import io.patchbay.security.record.RecordJsonCodec;
 import io.patchbay.security.record.RecordView;
 

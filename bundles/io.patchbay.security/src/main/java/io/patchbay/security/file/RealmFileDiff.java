@@ -1,14 +1,14 @@
 package io.patchbay.security.file;
 
-import io.patchbay.security.record.BlockingPasswordHasher;
-import io.patchbay.security.record.RealmDefinition;
+import io.patchbay.security.definition.BlockingPasswordHasher;
+import io.patchbay.security.definition.RealmDefinition;
+import io.patchbay.security.definition.UserDefinition;
+import io.patchbay.security.definition.UserRecordBuilder;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordJsonCodec;
 import io.patchbay.security.record.RecordView;
-import io.patchbay.security.record.SecurityRepository;
-import io.patchbay.security.record.UserDefinition;
-import io.patchbay.security.record.UserRecordBuilder;
+import io.patchbay.security.repository.SecurityRepository;
 import io.patchbay.spi.store.Change;
 import io.patchbay.support.crypto.Hashes;
 import io.patchbay.support.reload.FileOwnership;

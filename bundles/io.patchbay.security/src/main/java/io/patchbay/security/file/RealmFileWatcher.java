@@ -2,14 +2,14 @@ package io.patchbay.security.file;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.metrics.MetricSource.Sink;
-import io.patchbay.security.record.BlockingPasswordHasher;
-import io.patchbay.security.record.RealmDefinition;
+import io.patchbay.security.definition.BlockingPasswordHasher;
+import io.patchbay.security.definition.RealmDefinition;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordReferenceException;
 import io.patchbay.security.record.RecordView;
-import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.security.record.UserRecord;
+import io.patchbay.security.repository.SecurityRepository;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.support.reload.FileOwnership;

@@ -2,7 +2,7 @@ package io.patchbay.security.file;
 
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
-import io.patchbay.security.record.SecurityRepository;
+import io.patchbay.security.repository.SecurityRepository;
 import io.patchbay.support.reload.FileOwnership;
 import io.patchbay.wamp.Uri;
 

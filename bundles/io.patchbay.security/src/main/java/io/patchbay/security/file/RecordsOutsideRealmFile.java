@@ -2,7 +2,7 @@ package io.patchbay.security.file;
 
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordView;
-import io.patchbay.security.record.SecurityRepository;
+import io.patchbay.security.repository.SecurityRepository;
 
 import java.util.Optional;
 import java.util.Set;

@@ -2,11 +2,11 @@ package io.patchbay.security.operation;
 
 import static io.patchbay.security.operation.OperationExecutor.requireRealm;
 
+import io.patchbay.security.definition.RealmReader;
 import io.patchbay.security.record.GrantRecord;
-import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RecordId;
-import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
+import io.patchbay.security.repository.RecordTransaction;
 import io.patchbay.wamp.Uri;
 
 import java.util.Arrays;

@@ -3,13 +3,13 @@ package io.patchbay.security.operation;
 import static io.patchbay.security.operation.OperationExecutor.requireRealm;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.security.definition.RealmReader;
 import io.patchbay.security.operation.OperationExecutor.Operation;
 import io.patchbay.security.record.GroupRecord;
 import io.patchbay.security.record.PrincipalNames;
-import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RecordId;
-import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
+import io.patchbay.security.repository.RecordTransaction;
 import io.patchbay.wamp.Uri;
 
 import java.util.Collection;

@@ -1,13 +1,13 @@
 package io.patchbay.security.operation;
 
+import io.patchbay.security.definition.RealmDefinition;
+import io.patchbay.security.definition.RealmReader;
 import io.patchbay.security.record.InheritableSettings;
-import io.patchbay.security.record.RealmDefinition;
-import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
-import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.UserRecord;
+import io.patchbay.security.repository.RecordTransaction;
 import io.patchbay.wamp.Uri;
 
 import java.util.ArrayList;

@@ -2,12 +2,12 @@ package io.patchbay.security.operation;
 
 import static io.patchbay.security.operation.OperationRejectedException.TOO_MANY_REQUESTS;
 
+import io.patchbay.security.definition.RealmReader;
 import io.patchbay.security.record.PrincipalNames;
-import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
-import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.SourceRecord;
+import io.patchbay.security.repository.RecordTransaction;
 import io.patchbay.wamp.Uri;
 
 import java.util.LinkedHashMap;

@@ -6,18 +6,18 @@ import static io.patchbay.security.operation.OperationRejectedException.INCONSIS
 import static io.patchbay.security.operation.OperationRejectedException.INVALID_VALUE;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.security.definition.RealmDefinition;
+import io.patchbay.security.definition.RealmReader;
+import io.patchbay.security.definition.UserDefinition;
+import io.patchbay.security.definition.UserRecordBuilder;
 import io.patchbay.security.key.KeyRing;
 import io.patchbay.security.record.GroupRecord;
 import io.patchbay.security.record.InheritableSettings;
 import io.patchbay.security.record.PrincipalNames;
-import io.patchbay.security.record.RealmDefinition;
-import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
-import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
-import io.patchbay.security.record.UserDefinition;
-import io.patchbay.security.record.UserRecordBuilder;
+import io.patchbay.security.repository.RecordTransaction;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;

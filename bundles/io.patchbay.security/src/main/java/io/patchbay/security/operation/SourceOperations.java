@@ -4,8 +4,8 @@ import static io.patchbay.security.operation.OperationExecutor.requireRealm;
 import static io.patchbay.security.operation.OperationRejectedException.INVALID_VALUE;
 import static io.patchbay.security.operation.OperationRejectedException.NOT_FOUND;
 
+import io.patchbay.security.definition.RealmReader;
 import io.patchbay.security.record.PrincipalNames;
-import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordView;

@@ -4,9 +4,9 @@ import io.patchbay.security.record.InheritableSettings;
 import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
-import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SourceRecord;
+import io.patchbay.security.repository.RecordTransaction;
 import io.patchbay.support.net.Cidr;
 import io.patchbay.wamp.Uri;
 

@@ -6,20 +6,20 @@ import static io.patchbay.security.operation.OperationRejectedException.BAD_SIGN
 import static io.patchbay.security.operation.OperationRejectedException.NOT_ALLOWED;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.security.definition.BlockingPasswordHasher;
+import io.patchbay.security.definition.RealmReader;
+import io.patchbay.security.definition.UserDefinition;
+import io.patchbay.security.definition.UserRecordBuilder;
 import io.patchbay.security.operation.OperationExecutor.Operation;
 import io.patchbay.security.operation.OperationExecutor.Requester;
 import io.patchbay.security.operation.OperationExecutor.VoidOperation;
-import io.patchbay.security.record.BlockingPasswordHasher;
 import io.patchbay.security.record.PrincipalNames;
-import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordDecoder;
 import io.patchbay.security.record.RecordId;
-import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
-import io.patchbay.security.record.UserDefinition;
 import io.patchbay.security.record.UserRecord;
-import io.patchbay.security.record.UserRecordBuilder;
+import io.patchbay.security.repository.RecordTransaction;
 import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.wamp.Uri;
 

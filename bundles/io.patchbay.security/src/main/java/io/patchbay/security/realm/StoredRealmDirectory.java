@@ -6,7 +6,7 @@ import io.patchbay.security.dynamic.DynamicAuthorizer;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordLimits;
-import io.patchbay.security.record.SecurityRepository;
+import io.patchbay.security.repository.SecurityRepository;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.realm.RealmSecurity;
 import io.patchbay.spi.store.Change;

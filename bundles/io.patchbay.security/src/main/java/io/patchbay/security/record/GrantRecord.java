@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  */
 public record GrantRecord(
         String role, boolean denies, SortedSet<String> permissions, Uri uri, MatchPolicy match) {
-    static final Set<String> FIELDS =
+    public static final Set<String> FIELDS =
             Set.of(
                     "roles",
                     "permissions",
@@ -39,7 +39,7 @@ public record GrantRecord(
                     "resources",
                     "effect",
                     "meta");
-    static final Set<String> RESOURCE_FIELDS = Set.of("uri", "match");
+    public static final Set<String> RESOURCE_FIELDS = Set.of("uri", "match");
     private static final int MAX_URI_LENGTH = 400;
     private static final int MAX_PERMISSIONS = 100;
     private static final List<String> PERMISSIONS =
@@ -78,7 +78,7 @@ public record GrantRecord(
     }
 
     /** Returns the number of records that a definition stores, without creating them. */
-    static long countRecords(ConfigReader grant) {
+    public static long countRecords(ConfigReader grant) {
         int roles = grant.get("roles").oneOrMore().size();
         int permissions = grant.get("permissions").items("an array of permissions").size();
         if (permissions > MAX_PERMISSIONS) {

@@ -57,7 +57,7 @@ public record GroupMembershipGraph(Map<String, GroupRecord> groups) {
      * Returns a test for whether the membership of a group in a parent is part of a cycle, which
      * means that both are in the same strongly connected component (Kosaraju's algorithm).
      */
-    BiPredicate<String, String> cycles() {
+    public BiPredicate<String, String> cycles() {
         var members = new HashMap<String, List<String>>();
         for (GroupRecord group : groups.values()) {
             for (String parent : group.groups()) {

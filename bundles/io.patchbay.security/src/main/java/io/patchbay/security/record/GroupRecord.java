@@ -13,7 +13,7 @@ import java.util.Set;
  * @param meta the metadata sent to its members' sessions
  */
 public record GroupRecord(String name, List<String> groups, Map<String, Object> meta) {
-    static final Set<String> FIELDS = Set.of("name", "groups", "meta");
+    public static final Set<String> FIELDS = Set.of("name", "groups", "meta");
 
     public GroupRecord {
         groups = List.copyOf(groups);

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** The JSON codec for a realm's quotas. */
-final class RealmQuotasCodec {
-    static final String FIELD = "quotas";
+public final class RealmQuotasCodec {
+    public static final String FIELD = "quotas";
 
     private static final String UNLIMITED = "unlimited";
 

@@ -47,7 +47,7 @@ public record RealmRecord(
 
     private static final int MAX_URI_LENGTH = 255;
     private static final int MAX_DESCRIPTION_BYTES = 512;
-    static final Set<String> FIELDS =
+    public static final Set<String> FIELDS =
             Set.of(
                     "uri",
                     "description",

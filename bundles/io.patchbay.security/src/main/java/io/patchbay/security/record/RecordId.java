@@ -154,7 +154,7 @@ public record RecordId(String map, String key) implements Comparable<RecordId> {
     }
 
     /** Returns whether this grant ID has the effect {@code deny}. */
-    boolean isDenyGrant() {
+    public boolean isDenyGrant() {
         String[] names = key.split(String.valueOf(SEPARATOR), 4);
         return map.equals(GRANTS) && names.length == 4 && names[2].equals(DENY);
     }
@@ -178,17 +178,17 @@ public record RecordId(String map, String key) implements Comparable<RecordId> {
     }
 
     /** Returns whether this identifies a realm or one of its records. */
-    boolean isRealmScoped() {
+    public boolean isRealmScoped() {
         return map.equals(REALMS) || REALM_CONTENT_MAPS.contains(map);
     }
 
     /** Returns whether the record is valid without its owner, like a federated user's ticket. */
-    boolean hasOptionalOwner() {
+    public boolean hasOptionalOwner() {
         return map.equals(TICKETS) || map.equals(TOKENS) || map.equals(CREDENTIAL_CHANGES);
     }
 
     /** Returns the user or group to which the record with this ID and value belongs, if any. */
-    Optional<RecordId> owner(byte[] value) {
+    public Optional<RecordId> owner(byte[] value) {
         if (map.equals(ALIASES)) {
             return Optional.of(user(realm(), new String(value, StandardCharsets.UTF_8)));
         }
@@ -205,7 +205,7 @@ public record RecordId(String map, String key) implements Comparable<RecordId> {
     }
 
     /** Returns the maps and key prefixes of this record's children, except a user's aliases. */
-    List<RecordId> childPrefixes() {
+    public List<RecordId> childPrefixes() {
         return switch (map) {
             case REALMS ->
                     REALM_CONTENT_MAPS.stream()

@@ -33,12 +33,12 @@ public final class RecordJsonCodec {
     }
 
     /** Reads a stored document, unless decoding it would take too much memory. */
-    static @Nullable Object readStored(String document, byte[] json) {
+    public static @Nullable Object readStored(String document, byte[] json) {
         checkSize(document, json);
         return read(document, json);
     }
 
-    static void checkSize(String document, byte[] json) {
+    public static void checkSize(String document, byte[] json) {
         if (RecordLimits.isOversized(json)) {
             throw new ConfigException(
                     document

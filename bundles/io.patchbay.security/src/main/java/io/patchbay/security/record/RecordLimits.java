@@ -23,7 +23,7 @@ public final class RecordLimits {
     /** The largest {@link #decodedSize} of a record that is written or read. */
     static final long MAX_DECODED_BYTES = 4 << 20;
 
-    static final int MAX_GROUPS_PER_REALM = 2_000;
+    public static final int MAX_GROUPS_PER_REALM = 2_000;
     static final int MAX_MEMBERSHIPS = 256;
 
     private static final Bounds META = new Bounds(1_000, 16 * 1024, 16);
@@ -86,7 +86,7 @@ public final class RecordLimits {
     }
 
     /** Checks the {@code meta} of a definition unless it equals the stored one. */
-    static void checkMeta(ConfigReader definition, Map<String, Object> stored) {
+    public static void checkMeta(ConfigReader definition, Map<String, Object> stored) {
         Map<String, Object> meta = definition.get("meta").asMap();
         if (!meta.equals(stored) && (meta.size() > MAX_META_MEMBERS || !META.allows(meta))) {
             throw definition
@@ -100,7 +100,7 @@ public final class RecordLimits {
     }
 
     /** Checks the number of groups in a definition unless it is no larger than the stored one. */
-    static void checkMemberships(ConfigReader definition, Collection<String> stored) {
+    public static void checkMemberships(ConfigReader definition, Collection<String> stored) {
         if (definition.value("groups") instanceof Collection<?> groups
                 && groups.size() > Math.max(MAX_MEMBERSHIPS, stored.size())) {
             throw definition.invalid("groups", "at most " + MAX_MEMBERSHIPS + " groups");

@@ -17,7 +17,7 @@ public final class RecordReferenceException extends ConfigException {
         UNKNOWN_ROLES
     }
 
-    RecordReferenceException(ConfigReader name, String expected, Reason reason) {
+    public RecordReferenceException(ConfigReader name, String expected, Reason reason) {
         super(name.invalid(expected).getMessage(), name.path(), false);
         this.reason = reason;
     }

@@ -25,7 +25,7 @@ public record SourceRecord(
         @Nullable String listener,
         @Nullable String role,
         Map<String, Object> meta) {
-    static final Set<String> FIELDS =
+    public static final Set<String> FIELDS =
             Set.of("usernames", "username", "authmethod", "cidr", "listener", "role", "meta");
     private static final int MAX_METHOD_LENGTH = 64;
     private static final int MAX_LISTENER_LENGTH = 254;
@@ -63,7 +63,7 @@ public record SourceRecord(
     }
 
     /** Returns the users of a definition. A view has both keys, which must agree. */
-    static List<ConfigReader> usernames(ConfigReader source) {
+    public static List<ConfigReader> usernames(ConfigReader source) {
         if (!source.has("username")) {
             return source.get("usernames").oneOrMore();
         }

@@ -21,7 +21,7 @@ import java.util.TreeSet;
  * @param level the trust level; 0 is the lowest
  */
 public record TrustRule(Set<String> roles, Uri uri, MatchPolicy match, int level) {
-    static final String FIELD = "trust_levels";
+    public static final String FIELD = "trust_levels";
 
     private static final int MAX_RULES = 100;
     private static final Set<String> RULE_FIELDS = Set.of("roles", "uri", "match", "level");

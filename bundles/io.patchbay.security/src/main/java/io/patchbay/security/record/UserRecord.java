@@ -39,7 +39,7 @@ public record UserRecord(
         Map<String, Object> passwordHash,
         UserRevision revision) {
     /** A field of the persisted form only, which callers can neither set nor read. */
-    private static final String PASSWORD_FIELD = Fact.PASSWORD;
+    public static final String PASSWORD_FIELD = "password_record";
 
     public static final Set<String> FIELDS =
             Set.of(
@@ -52,8 +52,8 @@ public record UserRecord(
                     "meta",
                     "sso_realm_uri");
     private static final int DIGEST_BYTES = 16;
-    static final int MAX_ALIASES = 5;
-    static final int MAX_KEYS = 100;
+    public static final int MAX_ALIASES = 5;
+    public static final int MAX_KEYS = 100;
     private static final Pattern KEY_PATTERN = Pattern.compile("[0-9a-f]{64}");
 
     /** The built-in user that represents anonymous sessions. It is never stored. */
@@ -211,7 +211,7 @@ public record UserRecord(
         return with(authorizedKeys, hash, unchanged);
     }
 
-    UserRecord withRevision(UserRevision newRevision) {
+    public UserRecord withRevision(UserRevision newRevision) {
         return with(authorizedKeys, passwordHash, newRevision);
     }
 

@@ -14,12 +14,12 @@ import java.util.Set;
  * @param changedBy the ID of the session that last changed the credentials, or 0
  */
 public record UserRevision(String id, String credentials, long changedBy) {
-    static final String ID = "account_id";
+    public static final String ID = "account_id";
     private static final String CREDENTIALS = "credentials_version";
     private static final String CHANGED_BY = "credentials_changed_by";
 
     /** The fields that are valid only for the credentials with which they were written. */
-    static final Set<String> CREDENTIAL_FIELDS = Set.of(CREDENTIALS, CHANGED_BY);
+    public static final Set<String> CREDENTIAL_FIELDS = Set.of(CREDENTIALS, CHANGED_BY);
 
     public static UserRevision of(String id) {
         return new UserRevision(id, "", 0);
@@ -32,7 +32,7 @@ public record UserRevision(String id, String credentials, long changedBy) {
                 user.has(CHANGED_BY) ? user.get(CHANGED_BY).asLong() : 0);
     }
 
-    void write(Map<String, Object> user) {
+    public void write(Map<String, Object> user) {
         if (!id.isEmpty()) {
             user.put(ID, id);
         }

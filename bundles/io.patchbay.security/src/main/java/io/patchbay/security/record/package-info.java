@@ -1,4 +1,4 @@
-/** The security records, with their parsing, validation and storage. Private to the bundle. */
+/** The security records, with their keys, JSON form and limits. Private to the bundle. */
 @NullMarked
 package io.patchbay.security.record;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordJsonCodec;
-import io.patchbay.security.record.SecurityRepository;
+import io.patchbay.security.repository.SecurityRepository;
 import io.patchbay.testsupport.MemoryCluster;
 import io.patchbay.wamp.Uri;
 

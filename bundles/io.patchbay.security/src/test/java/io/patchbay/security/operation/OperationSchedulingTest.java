@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.security.operation.OperationExecutor.Requester;
-import io.patchbay.security.record.SecurityRepository;
+import io.patchbay.security.repository.SecurityRepository;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.Store;
 import io.patchbay.spi.store.StoreException;

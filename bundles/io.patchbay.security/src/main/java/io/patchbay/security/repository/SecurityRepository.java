@@ -1,6 +1,9 @@
-package io.patchbay.security.record;
+package io.patchbay.security.repository;
 
 import io.patchbay.api.listener.ListenerRegistration;
+import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.RecordLimits;
+import io.patchbay.security.record.RecordView;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.Store;
 import io.patchbay.spi.store.StoreException;

@@ -1,4 +1,6 @@
-package io.patchbay.security.record;
+package io.patchbay.security.definition;
+
+import io.patchbay.security.record.RealmRecord;
 
 import java.util.Map;
 

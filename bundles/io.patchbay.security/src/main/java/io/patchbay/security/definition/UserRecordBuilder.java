@@ -1,6 +1,12 @@
-package io.patchbay.security.record;
+package io.patchbay.security.definition;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.security.record.RealmRecord;
+import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.RecordJsonCodec;
+import io.patchbay.security.record.UserLookup;
+import io.patchbay.security.record.UserRecord;
+import io.patchbay.security.record.UserRevision;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;

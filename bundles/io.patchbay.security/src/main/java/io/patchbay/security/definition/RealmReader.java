@@ -1,8 +1,22 @@
-package io.patchbay.security.record;
+package io.patchbay.security.definition;
 
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.security.key.SigningKey;
+import io.patchbay.security.record.GrantRecord;
+import io.patchbay.security.record.GroupMembershipGraph;
+import io.patchbay.security.record.GroupRecord;
+import io.patchbay.security.record.PrincipalNames;
+import io.patchbay.security.record.RealmQuotasCodec;
+import io.patchbay.security.record.RealmRecord;
+import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.RecordJsonCodec;
+import io.patchbay.security.record.RecordLimits;
+import io.patchbay.security.record.RecordReferenceException;
 import io.patchbay.security.record.RecordReferenceException.Reason;
+import io.patchbay.security.record.RecordView;
+import io.patchbay.security.record.RoleNameFormat;
+import io.patchbay.security.record.SourceRecord;
+import io.patchbay.security.record.UserRecord;
 import io.patchbay.support.log.LogThrottle;
 import io.patchbay.wamp.Uri;
 

@@ -1,5 +1,10 @@
-package io.patchbay.security.record;
+package io.patchbay.security.definition;
 
+import io.patchbay.security.record.GrantRecord;
+import io.patchbay.security.record.GroupRecord;
+import io.patchbay.security.record.RealmRecord;
+import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.SourceRecord;
 import io.patchbay.wamp.Uri;
 
 import java.util.LinkedHashMap;

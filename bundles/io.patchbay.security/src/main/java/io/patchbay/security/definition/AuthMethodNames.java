@@ -1,4 +1,4 @@
-package io.patchbay.security.record;
+package io.patchbay.security.definition;
 
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.support.log.LogThrottle;

@@ -1,4 +1,10 @@
-package io.patchbay.security.record;
+package io.patchbay.security.merge;
+
+import io.patchbay.security.record.RealmQuotasCodec;
+import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.TrustRule;
+import io.patchbay.security.record.UserRecord;
+import io.patchbay.security.record.UserRevision;
 
 import org.jspecify.annotations.Nullable;
 

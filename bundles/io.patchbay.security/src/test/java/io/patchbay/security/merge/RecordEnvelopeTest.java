@@ -1,8 +1,8 @@
-package io.patchbay.security.record;
+package io.patchbay.security.merge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.security.record.RecordEnvelope.Lineage;
+import io.patchbay.security.merge.RecordEnvelope.Lineage;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;

@@ -1,9 +1,10 @@
-package io.patchbay.security.record;
+package io.patchbay.security.definition;
 
 import static io.patchbay.security.password.PasswordHashExecutor.MAX_PASSWORD_LENGTH;
 import static io.patchbay.security.password.PasswordHashExecutor.MIN_PASSWORD_LENGTH;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.security.record.UserRecord;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,10 @@
-package io.patchbay.security.record;
+package io.patchbay.security.merge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.security.record.GrantRecord;
+import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.RecordJsonCodec;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 

@@ -1,7 +1,9 @@
-package io.patchbay.security.record;
+package io.patchbay.security.repository;
 
 import io.patchbay.api.listener.ListenerRegistration;
-import io.patchbay.security.record.Incarnation.Reference;
+import io.patchbay.security.merge.RecordFacts;
+import io.patchbay.security.record.RecordId;
+import io.patchbay.security.repository.Incarnation.Reference;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.Store;
 import io.patchbay.wamp.Uri;

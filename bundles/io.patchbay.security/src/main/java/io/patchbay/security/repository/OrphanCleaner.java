@@ -1,5 +1,7 @@
-package io.patchbay.security.record;
+package io.patchbay.security.repository;
 
+import io.patchbay.security.merge.RecordEnvelope;
+import io.patchbay.security.record.RecordId;
 import io.patchbay.spi.store.WriteOrigin;
 
 import org.slf4j.Logger;

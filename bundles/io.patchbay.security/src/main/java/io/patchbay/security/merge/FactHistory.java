@@ -1,4 +1,4 @@
-package io.patchbay.security.record;
+package io.patchbay.security.merge;
 
 import io.patchbay.api.config.ConfigReader;
 
@@ -19,9 +19,9 @@ import java.util.stream.Stream;
  * @param byFact the changes by fact name; a fact that is unchanged since creation has no entry
  * @param prunedUpTo the highest change ID of the entries that were pruned, or 0
  */
-record FactHistory(Map<String, Changes> byFact, long prunedUpTo) {
+public record FactHistory(Map<String, Changes> byFact, long prunedUpTo) {
 
-    static final FactHistory EMPTY = new FactHistory(Map.of(), 0);
+    public static final FactHistory EMPTY = new FactHistory(Map.of(), 0);
 
     /** The key in a record's header. It sorts last, so that readers can skip it. */
     static final String FIELD = "versions";
@@ -35,7 +35,7 @@ record FactHistory(Map<String, Changes> byFact, long prunedUpTo) {
      * @param heads the changes that no other change supersedes; several after a merge
      * @param ancestors the latest superseded changes
      */
-    record Changes(List<Long> heads, List<Long> ancestors) {
+    public record Changes(List<Long> heads, List<Long> ancestors) {
         static final Changes NONE = new Changes(List.of(), List.of());
 
         static Changes of(Stream<Long> heads, Stream<Long> ancestors) {
@@ -45,11 +45,11 @@ record FactHistory(Map<String, Changes> byFact, long prunedUpTo) {
                     all.subList(Math.max(0, all.size() - MAX_ANCESTORS), all.size()));
         }
 
-        long latest() {
+        public long latest() {
             return heads.isEmpty() ? 0 : heads.getLast();
         }
 
-        Changes followedBy(long id) {
+        public Changes followedBy(long id) {
             return of(Stream.of(id), Stream.concat(heads.stream(), ancestors.stream()));
         }
 
@@ -65,7 +65,7 @@ record FactHistory(Map<String, Changes> byFact, long prunedUpTo) {
         }
     }
 
-    Changes of(String fact) {
+    public Changes of(String fact) {
         return byFact.getOrDefault(fact, Changes.NONE);
     }
 

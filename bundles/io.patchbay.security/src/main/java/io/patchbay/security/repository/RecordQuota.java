@@ -1,5 +1,9 @@
-package io.patchbay.security.record;
+package io.patchbay.security.repository;
 
+import io.patchbay.security.merge.Fact;
+import io.patchbay.security.merge.RecordEnvelope;
+import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.RecordLimits;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.Store;

@@ -1,5 +1,7 @@
-package io.patchbay.security.record;
+package io.patchbay.security.repository;
 
+import io.patchbay.security.merge.RecordEnvelope;
+import io.patchbay.security.record.RecordId;
 import io.patchbay.spi.store.CorruptRecordException;
 import io.patchbay.spi.store.Store;
 

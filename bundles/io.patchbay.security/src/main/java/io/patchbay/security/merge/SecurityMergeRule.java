@@ -1,7 +1,12 @@
-package io.patchbay.security.record;
+package io.patchbay.security.merge;
 
 import io.patchbay.api.config.ConfigException;
-import io.patchbay.security.record.RecordEnvelope.Lineage;
+import io.patchbay.security.merge.RecordEnvelope.Lineage;
+import io.patchbay.security.record.GrantRecord;
+import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.RecordJsonCodec;
+import io.patchbay.security.record.RecordView;
+import io.patchbay.security.record.UserRevision;
 import io.patchbay.spi.store.MergeRule;
 
 import org.jspecify.annotations.Nullable;
@@ -25,7 +30,7 @@ import java.util.TreeSet;
 public final class SecurityMergeRule implements MergeRule {
 
     /** The component name. */
-    public static final String NAME = "io.patchbay.security.record.SecurityMergeRule";
+    public static final String NAME = "io.patchbay.security.merge.SecurityMergeRule";
 
     private static final Logger LOG = LoggerFactory.getLogger(SecurityMergeRule.class);
 

@@ -1,7 +1,8 @@
-package io.patchbay.security.record;
+package io.patchbay.security.merge;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.security.record.RecordJsonCodec;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +22,7 @@ import java.util.Map;
  * @param payload the value that readers see; empty in a deletion marker
  */
 @SuppressWarnings("ArrayRecordComponent") // envelopes are never compared
-record RecordEnvelope(
+public record RecordEnvelope(
         Lineage lineage,
         Map<String, Long> targets,
         FactHistory history,
@@ -39,9 +40,9 @@ record RecordEnvelope(
      * @param owner the generation of the user or group that owns the record, or {@link #NO_OWNER}
      * @param generation the record's own generation if it is a realm, user or group
      */
-    record Lineage(long realm, long owner, long generation) {
+    public record Lineage(long realm, long owner, long generation) {
         /** The owner of a ticket whose holder is not a user of the realm, among others. */
-        static final long NO_OWNER = -1;
+        public static final long NO_OWNER = -1;
 
         static final Lineage INITIAL = new Lineage(0, NO_OWNER, 0);
 
@@ -52,29 +53,29 @@ record RecordEnvelope(
                         .thenComparingLong(Lineage::generation);
     }
 
-    static RecordEnvelope of(Lineage lineage, byte[] payload) {
+    public static RecordEnvelope of(Lineage lineage, byte[] payload) {
         return new RecordEnvelope(lineage, Map.of(), FactHistory.EMPTY, 0, payload);
     }
 
-    static RecordEnvelope deletionMarker(Lineage lineage, long millis) {
+    public static RecordEnvelope deletionMarker(Lineage lineage, long millis) {
         return new RecordEnvelope(
                 lineage, Map.of(), FactHistory.EMPTY, Math.max(1, millis), new byte[0]);
     }
 
-    boolean isDeleted() {
+    public boolean isDeleted() {
         return deletedAt != 0;
     }
 
     /** Returns whether the header could not be decoded, which makes the payload unparsable too. */
-    boolean isMalformed() {
+    public boolean isMalformed() {
         return hasHeader(payload);
     }
 
-    static boolean hasHeader(byte[] stored) {
+    public static boolean hasHeader(byte[] stored) {
         return stored.length > 0 && stored[0] == HEADER_START;
     }
 
-    static RecordEnvelope decode(byte[] stored) {
+    public static RecordEnvelope decode(byte[] stored) {
         if (!hasHeader(stored)) {
             return of(Lineage.INITIAL, stored);
         }
@@ -89,12 +90,12 @@ record RecordEnvelope(
     }
 
     /** Decodes a value without its history, which can take 100 KiB and only writers need. */
-    static RecordEnvelope decodeWithoutHistory(byte[] stored) {
+    public static RecordEnvelope decodeWithoutHistory(byte[] stored) {
         return decode(cutHeader(stored, FactHistory.FIELD));
     }
 
     /** Like {@link #decodeWithoutHistory}, but also omits the targets. */
-    static RecordEnvelope decodeLineage(byte[] stored) {
+    public static RecordEnvelope decodeLineage(byte[] stored) {
         return decode(cutHeader(cutHeader(stored, "targets"), FactHistory.FIELD));
     }
 
@@ -114,7 +115,7 @@ record RecordEnvelope(
     }
 
     /** Returns the payload of a stored value without decoding its header. */
-    static byte[] payloadOf(byte[] stored) {
+    public static byte[] payloadOf(byte[] stored) {
         return hasHeader(stored)
                 ? Arrays.copyOfRange(
                         stored, Math.min(headerEnd(stored) + 1, stored.length), stored.length)
@@ -153,7 +154,7 @@ record RecordEnvelope(
         return header.has(key) ? header.get(key).asLong() : defaultValue;
     }
 
-    byte[] encode() {
+    public byte[] encode() {
         var header = new HashMap<String, Object>();
         header.put("realm", lineage.realm());
         header.put("generation", lineage.generation());

@@ -1,4 +1,6 @@
-package io.patchbay.security.record;
+package io.patchbay.security.repository;
+
+import io.patchbay.security.merge.RecordEnvelope;
 
 /**
  * The state of the name of a realm, user or group.

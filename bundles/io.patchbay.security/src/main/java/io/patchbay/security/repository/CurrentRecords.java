@@ -1,7 +1,14 @@
-package io.patchbay.security.record;
+package io.patchbay.security.repository;
 
-import io.patchbay.security.record.Incarnation.Reference;
-import io.patchbay.security.record.RecordEnvelope.Lineage;
+import io.patchbay.security.merge.Fact;
+import io.patchbay.security.merge.RecordEnvelope;
+import io.patchbay.security.merge.RecordEnvelope.Lineage;
+import io.patchbay.security.merge.RecordFacts;
+import io.patchbay.security.record.RealmRecord;
+import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.RecordView;
+import io.patchbay.security.record.UserRecord;
+import io.patchbay.security.repository.Incarnation.Reference;
 import io.patchbay.wamp.Uri;
 
 import java.util.HashMap;

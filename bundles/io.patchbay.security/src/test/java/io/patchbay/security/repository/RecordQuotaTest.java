@@ -1,7 +1,9 @@
-package io.patchbay.security.record;
+package io.patchbay.security.repository;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.RecordJsonCodec;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.Store;

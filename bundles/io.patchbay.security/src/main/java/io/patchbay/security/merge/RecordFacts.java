@@ -1,7 +1,13 @@
-package io.patchbay.security.record;
+package io.patchbay.security.merge;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.security.record.GroupRecord;
+import io.patchbay.security.record.RealmRecord;
+import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.RecordJsonCodec;
+import io.patchbay.security.record.RecordView;
+import io.patchbay.security.record.UserRecord;
 
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** The facts of a realm, user or group, by name. Mutable and not thread-safe. */
-final class RecordFacts {
+public final class RecordFacts {
 
     private static final Set<String> MAPS =
             Set.of(RecordId.REALMS, RecordId.USERS, RecordId.GROUPS);
@@ -25,17 +31,17 @@ final class RecordFacts {
     private final RecordId id;
     private final Map<String, Fact> byName = new TreeMap<>();
 
-    RecordFacts(RecordId id) {
+    public RecordFacts(RecordId id) {
         this.id = id;
     }
 
     /** Returns whether a map holds records that consist of facts and can have children. */
-    static boolean appliesTo(String map) {
+    public static boolean appliesTo(String map) {
         return MAPS.contains(map);
     }
 
     /** Splits a record into facts; empty if it is invalid. */
-    static Optional<RecordFacts> of(RecordId id, RecordEnvelope envelope) {
+    public static Optional<RecordFacts> of(RecordId id, RecordEnvelope envelope) {
         Map<String, Object> json;
         try {
             json = RecordView.parse(id, envelope.payload(), reader -> normalize(id, reader));
@@ -49,7 +55,7 @@ final class RecordFacts {
     }
 
     /** Returns the facts that refer to other records. Cheaper than {@link #of}, for lookups. */
-    static List<Fact> references(RecordId id, RecordEnvelope envelope) {
+    public static List<Fact> references(RecordId id, RecordEnvelope envelope) {
         var facts = new RecordFacts(id);
         try {
             if (RecordJsonCodec.readStored(id.map(), envelope.payload())
@@ -99,36 +105,36 @@ final class RecordFacts {
         }
     }
 
-    Set<String> names() {
+    public Set<String> names() {
         return byName.keySet();
     }
 
-    List<Fact> all() {
+    public List<Fact> all() {
         return List.copyOf(byName.values());
     }
 
-    @Nullable Fact get(String name) {
+    public @Nullable Fact get(String name) {
         return byName.get(name);
     }
 
-    @Nullable Object value(String name) {
+    public @Nullable Object value(String name) {
         Fact fact = byName.get(name);
         return fact == null ? null : fact.value();
     }
 
-    void put(Fact fact) {
+    public void put(Fact fact) {
         byName.put(fact.name(), fact);
     }
 
-    void set(String field, Object value) {
+    public void set(String field, Object value) {
         put(new Fact(field, null, value, 0));
     }
 
-    void remove(String name) {
+    public void remove(String name) {
         byName.remove(name);
     }
 
-    RecordFacts copy() {
+    public RecordFacts copy() {
         var copy = new RecordFacts(id);
         copy.byName.putAll(byName);
         return copy;
@@ -155,7 +161,7 @@ final class RecordFacts {
      *
      * @throws ConfigException if the facts do not form a valid record
      */
-    byte[] payload() {
+    public byte[] payload() {
         var json = new HashMap<String, Object>();
         var objects = new HashMap<String, Map<String, @Nullable Object>>();
         for (Fact fact : byName.values()) {
@@ -174,7 +180,7 @@ final class RecordFacts {
                 RecordView.parse(id, combined, reader -> normalize(id, reader)));
     }
 
-    RecordEnvelope toEnvelope(RecordEnvelope.Lineage lineage, FactHistory history) {
+    public RecordEnvelope toEnvelope(RecordEnvelope.Lineage lineage, FactHistory history) {
         var targets = new HashMap<String, Long>();
         byName.forEach((name, fact) -> targets.put(name, fact.target()));
         targets.values().removeIf(target -> target == 0);

@@ -1,6 +1,13 @@
-package io.patchbay.security.record;
+package io.patchbay.security.repository;
 
 import io.patchbay.api.config.ConfigException;
+import io.patchbay.security.merge.Fact;
+import io.patchbay.security.merge.RecordFacts;
+import io.patchbay.security.record.PrincipalNames;
+import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.RecordJsonCodec;
+import io.patchbay.security.record.RecordView;
+import io.patchbay.security.record.UserRecord;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.WriteOrigin;
 

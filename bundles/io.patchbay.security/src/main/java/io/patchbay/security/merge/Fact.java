@@ -1,5 +1,7 @@
-package io.patchbay.security.record;
+package io.patchbay.security.merge;
 
+import io.patchbay.security.record.RealmQuotasCodec;
+import io.patchbay.security.record.UserRecord;
 import io.patchbay.support.crypto.Hashes;
 import io.patchbay.wamp.Uri;
 
@@ -18,18 +20,18 @@ import java.util.Set;
  * @param member the element or member name, or {@code null} for a field
  * @param target the generation of the group or realm that the fact refers to, or else 0
  */
-record Fact(String field, @Nullable String member, @Nullable Object value, long target) {
+public record Fact(String field, @Nullable String member, @Nullable Object value, long target) {
 
     static final String GROUPS = "groups";
-    static final String ALIASES = "aliases";
-    static final String KEYS = "authorized_keys";
-    static final String PASSWORD = "password_record";
-    static final String ENABLED = "enabled";
-    static final String ALLOW_CONNECTIONS = "allow_connections";
-    static final String PROTOTYPE = "prototype_uri";
+    public static final String ALIASES = "aliases";
+    public static final String KEYS = "authorized_keys";
+    public static final String PASSWORD = UserRecord.PASSWORD_FIELD;
+    public static final String ENABLED = "enabled";
+    public static final String ALLOW_CONNECTIONS = "allow_connections";
+    public static final String PROTOTYPE = "prototype_uri";
     static final String AUTHENTICATORS = "dynamic_authenticators";
-    static final String SSO = "sso_realm_uri";
-    static final Set<String> REALM_KEYS = Set.of("private_keys", "encryption_keys");
+    public static final String SSO = "sso_realm_uri";
+    public static final Set<String> REALM_KEYS = Set.of("private_keys", "encryption_keys");
 
     static final Set<String> SET_FIELDS =
             Set.of(GROUPS, ALIASES, KEYS, "private_keys", "encryption_keys", "disabled_features");
@@ -47,7 +49,7 @@ record Fact(String field, @Nullable String member, @Nullable Object value, long 
     private static final int DIGEST_BYTES = 16;
 
     /** Returns the name of a fact. Long members, which include private keys, are hashed. */
-    static String name(String field, @Nullable String member) {
+    public static String name(String field, @Nullable String member) {
         if (member == null) {
             return field;
         }
@@ -58,7 +60,7 @@ record Fact(String field, @Nullable String member, @Nullable Object value, long 
         return field + '#' + HexFormat.of().formatHex(digest, 0, DIGEST_BYTES);
     }
 
-    String name() {
+    public String name() {
         return name(field, member);
     }
 
@@ -68,12 +70,12 @@ record Fact(String field, @Nullable String member, @Nullable Object value, long 
     }
 
     /** Returns whether this is a membership in the group named by {@link #member}. */
-    boolean isMembership() {
+    public boolean isMembership() {
         return member != null && field.equals(GROUPS);
     }
 
     /** Returns the realm that this fact refers to, if any. */
-    Optional<Uri> referencedRealm() {
+    public Optional<Uri> referencedRealm() {
         if (field.equals(AUTHENTICATORS)
                 && value instanceof Map<?, ?> authenticator
                 && authenticator.get("realm") instanceof String uri) {
@@ -84,7 +86,7 @@ record Fact(String field, @Nullable String member, @Nullable Object value, long 
                 : Optional.empty();
     }
 
-    Fact withTarget(long generation) {
+    public Fact withTarget(long generation) {
         return new Fact(field, member, value, generation);
     }
 }
