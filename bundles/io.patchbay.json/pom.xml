@@ -14,6 +14,7 @@
   <description>JSON as maps, lists and values, for records, management and HTTP</description>
 
   <dependencies>
+    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
   </dependencies>
 </project>

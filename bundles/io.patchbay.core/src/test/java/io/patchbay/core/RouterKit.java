@@ -41,6 +41,7 @@ import io.patchbay.serializer.json.JsonSerializer;
 import io.patchbay.serializer.msgpack.MsgPackSerializer;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.store.Store;
+import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.testkit.InMemoryConnection;
 import io.patchbay.testkit.ManualLoop;
@@ -439,8 +440,8 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
     }
 
     @Override
-    public long maxBurstBytes() {
-        return burstBytes;
+    public long bytesOf(MemoryPolicy share) {
+        return share == MemoryPolicy.SESSION_BACKLOG ? burstBytes / 2 : burstBytes;
     }
 
     @Override

@@ -9,6 +9,8 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 
+import io.patchbay.wamp.format.DecodeBudget;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.ByteArrayOutputStream;
@@ -35,14 +37,6 @@ public final class Json {
     /** The estimated heap size of the objects created for one token. */
     private static final int TOKEN_BYTES = 80;
 
-    private static final long MAX_TOKENS = Runtime.getRuntime().maxMemory() / 8 / TOKEN_BYTES;
-
-    private static final JsonFactory LIMITED_JSON =
-            JSON.rebuild()
-                    .streamReadConstraints(
-                            StreamReadConstraints.builder().maxTokenCount(MAX_TOKENS).build())
-                    .build();
-
     /** Matches a source location embedded in a Jackson error message. */
     private static final Pattern SOURCE_LOCATION =
             Pattern.compile("\\[Source: .*?line: (\\d+), column: (\\d+)]");
@@ -51,12 +45,18 @@ public final class Json {
 
     /**
      * Reads a document received from a peer. Unlike {@link #read(byte[])}, it limits the number of
-     * objects to about one eighth of the maximum heap size. The caller limits the encoded length.
+     * objects to about {@link DecodeBudget#DEFAULT_LIMIT_BYTES}. The caller limits the encoded
+     * length.
      *
      * @throws InvalidJsonException if the document is malformed or exceeds the limit
      */
     public static @Nullable Object readUntrusted(byte[] json) throws InvalidJsonException {
-        return read(LIMITED_JSON, json);
+        var limits = StreamReadConstraints.builder().maxTokenCount(maxTokens()).build();
+        return read(JSON.rebuild().streamReadConstraints(limits).build(), json);
+    }
+
+    private static long maxTokens() {
+        return DecodeBudget.DEFAULT_LIMIT_BYTES / TOKEN_BYTES;
     }
 
     /** Returns an upper estimate of the heap size of a document's objects, without their text. */
@@ -67,7 +67,7 @@ public final class Json {
                 tokens++;
             }
         }
-        return Math.min(tokens, MAX_TOKENS) * TOKEN_BYTES;
+        return Math.min(tokens, maxTokens()) * TOKEN_BYTES;
     }
 
     /**
@@ -78,13 +78,13 @@ public final class Json {
      *     trailing content
      */
     public static @Nullable Object read(byte[] json) throws InvalidJsonException {
-        return read(JSON, json);
+        // A factory retains thousands of member names of any length, so each document gets its own.
+        return read(JSON.copy(), json);
     }
 
     private static @Nullable Object read(JsonFactory factory, byte[] json)
             throws InvalidJsonException {
-        // A factory retains thousands of member names of any length, so each document gets a copy.
-        try (JsonParser parser = factory.copy().createParser(json)) {
+        try (JsonParser parser = factory.createParser(json)) {
             if (parser.nextToken() == null) {
                 throw invalid(parser.currentTokenLocation(), "the document is empty");
             }

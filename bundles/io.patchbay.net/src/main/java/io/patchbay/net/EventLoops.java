@@ -19,6 +19,7 @@ import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.support.concurrent.LoopWatchdog;
 import io.patchbay.support.memory.MemoryBudget;
+import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.support.memory.PressureAction;
 
@@ -60,7 +61,6 @@ public final class EventLoops implements MetricSource {
 
     private static final String UNAUTHENTICATED_LIMIT = "unauthenticated.limit.bytes";
     private static final long MIN_UNAUTHENTICATED_LIMIT = 1 << 20;
-    private static final int DEFAULT_MEMORY_DIVISOR = 6;
     private static final int MAX_LOOPS = 1024;
     private static final int STOP_TIMEOUT_S = 5;
     private static final int MAX_DEAD_PEER_TIMEOUT_MS = 3_600_000;
@@ -136,7 +136,7 @@ public final class EventLoops implements MetricSource {
         }
         unauthenticatedBudget =
                 NodeMemory.SHARED.newUnauthenticatedBudget(settings.unauthenticatedLimit);
-        NodeMemory.SHARED.setLimit(NodeMemory.limitFor(availableMemory()));
+        NodeMemory.SHARED.setLimit(nodeBytes());
         watches = loops.values().stream().map(LoopWatchdog::watch).toList();
         LOG.info("Started {} event loops using {}", loops.size(), transport.name());
     }
@@ -271,13 +271,11 @@ public final class EventLoops implements MetricSource {
         if (config.getLong(UNAUTHENTICATED_LIMIT, 0, Long.MAX_VALUE) != 0) {
             return config.getLong(UNAUTHENTICATED_LIMIT, MIN_UNAUTHENTICATED_LIMIT, Long.MAX_VALUE);
         }
-        return availableMemory() / DEFAULT_MEMORY_DIVISOR;
+        return MemoryPolicy.UNAUTHENTICATED.of(nodeBytes());
     }
 
-    private static long availableMemory() {
-        long heap = Runtime.getRuntime().maxMemory();
-        long direct = PlatformDependent.maxDirectMemory();
-        return direct > 0 ? Math.min(heap, direct) : heap;
+    private static long nodeBytes() {
+        return MemoryPolicy.nodeBytes(PlatformDependent.maxDirectMemory());
     }
 
     private static IoTransport selectTransport(String choice, ConfigReader config) {

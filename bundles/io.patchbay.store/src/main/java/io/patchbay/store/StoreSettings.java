@@ -3,6 +3,7 @@ package io.patchbay.store;
 import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.store.backup.BackupKey;
+import io.patchbay.support.memory.MemoryPolicy;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,7 +34,7 @@ record StoreSettings(
     private static final long MAX_WRITE_QUEUE_LIMIT = 1L << 40;
 
     /** A queued commit holds its values twice, so the queue uses at most 1/16 of the heap. */
-    static final long HEAP_SHARE = Runtime.getRuntime().maxMemory() / 32;
+    static final long HEAP_SHARE = MemoryPolicy.STORE_WRITE_QUEUE.bytes();
 
     /**
      * Parses and validates the configuration.

@@ -222,6 +222,16 @@ class DependencyDirectionTest {
                     .callMethod(Map.class, "copyOf", Map.class)
                     .because("they take quadratic time for colliding keys; use HashSet or HashMap");
 
+    /** The exception is part of the public API, and MemoryPolicyTest checks that it agrees. */
+    @ArchTest
+    static final ArchRule onlyTheMemoryPolicyAsksForTheHeapSize =
+            noClasses()
+                    .that()
+                    .haveNameNotMatching(".*\\.(MemoryPolicy|DecodeBudget)")
+                    .should()
+                    .callMethod(Runtime.class, "maxMemory")
+                    .because("all shares of the heap must fit together; add one to MemoryPolicy");
+
     @ArchTest
     static final ArchRule bundlesFormNoCycles =
             slices().assignedFrom(new ByBundle()).should().beFreeOfCycles();

@@ -1,6 +1,7 @@
 package io.patchbay.bridge.kafka;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.support.memory.MemoryPolicy;
 
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -57,7 +58,7 @@ record ConsumerSettings(
         }
         var config = new HashMap<String, Object>();
 
-        config.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, ClientMemory.fetchBytes());
+        config.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, MemoryPolicy.KAFKA_FETCH.intBytes());
         config.put(
                 ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG,
                 ConsumerConfig.DEFAULT_MAX_PARTITION_FETCH_BYTES);
@@ -83,7 +84,12 @@ record ConsumerSettings(
         boolean skipCorruptRecords =
                 options.getChoice("damaged", "dead_letter", "wait").equals("dead_letter");
         int maxRecordBytes =
-                (int) options.getSize("max_message_size", ClientMemory.recordBytes(), 1, 1 << 30);
+                (int)
+                        options.getSize(
+                                "max_message_size",
+                                MemoryPolicy.KAFKA_RECORD.intBytes(),
+                                1,
+                                1 << 30);
         return new ConsumerSettings(
                 mapping, topics, pattern, beginMillis, skipCorruptRecords, maxRecordBytes, config);
     }

@@ -5,6 +5,7 @@ import io.patchbay.api.bridge.RecordHandler;
 import io.patchbay.api.bridge.RecordHeader;
 import io.patchbay.api.bridge.Source;
 import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.wamp.Dict;
 
 import org.apache.kafka.clients.consumer.CloseOptions;
@@ -93,7 +94,7 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
         this.limits =
                 new FetchLimits(
                         settings.maxRecordBytes(),
-                        ClientMemory.fetchBytes(),
+                        MemoryPolicy.KAFKA_FETCH.intBytes(),
                         settings.skipCorruptRecords());
         this.handler = handler;
         Thread.Builder builder = Thread.ofPlatform().daemon().name("kafka-" + settings.name());

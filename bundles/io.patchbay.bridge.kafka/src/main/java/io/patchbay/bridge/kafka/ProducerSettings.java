@@ -1,6 +1,7 @@
 package io.patchbay.bridge.kafka;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.support.memory.MemoryPolicy;
 
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
@@ -61,7 +62,8 @@ final class ProducerSettings {
     private static long bufferBytes(int batchBytes, Map<String, Object> clientConfig) {
         String request = String.valueOf(clientConfig.get(ProducerConfig.MAX_REQUEST_SIZE_CONFIG));
         long requestBytes = request.matches("[0-9]{1,10}") ? Long.parseLong(request) : 0;
-        return Math.max(ClientMemory.producerBufferBytes(), 2 * Math.max(requestBytes, batchBytes));
+        return Math.max(
+                MemoryPolicy.KAFKA_PRODUCER_BUFFER.bytes(), 2 * Math.max(requestBytes, batchBytes));
     }
 
     private static String acks(ConfigReader options) {

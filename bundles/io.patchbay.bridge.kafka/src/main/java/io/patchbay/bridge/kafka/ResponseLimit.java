@@ -1,5 +1,7 @@
 package io.patchbay.bridge.kafka;
 
+import io.patchbay.support.memory.MemoryPolicy;
+
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +36,7 @@ public final class ResponseLimit {
     /** Creates the limit for clients that fetch no records. */
     static ResponseLimit forMetadata() {
         return new ResponseLimit(
-                ClientMemory.fetchBytes(),
+                MemoryPolicy.KAFKA_FETCH.intBytes(),
                 "check that it is a Kafka listener, or raise the heap size");
     }
 

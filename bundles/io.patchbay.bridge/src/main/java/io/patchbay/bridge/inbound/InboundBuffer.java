@@ -2,6 +2,7 @@ package io.patchbay.bridge.inbound;
 
 import io.patchbay.api.bridge.Source;
 import io.patchbay.bridge.support.BufferAccount;
+import io.patchbay.support.memory.MemoryPolicy;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class InboundBuffer {
     /** The source is paused at this size, or when the budget is exhausted, and resumed at half. */
-    static final long MAX_BYTES = BufferAccount.share(24, 8 << 20);
+    static final long MAX_BYTES = MemoryPolicy.BRIDGE_INBOUND.bytes();
 
     private final BufferAccount memory = new BufferAccount("an inbound mapping");
     private @Nullable Source source;

@@ -3,7 +3,7 @@ package io.patchbay.bridge.inbound;
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.bridge.convert.BridgeRecordCodec;
 import io.patchbay.bridge.queue.DeadLetter;
-import io.patchbay.bridge.support.MemorySizes;
+import io.patchbay.bridge.support.BufferAccount;
 
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +36,7 @@ final class PendingRecord {
 
     PendingRecord(BridgeRecord record, boolean isReplay) {
         this.record = record;
-        this.memoryBytes = MemorySizes.of(record);
+        this.memoryBytes = BufferAccount.sizeOf(record);
         this.isReplay = isReplay;
     }
 

@@ -13,11 +13,13 @@ import io.patchbay.bridge.mapping.RealmSessionTracker;
 import io.patchbay.bridge.support.BufferAccount;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
-import io.patchbay.bridge.support.MemorySizes;
 import io.patchbay.support.concurrent.InFlightCounter;
+import io.patchbay.support.memory.MemoryPolicy;
+import io.patchbay.support.memory.SizeEstimator;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +52,7 @@ final class RequestHandler implements RecordHandler, AutoCloseable {
     /** How long calls may still complete after {@link #close}. */
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final long MAX_RESPONSE_BYTES = BufferAccount.share(8, 32L << 20);
+    private static final long MAX_RESPONSE_BYTES = MemoryPolicy.BRIDGE_OUTBOUND.bytes();
     private static final long READY_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final Uri RUNTIME_ERROR = Uri.of("wamp.error.runtime_error");
 
@@ -137,8 +139,8 @@ final class RequestHandler implements RecordHandler, AutoCloseable {
         pending.add(exchange);
         charge(
                 exchange,
-                MemorySizes.of(exchange.record)
-                        + MemorySizes.ofValue(exchange.record.options().asMap()));
+                BufferAccount.sizeOf(exchange.record)
+                        + DecodeBudget.sizeOf(exchange.record.options().asMap()));
         return true;
     }
 
@@ -233,7 +235,7 @@ final class RequestHandler implements RecordHandler, AutoCloseable {
         }
 
         private CompletionStage<Void> call(LocalSession session, InboundConverter.Request request) {
-            charge(this, MemorySizes.of(request.payload()));
+            charge(this, SizeEstimator.heapSize(request.payload()));
             count(stats.delivered);
             LocalSession.Call call =
                     session.startCall(
@@ -261,7 +263,7 @@ final class RequestHandler implements RecordHandler, AutoCloseable {
                     failure != null && ErrorMessages.unwrap(failure) instanceof WampException error
                             ? error.payload()
                             : Objects.requireNonNullElse(result, Payload.EMPTY);
-            if (!admitResponse(this, MemorySizes.of(payload))) {
+            if (!admitResponse(this, SizeEstimator.heapSize(payload))) {
                 outcome.completeExceptionally(
                         new WampException(
                                 WampError.UNAVAILABLE,

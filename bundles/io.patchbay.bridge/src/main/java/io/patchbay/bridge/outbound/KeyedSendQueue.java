@@ -2,7 +2,7 @@ package io.patchbay.bridge.outbound;
 
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.bridge.queue.Outbox;
-import io.patchbay.bridge.support.MemorySizes;
+import io.patchbay.bridge.support.BufferAccount;
 import io.patchbay.support.trace.Span;
 import io.patchbay.wamp.Dict;
 
@@ -47,7 +47,7 @@ public final class KeyedSendQueue {
             this.queue = queue;
             this.memoryBytes =
                     entry.event().memoryBytes()
-                            + MemorySizes.of(this.record)
+                            + BufferAccount.sizeOf(this.record)
                             + (span == null ? 0 : SPAN_BYTES);
         }
 

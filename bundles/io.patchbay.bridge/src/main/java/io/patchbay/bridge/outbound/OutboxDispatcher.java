@@ -11,6 +11,7 @@ import io.patchbay.bridge.support.BufferAccount;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.wamp.InvalidOptionException;
 
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,7 @@ final class OutboxDispatcher {
     /** Maximum number of records read from the outbox and not yet completed. */
     private static final int MAX_BUFFERED_RECORDS = 10_000;
 
-    private static final long MAX_BUFFERED_BYTES = BufferAccount.share(8, 32L << 20);
+    private static final long MAX_BUFFERED_BYTES = MemoryPolicy.BRIDGE_OUTBOUND.bytes();
 
     /** Limits one read, so that completions, dead letters and a stop are handled promptly. */
     private static final int MAX_READ_ENTRIES = 10_000;

@@ -9,6 +9,7 @@ import io.patchbay.bridge.support.BufferAccount;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 
@@ -39,7 +40,7 @@ public final class OutboxWriter implements EventTaps.TapHandler {
      * Maximum size of the unwritten batch. Back-pressure slows network publishers before this limit
      * is reached.
      */
-    private static final long MAX_PENDING_BYTES = BufferAccount.share(8, 64L << 20);
+    private static final long MAX_PENDING_BYTES = MemoryPolicy.BRIDGE_UNWRITTEN.bytes();
 
     /** How long a failed write is reported, and how long waiting events are not written again. */
     private static final long WRITE_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);

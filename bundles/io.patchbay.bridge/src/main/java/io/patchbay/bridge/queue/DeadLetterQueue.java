@@ -2,8 +2,8 @@ package io.patchbay.bridge.queue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.patchbay.bridge.support.BufferAccount;
 import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.memory.MemoryPolicy;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +33,7 @@ public final class DeadLetterQueue implements AutoCloseable {
     private static final int MAX_CAUSE_LENGTH = 4096;
 
     /** The size at which {@link #list} ends a page early. */
-    private static final long MAX_PAGE_BYTES = BufferAccount.share(16, 16 << 20);
+    private static final long MAX_PAGE_BYTES = MemoryPolicy.DEAD_LETTER_PAGE.bytes();
 
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterQueue.class);
     private static final LogThrottle LOG_THROTTLE = new LogThrottle(3, 100);

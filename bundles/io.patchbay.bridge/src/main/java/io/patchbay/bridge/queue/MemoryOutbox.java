@@ -1,6 +1,7 @@
 package io.patchbay.bridge.queue;
 
 import io.patchbay.bridge.support.BufferAccount;
+import io.patchbay.support.memory.MemoryPolicy;
 
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +15,7 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /** An in-memory outbox for mappings with at-most-once delivery. */
 public final class MemoryOutbox implements Outbox {
-    private static final long MAX_BYTES = BufferAccount.share(8, Long.MAX_VALUE);
+    private static final long MAX_BYTES = MemoryPolicy.BRIDGE_MEMORY_QUEUE.bytes();
 
     private final String idPrefix = Long.toHexString(ThreadLocalRandom.current().nextLong());
     private final Deque<QueuedEvent> pending = new ArrayDeque<>();

@@ -1,8 +1,9 @@
 package io.patchbay.bridge.queue;
 
-import io.patchbay.bridge.support.MemorySizes;
+import io.patchbay.support.memory.SizeEstimator;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +32,8 @@ public record QueuedEvent(
     public long memoryBytes() {
         return OVERHEAD_BYTES
                 + topic.length()
-                + (details.isEmpty() ? 0 : MemorySizes.ofValue(details.asMap()))
-                + MemorySizes.of(payload);
+                + (details.isEmpty() ? 0 : DecodeBudget.sizeOf(details.asMap()))
+                + SizeEstimator.heapSize(payload);
     }
 
     /** Returns a copy with the current time and no ID, as if newly published. */

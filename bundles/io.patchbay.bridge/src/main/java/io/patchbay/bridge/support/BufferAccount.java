@@ -1,8 +1,11 @@
 package io.patchbay.bridge.support;
 
+import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.bridge.RecordHeader;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.support.memory.NodeMemory;
+import io.patchbay.wamp.format.DecodeBudget;
 
 /**
  * Counts the bytes in one buffer of a mapping and charges them to the node's budget for bridges.
@@ -11,6 +14,8 @@ import io.patchbay.support.memory.NodeMemory;
  */
 public final class BufferAccount {
     private static final long STEP_BYTES = 64 << 10;
+    private static final int RECORD_BYTES = 384;
+    private static final int HEADER_BYTES = 48;
 
     /** A buffer may always grow to this size, so that every mapping makes progress. */
     private static final long GUARANTEED_BYTES = 256 << 10;
@@ -29,9 +34,17 @@ public final class BufferAccount {
         this.account = budget.openUnsheddable(owner);
     }
 
-    /** Returns a fraction of the node's memory limit, but at most {@code maxBytes}. */
-    public static long share(int divisor, long maxBytes) {
-        return Math.min(maxBytes, NodeMemory.SHARED.limit() / divisor);
+    /** Returns the estimated heap size of a record in bytes, including bookkeeping objects. */
+    public static long sizeOf(BridgeRecord record) {
+        long bytes =
+                RECORD_BYTES
+                        + record.topic().length()
+                        + DecodeBudget.sizeOf(record.key())
+                        + DecodeBudget.sizeOf(record.payload());
+        for (RecordHeader header : record.headers()) {
+            bytes += HEADER_BYTES + header.name().length() + DecodeBudget.sizeOf(header.value());
+        }
+        return bytes;
     }
 
     public long bytes() {

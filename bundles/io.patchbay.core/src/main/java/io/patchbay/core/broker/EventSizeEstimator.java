@@ -1,6 +1,6 @@
 package io.patchbay.core.broker;
 
-import io.patchbay.core.runtime.SizeEstimator;
+import io.patchbay.support.memory.SizeEstimator;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message.Publish;
 import io.patchbay.wamp.format.DecodeBudget;
@@ -18,8 +18,8 @@ final class EventSizeEstimator {
 
         return EVENT_OVERHEAD_BYTES
                 + message.topic().toString().length()
-                + SizeEstimator.of(message.options().asMap())
-                + SizeEstimator.ofPayload(message.payload());
+                + SizeEstimator.encodedSizeOf(message.options().asMap())
+                + SizeEstimator.encodedSize(message.payload());
     }
 
     /**

@@ -5,6 +5,7 @@ import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.core.session.RouterHost;
 import io.patchbay.core.session.SessionContext;
+import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.support.memory.NodeMemory;
 
 import java.util.List;
@@ -40,8 +41,8 @@ record ProxySessionContext(RouterHost host) implements SessionContext {
     }
 
     @Override
-    public long maxBurstBytes() {
-        return host.maxBurstBytes();
+    public long bytesOf(MemoryPolicy share) {
+        return host.bytesOf(share);
     }
 
     @Override

@@ -2,11 +2,11 @@ package io.patchbay.core.dealer;
 
 import io.patchbay.core.balance.Balancer;
 import io.patchbay.core.balance.JumpHashBalancer;
-import io.patchbay.core.runtime.SizeEstimator;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.realm.Feature;
+import io.patchbay.support.memory.SizeEstimator;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.IntegerCoercion;
 import io.patchbay.wamp.InvalidOptionException;
@@ -65,7 +65,7 @@ record CallOptions(
                         isPartitioned(options),
                         key(options),
                         custom,
-                        custom.isEmpty() ? 0 : (int) SizeEstimator.of(custom.asMap()));
+                        custom.isEmpty() ? 0 : (int) SizeEstimator.encodedSizeOf(custom.asMap()));
         if (parsed.isPartitioned) {
             parsed.checkKey();
         }
@@ -88,7 +88,7 @@ record CallOptions(
                 isPartitioned,
                 key,
                 attributes,
-                (int) SizeEstimator.of(attributes.asMap()));
+                (int) SizeEstimator.encodedSizeOf(attributes.asMap()));
     }
 
     /** Returns the name of a required feature that the callee lacks, or {@code null}. */

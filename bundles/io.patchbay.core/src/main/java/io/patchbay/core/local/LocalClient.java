@@ -4,9 +4,9 @@ import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.realm.Realm;
-import io.patchbay.core.runtime.SizeEstimator;
 import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.RouterHost;
+import io.patchbay.support.memory.SizeEstimator;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
@@ -296,7 +296,7 @@ final class LocalClient extends InProcessSession implements LocalSession {
     }
 
     private static int size(Payload payload) {
-        return (int) Math.min(SizeEstimator.ofPayload(payload), Integer.MAX_VALUE);
+        return (int) Math.min(SizeEstimator.encodedSize(payload), Integer.MAX_VALUE);
     }
 
     @Override

@@ -3,12 +3,12 @@ package io.patchbay.core.meta;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmMetaApi;
 import io.patchbay.core.remote.RemoteRealm;
-import io.patchbay.core.runtime.SizeEstimator;
 import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.realm.Feature;
+import io.patchbay.support.memory.SizeEstimator;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
@@ -96,7 +96,7 @@ public final class MetaApi implements RealmMetaApi {
             validator.reject(
                     WampError.FEATURE_NOT_SUPPORTED,
                     "'" + uri + "' does not support payload passthru mode");
-        } else if (SizeEstimator.ofPayload(message.payload()) > MAX_ARGUMENT_BYTES) {
+        } else if (SizeEstimator.encodedSize(message.payload()) > MAX_ARGUMENT_BYTES) {
             validator.reject(
                     WampError.PAYLOAD_SIZE_EXCEEDED,
                     "the arguments are larger than " + MAX_ARGUMENT_BYTES + " bytes");

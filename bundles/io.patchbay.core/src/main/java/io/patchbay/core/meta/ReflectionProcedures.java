@@ -1,7 +1,7 @@
 package io.patchbay.core.meta;
 
 import io.patchbay.core.realm.Realm;
-import io.patchbay.core.runtime.SizeEstimator;
+import io.patchbay.support.memory.SizeEstimator;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
@@ -85,7 +85,7 @@ final class ReflectionProcedures {
         if (!call.authorizeOrReject(kind.providerAction(), Uri.of(uri))) {
             return;
         }
-        if (SizeEstimator.of(content) > MAX_DEFINITION_BYTES) {
+        if (SizeEstimator.encodedSizeOf(content) > MAX_DEFINITION_BYTES) {
             call.reject(
                     WampError.PAYLOAD_SIZE_EXCEEDED,
                     "the description is larger than " + MAX_DEFINITION_BYTES + " bytes");

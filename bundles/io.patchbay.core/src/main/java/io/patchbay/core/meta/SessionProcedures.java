@@ -4,10 +4,10 @@ import static io.patchbay.core.meta.MetaCallException.invalidArgument;
 
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmSession;
-import io.patchbay.core.runtime.SizeEstimator;
 import io.patchbay.core.session.AuthNameList;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionDetails;
+import io.patchbay.support.memory.SizeEstimator;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.WampError;
 
@@ -194,7 +194,7 @@ final class SessionProcedures {
                         modified.put(String.valueOf(key), value);
                     }
                 });
-        if (SizeEstimator.of(modified) > MAX_ATTRIBUTE_BYTES) {
+        if (SizeEstimator.encodedSizeOf(modified) > MAX_ATTRIBUTE_BYTES) {
             throw invalidArgument(
                     "details", changes, "at most " + MAX_ATTRIBUTE_BYTES + " bytes in total");
         }

@@ -5,11 +5,11 @@ import static io.patchbay.core.meta.MetaCallException.invalidArgument;
 import io.patchbay.api.permission.Action;
 import io.patchbay.core.broker.Broker;
 import io.patchbay.core.remote.RemoteRealm;
-import io.patchbay.core.runtime.SizeEstimator;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.realm.Feature;
+import io.patchbay.support.memory.SizeEstimator;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message.Publish;
@@ -71,10 +71,10 @@ final class SessionTestaments {
      */
     boolean add(Scope scope, Publish message) {
         long bytes =
-                SizeEstimator.of(message.topic().toString())
-                        + SizeEstimator.of(message.options().asMap())
-                        + SizeEstimator.of(message.payload().args())
-                        + SizeEstimator.of(message.payload().kwargs());
+                SizeEstimator.encodedSizeOf(message.topic().toString())
+                        + SizeEstimator.encodedSizeOf(message.options().asMap())
+                        + SizeEstimator.encodedSizeOf(message.payload().args())
+                        + SizeEstimator.encodedSizeOf(message.payload().kwargs());
         long heapBytes = TESTAMENT_BYTES + DecodeBudget.sizeOf(encode(message));
         boolean fits =
                 bytes + all().mapToLong(Testament::bytes).sum() <= MAX_TOTAL_BYTES

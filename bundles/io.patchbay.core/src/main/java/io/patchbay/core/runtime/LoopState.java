@@ -2,6 +2,7 @@ package io.patchbay.core.runtime;
 
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.codec.CodecCache;
 
@@ -12,11 +13,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * counts may be read from any thread.
  */
 public final class LoopState {
-    /** Senders are paused above this. All loops together get an eighth of the node's budget. */
+    /** Senders are paused above this. */
     private static final long MAX_BACKLOG_BYTES =
             Math.min(
                     16L << 20,
-                    NodeMemory.SHARED.limit() / 8 / Runtime.getRuntime().availableProcessors());
+                    MemoryPolicy.LOOP_QUEUES.bytes() / Runtime.getRuntime().availableProcessors());
 
     private static final int TASK_OVERHEAD_BYTES = 128;
 

@@ -3,6 +3,7 @@ package io.patchbay.core.session;
 import io.patchbay.api.access.Authorizer;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.runtime.SessionLimits;
+import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.support.memory.NodeMemory;
 
 import java.util.List;
@@ -34,9 +35,9 @@ public interface SessionContext {
         return NodeMemory.SHARED;
     }
 
-    /** Returns the most that one session may queue beyond its outbound limit, in bytes. */
-    default long maxBurstBytes() {
-        return memory().limit() / 2;
+    /** Returns the size of a share of the node's budget, in bytes. */
+    default long bytesOf(MemoryPolicy share) {
+        return share.of(memory().limit());
     }
 
     /** Returns whether the sessions share one outbound queue, as on a cluster channel. */

@@ -2,6 +2,7 @@ package io.patchbay.core.session;
 
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.runtime.FlowControlled;
+import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.wamp.Message;
 
 import org.jspecify.annotations.Nullable;
@@ -151,8 +152,9 @@ final class SlowConsumerHandler {
         }
         long missing = charge(bytes) - reserved;
         if (missing > 0) {
-            if (reserved + missing
-                    > session.context().maxBurstBytes() / (throttleExpired ? 2 : 1)) {
+            MemoryPolicy share =
+                    throttleExpired ? MemoryPolicy.SESSION_BACKLOG : MemoryPolicy.SESSION_BURST;
+            if (reserved + missing > session.context().bytesOf(share)) {
                 return false;
             }
             reserved += missing;

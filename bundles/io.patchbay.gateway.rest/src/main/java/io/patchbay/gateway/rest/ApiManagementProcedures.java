@@ -14,6 +14,7 @@ import io.patchbay.gateway.rest.openapi.OpenApiExporter;
 import io.patchbay.gateway.rest.openapi.OpenApiImporter;
 import io.patchbay.gateway.rest.spec.ApiVersion;
 import io.patchbay.gateway.rest.spec.CompiledApi;
+import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.format.DecodeBudget;
@@ -45,7 +46,7 @@ final class ApiManagementProcedures {
     private static final String WARNINGS = "warnings";
 
     /** Bounds the estimated heap size of the result of {@link #list}. */
-    private static final long MAX_LIST_BYTES = Runtime.getRuntime().maxMemory() / 8;
+    private static final long MAX_LIST_BYTES = MemoryPolicy.DOCUMENT.bytes();
 
     private final ApiRegistry registry;
     private final ApiSpecRepository repository;

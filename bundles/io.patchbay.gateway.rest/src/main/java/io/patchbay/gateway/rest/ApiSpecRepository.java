@@ -7,6 +7,7 @@ import io.patchbay.json.Json;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.CorruptRecordException;
 import io.patchbay.spi.store.Store;
+import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.support.spec.Quarantine;
 
 import org.jspecify.annotations.Nullable;
@@ -38,8 +39,7 @@ final class ApiSpecRepository {
     /** Larger records are compressed with gzip, so that they fit the store's value limit. */
     private static final int MAX_UNCOMPRESSED_BYTES = 256 * 1024;
 
-    private static final int MAX_DECOMPRESSED_BYTES =
-            (int) Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 8);
+    private static final int MAX_DECOMPRESSED_BYTES = MemoryPolicy.DOCUMENT.intBytes();
 
     private static final byte GZIP_FIRST_BYTE = 0x1f;
 

@@ -18,6 +18,7 @@ import io.patchbay.security.record.RoleNameFormat;
 import io.patchbay.security.record.SourceRecord;
 import io.patchbay.security.record.UserRecord;
 import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
@@ -65,9 +66,8 @@ public final class RealmReader {
     /** The records that one source or grant definition of a management call may expand to. */
     private static final long MAX_RECORDS_PER_CALL = 1_000;
 
-    /** The same limit for all sources and grants of whole realms: about a quarter of the heap. */
-    private static final long MAX_RECORDS_PER_DOCUMENT =
-            Runtime.getRuntime().maxMemory() / 4 / 1024;
+    /** The same limit for all sources and grants of whole realms, at 1 KiB per record. */
+    private static final long MAX_RECORDS_PER_DOCUMENT = MemoryPolicy.STORED_RECORDS.bytes() / 1024;
 
     private final RecordView lookup;
 

@@ -9,7 +9,7 @@ import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.cache.LruMap;
 import io.patchbay.spi.realm.RealmSecurity;
-import io.patchbay.support.memory.NodeMemory;
+import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
@@ -42,10 +42,10 @@ public final class DynamicAuthorizer {
     private static final int MAX_URI_LENGTH = 1024;
 
     /**
-     * Keeps the cache, at about 1.5 KiB per entry with a long URI, within a twentieth of the heap.
+     * Keeps the cache, at about 1.5 KiB per entry with a long URI, within its share of the heap.
      */
     private static final int MAX_ENTRIES_IN_HEAP =
-            Math.clamp(NodeMemory.SHARED.limit() / 8 / 1536, 2000, Integer.MAX_VALUE);
+            Math.clamp(MemoryPolicy.AUTHORIZER_CACHE.bytes() / 1536, 2000, Integer.MAX_VALUE);
 
     private static final Set<Action> ACTIONS =
             EnumSet.of(Action.CALL, Action.PUBLISH, Action.REGISTER, Action.SUBSCRIBE);

@@ -10,6 +10,7 @@ import io.patchbay.security.repository.SecurityRepository;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.realm.RealmSecurity;
 import io.patchbay.spi.store.Change;
+import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.support.spec.Quarantine;
 import io.patchbay.wamp.Uri;
 
@@ -40,7 +41,7 @@ public final class StoredRealmDirectory implements RealmDirectory, AutoCloseable
     private static final Logger LOG = LoggerFactory.getLogger(StoredRealmDirectory.class);
 
     /** More than the quota admits, so only records that bypassed it cause an eviction. */
-    private static final long MAX_CACHED_BYTES = Runtime.getRuntime().maxMemory() / 3;
+    private static final long MAX_CACHED_BYTES = MemoryPolicy.STORED_RECORDS_CEILING.bytes();
 
     private final Quarantine quarantine = new Quarantine("security record");
     private final Set<Uri> evictedRealms = new LinkedHashSet<>();

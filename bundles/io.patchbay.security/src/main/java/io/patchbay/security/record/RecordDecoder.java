@@ -4,6 +4,7 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.support.log.RateLimitedLog;
+import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.wamp.WampError;
 
 import org.slf4j.LoggerFactory;
@@ -20,7 +21,7 @@ public final class RecordDecoder {
     private static final RateLimitedLog LOG =
             new RateLimitedLog(LoggerFactory.getLogger(RecordDecoder.class));
 
-    private long remainingBytes = Runtime.getRuntime().maxMemory() / 4;
+    private long remainingBytes = MemoryPolicy.STORED_RECORDS.bytes();
 
     /**
      * Parses a record, or logs the error and returns empty if it is invalid.

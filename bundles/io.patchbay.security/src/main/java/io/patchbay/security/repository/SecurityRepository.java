@@ -8,6 +8,7 @@ import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.Store;
 import io.patchbay.spi.store.StoreException;
 import io.patchbay.spi.store.WriteOrigin;
+import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.wamp.Uri;
 
 import org.slf4j.Logger;
@@ -65,7 +66,7 @@ public final class SecurityRepository implements RecordView {
         this.random = random;
         this.cleaner = new OrphanCleaner(stored, clock, this::transact);
         this.feed = new ChangeFeed(store, stored, cleaner::suspect);
-        this.quota = new RecordQuota(store, clock, Runtime.getRuntime().maxMemory() / 4);
+        this.quota = new RecordQuota(store, clock, MemoryPolicy.STORED_RECORDS.bytes());
     }
 
     /** Shares this node's record quota with the other nodes. Must be called periodically. */

@@ -7,6 +7,7 @@ import io.patchbay.store.replication.replica.Replica;
 import io.patchbay.store.replication.replica.ReplicaEffects.OutboundMessage;
 import io.patchbay.store.replication.replica.ReplicationCodec;
 import io.patchbay.store.replication.replica.ReplicationMessage;
+import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.wamp.Uri;
 
 import org.slf4j.Logger;
@@ -121,7 +122,7 @@ final class ReplicationChannels {
                         message.length,
                         node);
             } else if (connection.pendingBytes() - lastPageBytes
-                    > shareOf(ReplicationLimits.OUTBOUND_BYTES)) {
+                    > shareOf(MemoryPolicy.REPLICATION_OUTBOUND.bytes())) {
                 dropped.increment();
             } else {
                 lastPageBytes = isPage ? message.length : lastPageBytes;
@@ -144,7 +145,8 @@ final class ReplicationChannels {
                 connection.close(CloseReason.PROTOCOL_VIOLATION);
                 return;
             }
-            if (inboundBytes.addAndGet(length) > shareOf(ReplicationLimits.INBOUND_BYTES)) {
+            if (inboundBytes.addAndGet(length)
+                    > shareOf(MemoryPolicy.REPLICATION_INBOUND.bytes())) {
                 isPaused = true;
                 connection.setReading(false);
             }

@@ -4,6 +4,7 @@ import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.spi.cluster.Gossip;
 import io.patchbay.store.replication.replica.ReplicationCodec;
 import io.patchbay.store.replication.replica.ReplicationMessage.Announcement;
+import io.patchbay.support.memory.MemoryPolicy;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,7 +62,7 @@ final class ReplicationGossip {
             return;
         }
         long bytes = payload.length + MESSAGE_OVERHEAD_BYTES;
-        if (inboundBytes.addAndGet(bytes) > ReplicationLimits.GOSSIP_BYTES) {
+        if (inboundBytes.addAndGet(bytes) > MemoryPolicy.REPLICATION_GOSSIP.bytes()) {
             inboundBytes.addAndGet(-bytes);
             dropped.increment();
             return;

@@ -15,6 +15,7 @@ import io.patchbay.store.replication.replica.ReplicationAnomaly;
 import io.patchbay.store.replication.replica.ReplicationMessage;
 import io.patchbay.store.replication.replica.ReplicationMessage.Announcement;
 import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.memory.MemoryPolicy;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -215,7 +216,8 @@ final class Replicator implements AutoCloseable {
     CompletionStage<Boolean> commit(
             List<Change> expected, List<Change> changes, WriteOrigin origin) {
         long bytes = estimateBytes(changes);
-        if (queuedBytes.addAndGet(bytes) > Math.max(bytes, ReplicationLimits.WRITE_QUEUE_BYTES)) {
+        if (queuedBytes.addAndGet(bytes)
+                > Math.max(bytes, MemoryPolicy.REPLICATION_WRITE_QUEUE.bytes())) {
             queuedBytes.addAndGet(-bytes);
             String message = "the replication write queue is full with " + queuedBytes + " bytes";
             return CompletableFuture.failedStage(

@@ -9,12 +9,9 @@ import org.jspecify.annotations.Nullable;
  * Changes take the lock of the budget, so an owner on the message path reserves in advance.
  *
  * <p>Owners free memory asynchronously, so a shed account is counted until it is closed and no
- * longer {@linkplain #retain retained}. If that brings its budget above 125% of the limit, only
- * small accounts may grow; above 200%, none may.
+ * longer {@linkplain #retain retained}.
  */
 public final class MemoryAccount {
-
-    private static final long SMALL_ACCOUNT_BYTES = 64 * 1024;
 
     private final MemoryBudget budget;
     private final boolean isSheddable;
@@ -75,9 +72,7 @@ public final class MemoryAccount {
                 return false;
             }
             long size = bytes + more;
-            long limit = budget.limit();
-            long tolerance = size <= SMALL_ACCOUNT_BYTES ? limit : limit / 4;
-            fits = !isSheddable || (size <= limit && budget.overshoot(more) <= tolerance);
+            fits = !isSheddable || budget.allowsGrowth(size, more);
             if (fits) {
                 resize(size);
             }

@@ -34,11 +34,7 @@ public sealed class MemoryBudget permits RealmMemory {
 
     private static final Logger LOG = LoggerFactory.getLogger(MemoryBudget.class);
     private static final LogThrottle LOG_THROTTLE = new LogThrottle(3, 100);
-
-    /** A budget's threshold is computed as if at least this part of its parent were free. */
-    private static final int GUARANTEE_DIVISOR = 6;
-
-    private static final int RESERVE_GUARANTEE_DIVISOR = 3;
+    private static final long SMALL_ACCOUNT_BYTES = 64 * 1024;
 
     /** What an account grows for, which determines how early it is refused. */
     public enum Use {
@@ -136,8 +132,9 @@ public sealed class MemoryBudget permits RealmMemory {
         long threshold = limit();
         if (parent != null) {
             long total = parent.limit();
-            long guaranteed = total / (weight == 0 ? RESERVE_GUARANTEE_DIVISOR : GUARANTEE_DIVISOR);
-            long free = Math.max(guaranteed, total - (parent.used() - used()));
+            MemoryPolicy guarantee =
+                    isReserve() ? MemoryPolicy.RESERVE_GUARANTEE : MemoryPolicy.REALM_GUARANTEE;
+            long free = Math.max(guarantee.of(total), total - (parent.used() - used()));
             threshold = Math.min(threshold, free / 8 * use.eighths);
         }
         return threshold - used();
@@ -159,10 +156,22 @@ public sealed class MemoryBudget permits RealmMemory {
         }
     }
 
-    /** Returns by how much memory that is yet to be freed would exceed the limit after growth. */
-    long overshoot(long more) {
+    /**
+     * Returns whether a sheddable account may grow to that size. Shed accounts free their memory
+     * later, so the budget can exceed its limit for a while. Up to 125% of the limit, any account
+     * may still grow. Up to 200%, small ones may, so that clients can log in.
+     */
+    boolean allowsGrowth(long size, long more) {
+        long max = limit();
         long active = activeBytes.get();
-        return Math.min(active + more, limit()) + used() - active - limit();
+        long yetToBeFreed = used() - active;
+        long overshoot = Math.min(active + more, max) + yetToBeFreed - max;
+        long tolerance = size <= SMALL_ACCOUNT_BYTES ? max : max / 4;
+        return size <= max && overshoot <= tolerance;
+    }
+
+    private boolean isReserve() {
+        return weight == 0;
     }
 
     void add(long total, long active, long sheddable) {
@@ -171,7 +180,7 @@ public sealed class MemoryBudget permits RealmMemory {
             budget.totalBytes.addAndGet(total);
             budget.activeBytes.addAndGet(active);
             budget.sheddableBytes.addAndGet(sheddableHere);
-            sheddableHere = budget.weight == 0 ? 0 : sheddableHere;
+            sheddableHere = budget.isReserve() ? 0 : sheddableHere;
         }
     }
 

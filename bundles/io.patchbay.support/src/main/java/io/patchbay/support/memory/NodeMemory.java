@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The root of a node's memory budgets. Heap and direct memory count against the same limit.
- * Thread-safe.
+ * The root of a node's memory budgets, which {@link MemoryPolicy} sizes. Heap and direct memory
+ * count against the same limit. Thread-safe.
  *
  * <p>This bundle is part of the platform, so the budgets outlive the bundles that charge them. Each
  * bundle must close its accounts when it stops. The budget of a realm exists for as long as it is
@@ -19,10 +19,9 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class NodeMemory {
 
     /** The budgets of this process. */
-    public static final NodeMemory SHARED =
-            new NodeMemory(limitFor(Runtime.getRuntime().maxMemory()));
+    public static final NodeMemory SHARED = new NodeMemory(MemoryPolicy.NODE.bytes());
 
-    /** Strangers are shed before a realm unless they hold less than a quarter of its memory. */
+    /** Unauthenticated peers are shed before a realm that holds up to four times as much. */
     private static final int UNAUTHENTICATED_WEIGHT = 4;
 
     /** The weight of a budget that the node never sheds. */
@@ -37,21 +36,14 @@ public final class NodeMemory {
     private final MemoryBudget handOffs =
             new MemoryBudget("the event loops' queues", internal, this::limit, RESERVE_WEIGHT);
     private final MemoryBudget bridges =
-            new MemoryBudget("the bridges", root, () -> limit() / 2, RESERVE_WEIGHT);
+            new MemoryBudget(
+                    "the bridges", root, () -> MemoryPolicy.BRIDGES.of(limit()), RESERVE_WEIGHT);
     private final Map<Uri, WeakReference<RealmMemory>> realms = new ConcurrentHashMap<>();
     private volatile long limit;
 
     /** Creates budgets with a total limit in bytes. */
     public NodeMemory(long limit) {
         this.limit = limit;
-    }
-
-    /**
-     * Returns the limit for a JVM with that much memory. The rest is left for the router itself,
-     * the copies of the messages that are being routed, and the garbage collector.
-     */
-    public static long limitFor(long availableBytes) {
-        return availableBytes / 5 * 2;
     }
 
     /** Returns the limit in bytes. */
@@ -81,7 +73,7 @@ public final class NodeMemory {
 
     /** Returns whether the event loops' queues are too large to accept another large message. */
     public boolean isCongested() {
-        return handOffs.used() > limit / 8;
+        return handOffs.used() > MemoryPolicy.LOOP_QUEUES_EXCESS.of(limit);
     }
 
     /** Returns the budget for the buffers of bridge mappings and of their broker clients. */

@@ -7,9 +7,14 @@ public final class RealmMemory extends MemoryBudget {
     private final MemoryBudget input;
 
     RealmMemory(NodeMemory node, String name, int weight) {
-        super(name, node.root(), () -> node.limit() / 8 * 7, weight);
+        super(name, node.root(), () -> MemoryPolicy.REALM.of(node.limit()), weight);
         this.node = node;
-        this.input = new MemoryBudget("the input of " + name, this, () -> node.limit() / 2, 1);
+        this.input =
+                new MemoryBudget(
+                        "the input of " + name,
+                        this,
+                        () -> MemoryPolicy.REALM_INPUT.of(node.limit()),
+                        1);
     }
 
     /**

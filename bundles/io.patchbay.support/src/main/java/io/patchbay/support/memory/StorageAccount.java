@@ -2,8 +2,8 @@ package io.patchbay.support.memory;
 
 /**
  * The memory of data that disconnecting a peer cannot free, such as retained events. All such
- * accounts share a third of the node's limit, and each may use half of what the others leave. The
- * limit does not depend on traffic, so a burst evicts nothing. Thread-safe.
+ * accounts share {@link MemoryPolicy#STORED_EVENTS}, and each may use half of what the others
+ * leave. The limit does not depend on traffic, so a burst evicts nothing. Thread-safe.
  */
 public final class StorageAccount {
 
@@ -20,7 +20,7 @@ public final class StorageAccount {
     /** Returns whether that many more bytes fit. A closed account refuses nothing. */
     public synchronized boolean hasRoomFor(long more) {
         long others = node.storedBytes.get() - bytes;
-        return closed || bytes + more <= (node.limit() / 3 - others) / 2;
+        return closed || bytes + more <= (MemoryPolicy.STORED_EVENTS.of(node.limit()) - others) / 2;
     }
 
     /** Returns whether that many bytes would fit after releasing everything in this account. */

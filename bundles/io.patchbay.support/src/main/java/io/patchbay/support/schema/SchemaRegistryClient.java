@@ -10,6 +10,7 @@ import io.patchbay.support.crypto.ClientTlsFiles;
 import io.patchbay.support.http.BoundedHttpClient;
 import io.patchbay.support.http.PercentEncoding;
 import io.patchbay.support.http.ResponseTooLargeException;
+import io.patchbay.support.memory.MemoryPolicy;
 
 import org.jspecify.annotations.Nullable;
 
@@ -47,8 +48,7 @@ final class SchemaRegistryClient implements AutoCloseable {
             "one or more http:// or https:// URLs without credentials or a query";
 
     /** The limit for one response, and for the text of a schema with all its references. */
-    private static final int MAX_SCHEMA_BYTES =
-            (int) Math.min(4 << 20, Runtime.getRuntime().maxMemory() / 512);
+    private static final int MAX_SCHEMA_BYTES = MemoryPolicy.SCHEMA.intBytes();
 
     private static final String TOO_LARGE =
             "the schema is too large; with its references it may have %d bytes at this heap size"

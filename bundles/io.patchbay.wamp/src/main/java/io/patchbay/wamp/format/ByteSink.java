@@ -12,7 +12,7 @@ public final class ByteSink {
     private static final int INITIAL_CAPACITY = 1024;
     private static final int MAX_RETAINED_CAPACITY = 1 << 20;
     private static final int MAX_CAPACITY =
-            Math.clamp(Runtime.getRuntime().maxMemory() / 8, 32 << 20, Integer.MAX_VALUE - 8);
+            Math.clamp(DecodeBudget.DEFAULT_LIMIT_BYTES, 32 << 20, Integer.MAX_VALUE - 8);
 
     private byte[] array = new byte[INITIAL_CAPACITY];
     private int length;

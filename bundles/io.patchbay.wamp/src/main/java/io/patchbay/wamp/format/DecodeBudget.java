@@ -2,6 +2,7 @@ package io.patchbay.wamp.format;
 
 import org.jspecify.annotations.Nullable;
 
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
@@ -94,6 +95,7 @@ public final class DecodeBudget {
                     case String text -> STRING_BYTES + contentBytes(text);
                     case byte[] binary -> (long) NUMBER_BYTES + binary.length;
                     case BigInteger number -> STRING_BYTES + NUMBER_BYTES + number.bitLength() / 8L;
+                    case BigDecimal number -> (long) STRING_BYTES + number.precision();
                     case Number number -> NUMBER_BYTES;
                     case List<?> list -> LIST_BYTES;
                     case Map<?, ?> map -> MAP_BYTES;

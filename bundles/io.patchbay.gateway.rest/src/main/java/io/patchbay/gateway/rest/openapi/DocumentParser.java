@@ -7,6 +7,7 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
+import io.patchbay.support.memory.MemoryPolicy;
 import io.swagger.v3.parser.core.models.ParseOptions;
 import io.swagger.v3.parser.util.OpenAPIDeserializer;
 
@@ -25,8 +26,11 @@ import java.util.Map;
 public final class DocumentParser {
     static final int MAX_DEPTH = 100;
 
-    /** Bounds the values of a YAML document, with aliases expanded, to a fraction of the heap. */
-    private static final long MAX_VALUES = Runtime.getRuntime().maxMemory() / 2048;
+    /** The estimated heap size of one value with its YAML node. */
+    private static final int VALUE_BYTES = 256;
+
+    /** Bounds the values of a YAML document, with aliases expanded. */
+    private static final long MAX_VALUES = MemoryPolicy.DOCUMENT.bytes() / VALUE_BYTES;
 
     private long values;
 

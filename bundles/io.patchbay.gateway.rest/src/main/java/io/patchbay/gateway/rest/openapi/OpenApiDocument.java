@@ -2,6 +2,7 @@ package io.patchbay.gateway.rest.openapi;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.support.http.PercentEncoding;
+import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,7 @@ final class OpenApiDocument {
      * Bounds the estimated heap size of a document and of its specification. Parsing, compiling and
      * storing hold several copies at once.
      */
-    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
+    private static final long MAX_BYTES = MemoryPolicy.DOCUMENT.bytes();
 
     private final Map<?, ?> root;
     private long specificationBytes;

@@ -4,6 +4,8 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Expiry;
 
+import io.patchbay.support.memory.MemoryPolicy;
+
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
@@ -21,10 +23,10 @@ public final class RateLimitBuckets {
 
     private static final int BUCKET_BYTES = 250;
 
-    /** The buckets of this process, which use at most about 3% of the heap. */
+    /** The buckets of this process. */
     public static final RateLimitBuckets SHARED =
             new RateLimitBuckets(
-                    Runtime.getRuntime().maxMemory() / 32 / BUCKET_BYTES, System::nanoTime);
+                    MemoryPolicy.RATE_LIMIT_BUCKETS.bytes() / BUCKET_BYTES, System::nanoTime);
 
     /** The key of the bucket that new clients share while the table is full. */
     private static final String OVERFLOW_KEY = "\0others";

@@ -7,6 +7,7 @@ import com.github.benmanes.caffeine.cache.Expiry;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.support.crypto.Hashes;
+import io.patchbay.support.memory.MemoryPolicy;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -36,7 +37,7 @@ import java.util.stream.Stream;
  */
 public final class ResponseCache {
     /** The total size of the responses of all operations. */
-    static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 32;
+    static final long MAX_BYTES = MemoryPolicy.RESPONSE_CACHE.bytes();
 
     private static final int ENTRY_OVERHEAD_BYTES = 600;
     private static final int HEADER_OVERHEAD_BYTES = 150;

@@ -1,0 +1,172 @@
+package io.patchbay.support.memory;
+
+/**
+ * Every share of memory that the router derives from the size of the heap. Thread-safe.
+ *
+ * <p>The heap is divided between the {@link #NODE} budget and what is not charged to it: stored
+ * records, caches, the queues of the store and a decoded document. These shares add up to less than
+ * the heap, which {@code MemoryPolicyTest} checks.
+ *
+ * <p>The shares of the node budget are upper limits that overlap on purpose, so that one consumer
+ * can use what the others leave free. {@link MemoryBudget} enforces their total.
+ */
+public enum MemoryPolicy {
+    /** Everything that is charged to a {@link MemoryBudget}, on the heap or in direct memory. */
+    NODE(Kind.RESIDENT, 2, 5),
+
+    /** The realms, users, grants, tickets and tokens of all realms. */
+    STORED_RECORDS(Kind.RESIDENT, 1, 4),
+
+    /** The cached decisions of dynamic authorizers. */
+    AUTHORIZER_CACHE(Kind.RESIDENT, 1, 64),
+
+    /** The cached responses of all gateway routes. */
+    RESPONSE_CACHE(Kind.RESIDENT, 1, 64),
+
+    /** The rate limit buckets of all gateway routes. */
+    RATE_LIMIT_BUCKETS(Kind.RESIDENT, 1, 64),
+
+    /** The commits that wait for the disk. Each holds its values twice. */
+    STORE_WRITE_QUEUE(Kind.RESIDENT, 1, 32),
+
+    /** The local commits that wait for the replicator. */
+    REPLICATION_WRITE_QUEUE(Kind.RESIDENT, 1, 32, 0, mib(64)),
+
+    /** The received messages of all channels that wait for the replicator. */
+    REPLICATION_INBOUND(Kind.RESIDENT, 1, 32, 0, mib(16)),
+
+    /** The replication messages of all channels that wait for the network. */
+    REPLICATION_OUTBOUND(Kind.RESIDENT, 1, 32, 0, mib(64)),
+
+    /** The received gossip that waits for the replicator. */
+    REPLICATION_GOSSIP(Kind.RESIDENT, 1, 256, 0, mib(1)),
+
+    /**
+     * One decoded or transcoded message, body or API document. The public API cannot depend on this
+     * class, so {@link io.patchbay.wamp.format.DecodeBudget} repeats the fraction.
+     */
+    DOCUMENT(Kind.TRANSIENT, 1, 8),
+
+    /** The text of one schema from a Schema Registry, with its references. */
+    SCHEMA(Kind.TRANSIENT, 1, 512, 0, mib(4)),
+
+    /** The decoded records above which a realm is closed, if they bypassed the quota. */
+    STORED_RECORDS_CEILING(Kind.BACKSTOP, 1, 3),
+
+    /** The default for the connections and requests of clients that have not authenticated. */
+    UNAUTHENTICATED(Kind.CHARGED, 5, 12),
+
+    /** One realm. Above this, its largest consumers are disconnected. */
+    REALM(Kind.CHARGED, 7, 8),
+
+    /** The partial messages and HTTP requests of one realm, which leave room to deliver them. */
+    REALM_INPUT(Kind.CHARGED, 1, 2),
+
+    /** What the threshold of a realm assumes to be free, however much the others use. */
+    REALM_GUARANTEE(Kind.CHARGED, 1, 6),
+
+    /** The same for the master realm, the cluster links and the bridges. */
+    RESERVE_GUARANTEE(Kind.CHARGED, 1, 3),
+
+    /** What one session may queue beyond its outbound limit while its senders are paused. */
+    SESSION_BURST(Kind.CHARGED, 1, 2),
+
+    /** What one session may queue beyond its outbound limit once it is left behind. */
+    SESSION_BACKLOG(Kind.CHARGED, 1, 4),
+
+    /** The retained events and event histories of all realms. */
+    STORED_EVENTS(Kind.CHARGED, 1, 3),
+
+    /** The tasks queued for all event loops. Senders are paused above this. */
+    LOOP_QUEUES(Kind.CHARGED, 1, 8),
+
+    /** The tasks that paused senders have queued. Large compressed messages wait above this. */
+    LOOP_QUEUES_EXCESS(Kind.CHARGED, 1, 8),
+
+    /** The buffers of all bridge mappings and their broker clients. */
+    BRIDGES(Kind.CHARGED, 1, 2),
+
+    /** The consumed records of one shard, and again their decoded form. */
+    BRIDGE_INBOUND(Kind.CHARGED, 1, 24, 0, mib(8)),
+
+    /** The events or replies of one mapping that wait for the broker. */
+    BRIDGE_OUTBOUND(Kind.CHARGED, 1, 8, 0, mib(32)),
+
+    /** The events of one mapping that wait for the disk. */
+    BRIDGE_UNWRITTEN(Kind.CHARGED, 1, 8, 0, mib(64)),
+
+    /** The queue of one {@code at_most_once} mapping. */
+    BRIDGE_MEMORY_QUEUE(Kind.CHARGED, 1, 8),
+
+    /** One page of dead letters. */
+    DEAD_LETTER_PAGE(Kind.CHARGED, 1, 16, 0, mib(16)),
+
+    /** The default {@code buffer.memory} of a Kafka producer. */
+    KAFKA_PRODUCER_BUFFER(Kind.CHARGED, 1, 16, mib(2), mib(32)),
+
+    /** The default {@code fetch.max.bytes} of a Kafka consumer, which applies to each broker. */
+    KAFKA_FETCH(Kind.CHARGED, 1, 48, mib(1), mib(8)),
+
+    /** The default {@code max_message_size}. Converting a record takes several copies. */
+    KAFKA_RECORD(Kind.CHARGED, 1, 8, mib(2), mib(64));
+
+    /** What a share is a fraction of, and how it adds to the others. */
+    enum Kind {
+        /** Of the heap. All of these can be full at once. */
+        RESIDENT,
+        /** Of the heap, and held only while one message or request is processed. */
+        TRANSIENT,
+        /** Of the heap. A second limit on memory that another share covers. */
+        BACKSTOP,
+        /** Of the node budget. */
+        CHARGED
+    }
+
+    private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
+
+    final Kind kind;
+    private final int numerator;
+    private final int denominator;
+    private final long minBytes;
+    private final long maxBytes;
+
+    MemoryPolicy(Kind kind, int numerator, int denominator) {
+        this(kind, numerator, denominator, 0, Long.MAX_VALUE);
+    }
+
+    MemoryPolicy(Kind kind, int numerator, int denominator, long minBytes, long maxBytes) {
+        this.kind = kind;
+        this.numerator = numerator;
+        this.denominator = denominator;
+        this.minBytes = minBytes;
+        this.maxBytes = maxBytes;
+    }
+
+    /**
+     * Returns the node budget in bytes. Either kind of memory may have to hold all of it.
+     *
+     * @param directBytes the limit of direct memory, or 0 or less if it is unknown
+     */
+    public static long nodeBytes(long directBytes) {
+        return NODE.of(directBytes > 0 ? Math.min(HEAP_BYTES, directBytes) : HEAP_BYTES);
+    }
+
+    /** Returns the size of this share in this process, in bytes. */
+    public long bytes() {
+        return of(kind == Kind.CHARGED ? NodeMemory.SHARED.limit() : HEAP_BYTES);
+    }
+
+    /** Returns {@link #bytes}, limited to the size of an array. */
+    public int intBytes() {
+        return (int) Math.min(bytes(), 1 << 30);
+    }
+
+    /** Returns the size of this share of a heap or a node budget of the given size, in bytes. */
+    public long of(long totalBytes) {
+        return Math.clamp(totalBytes / denominator * numerator, minBytes, maxBytes);
+    }
+
+    private static long mib(long count) {
+        return count << 20;
+    }
+}

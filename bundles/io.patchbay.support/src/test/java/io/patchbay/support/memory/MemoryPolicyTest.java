@@ -1,0 +1,80 @@
+package io.patchbay.support.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.patchbay.support.memory.MemoryPolicy.Kind;
+import io.patchbay.wamp.format.DecodeBudget;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+class MemoryPolicyTest {
+
+    @ParameterizedTest
+    @ValueSource(longs = {64, 128, 256, 1024, 4096, 65536})
+    void fitsAllResidentSharesAndOneTransientShareIntoTheHeap(long heapMib) {
+        long heap = heapMib << 20;
+        long secondCopyOfWrites = MemoryPolicy.STORE_WRITE_QUEUE.of(heap);
+        long resident = sizes(Kind.RESIDENT, heap).sum() + secondCopyOfWrites;
+
+        assertThat(resident + sizes(Kind.TRANSIENT, heap).max().orElseThrow()).isLessThan(heap);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {64, 128, 256, 1024, 4096, 65536})
+    void fitsNestedSharesIntoTheirBudgets(long heapMib) {
+        long node = MemoryPolicy.NODE.of(heapMib << 20);
+
+        assertThat(sizes(Kind.CHARGED, node).max().orElseThrow()).isLessThan(node);
+        assertThat(sum(node, MemoryPolicy.REALM_INPUT, MemoryPolicy.STORED_EVENTS))
+                .as("a realm with full input and storage can still deliver")
+                .isLessThan(MemoryPolicy.REALM.of(node));
+        assertThat(MemoryPolicy.SESSION_BURST.of(node))
+                .isBetween(MemoryPolicy.SESSION_BACKLOG.of(node), MemoryPolicy.REALM.of(node));
+        assertThat(
+                        sum(
+                                node,
+                                MemoryPolicy.BRIDGE_UNWRITTEN,
+                                MemoryPolicy.BRIDGE_OUTBOUND,
+                                MemoryPolicy.KAFKA_PRODUCER_BUFFER,
+                                MemoryPolicy.KAFKA_FETCH,
+                                MemoryPolicy.BRIDGE_INBOUND,
+                                MemoryPolicy.BRIDGE_INBOUND))
+                .as("one mapping in each direction")
+                .isLessThan(MemoryPolicy.BRIDGES.of(node));
+    }
+
+    @Test
+    void closesNoRealmThatTheQuotaAdmitted() {
+        long withReserveForRevocations = MemoryPolicy.STORED_RECORDS.bytes() / 4 * 5;
+
+        assertThat(MemoryPolicy.STORED_RECORDS_CEILING.bytes())
+                .isGreaterThan(withReserveForRevocations);
+    }
+
+    @Test
+    void agreesWithThePublicDecodeLimit() {
+        assertThat(DecodeBudget.DEFAULT_LIMIT_BYTES).isEqualTo(MemoryPolicy.DOCUMENT.bytes());
+    }
+
+    @Test
+    void derivesTheNodeBudgetFromTheSmallerKindOfMemory() {
+        assertThat(MemoryPolicy.nodeBytes(1000)).isEqualTo(400);
+        assertThat(MemoryPolicy.nodeBytes(Long.MAX_VALUE)).isEqualTo(MemoryPolicy.NODE.bytes());
+        assertThat(MemoryPolicy.nodeBytes(-1)).isEqualTo(MemoryPolicy.NODE.bytes());
+    }
+
+    private static LongStream sizes(Kind kind, long total) {
+        return Stream.of(MemoryPolicy.values())
+                .filter(share -> share.kind == kind)
+                .mapToLong(share -> share.of(total));
+    }
+
+    private static long sum(long total, MemoryPolicy... shares) {
+        return Stream.of(shares).mapToLong(share -> share.of(total)).sum();
+    }
+}
