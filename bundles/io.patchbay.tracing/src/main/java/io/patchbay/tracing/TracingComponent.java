@@ -2,10 +2,10 @@ package io.patchbay.tracing;
 
 import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
 import io.patchbay.api.bridge.Sink;
-import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.spi.cluster.Cluster;
+import io.patchbay.support.reload.LiveSettings;
 import io.patchbay.support.trace.Tracer;
 import io.patchbay.support.trace.Tracing;
 
@@ -17,20 +17,19 @@ import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
-import org.osgi.service.metatype.annotations.Designate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
 /** Installs a tracer that exports spans over OTLP/HTTP. */
 @Component(name = TracingSettings.PID, immediate = true)
-@Designate(ocd = TracingSettings.Config.class)
 public final class TracingComponent implements MetricSource {
     private static final Logger LOG = LoggerFactory.getLogger(TracingComponent.class);
 
+    private final LiveSettings<TracingSettings> settings =
+            new LiveSettings<>(TracingSettings.class);
     private volatile @Nullable Cluster cluster;
     private volatile OpenTelemetryTracer tracer;
     private ListenerRegistration registration;
@@ -38,26 +37,25 @@ public final class TracingComponent implements MetricSource {
     /** Starts tracing. Fails if the configuration is invalid. */
     @Activate
     public TracingComponent(Map<String, Object> properties) {
-        var settings = TracingSettings.of(properties);
-        this.tracer = newTracer(settings);
-        this.registration = install(tracer, settings);
+        this.tracer = newTracer(settings.load(properties));
+        this.registration = install(tracer, settings.get());
     }
 
     @Modified
     void modified(Map<String, Object> properties) {
-        try {
-            OpenTelemetryTracer previous = tracer;
-            var settings = TracingSettings.of(properties);
-            tracer = newTracer(settings);
-            registration = install(tracer, settings);
-            previous.close();
-        } catch (ConfigException e) {
-            LOG.error("{}; keeping the previous configuration", e.getMessage());
-        }
+        settings.update(properties, this::replaceTracer);
+    }
+
+    private void replaceTracer(TracingSettings changed) {
+        OpenTelemetryTracer previous = tracer;
+        tracer = newTracer(changed);
+        registration = install(tracer, changed);
+        previous.close();
     }
 
     @Deactivate
     void deactivate() {
+        settings.close();
         registration.close();
         tracer.close();
     }
@@ -93,10 +91,5 @@ public final class TracingComponent implements MetricSource {
     @Override
     public void collect(Sink sink) {
         tracer.collect(sink);
-    }
-
-    /** Validates a configuration for {@code patchbay config check}. */
-    static void checkConfiguration(Map<String, Object> properties, Path base) {
-        TracingSettings.of(properties);
     }
 }

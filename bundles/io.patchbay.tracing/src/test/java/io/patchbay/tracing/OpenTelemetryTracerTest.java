@@ -8,6 +8,7 @@ import io.opentelemetry.sdk.common.CompletableResultCode;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
 import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.SettingsBinder;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.support.trace.Span;
 import io.patchbay.support.trace.TraceHeaders;
@@ -51,7 +52,7 @@ class OpenTelemetryTracerTest {
                     }
                 };
         return new OpenTelemetryTracer(
-                TracingSettings.of(Map.of("sample.percent", samplePercent)),
+                SettingsBinder.bind(TracingSettings.class, Map.of("sample.percent", samplePercent)),
                 exporter,
                 Optional::empty);
     }
@@ -138,7 +139,7 @@ class OpenTelemetryTracerTest {
         "endpiont, x"
     })
     void rejectsInvalidSetting(String key, String value) {
-        assertThatThrownBy(() -> TracingSettings.of(Map.of(key, value)))
+        assertThatThrownBy(() -> SettingsBinder.bind(TracingSettings.class, Map.of(key, value)))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining(key);
     }

@@ -169,7 +169,8 @@ public final class ComponentConfig {
                 : value.toString().strip();
     }
 
-    private static String source(String pid, Map<String, ?> properties) {
+    /** Returns the name of the component's file, or its PID if it has none. */
+    public static String source(String pid, Map<String, ?> properties) {
         if (properties.get(FILE) instanceof String file) {
             return file.substring(file.lastIndexOf('/') + 1);
         }

@@ -282,7 +282,7 @@ public final class ConfigReader {
      * Intended for validating new documents; stored ones may lack the unit.
      */
     public void requireDurationUnit(String key) {
-        if (!isBlank(key) && getString(key).strip().matches("0*[1-9][0-9]*")) {
+        if (!isBlank(key) && Units.lacksUnit(getString(key))) {
             throw invalid(key, DURATION);
         }
     }

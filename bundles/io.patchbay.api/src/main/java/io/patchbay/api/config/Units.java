@@ -36,6 +36,11 @@ public final class Units {
         return parse(text, BYTES);
     }
 
+    /** Returns whether the text is a number without a unit. Zero needs none. */
+    public static boolean lacksUnit(String text) {
+        return text.strip().matches("0*[1-9][0-9]*");
+    }
+
     private static Optional<Long> parse(String text, Map<String, Long> factors) {
         Matcher matcher = QUANTITY.matcher(text.strip());
         try {

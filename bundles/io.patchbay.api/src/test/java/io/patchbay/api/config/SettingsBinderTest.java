@@ -1,0 +1,185 @@
+package io.patchbay.api.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+class SettingsBinderTest {
+    private static final String PID = "com.example.thing";
+    private static final String FILE = "felix.fileinstall.filename";
+    private static final Path BASE = Path.of("/base");
+
+    enum Mode {
+        AUTO,
+        X_FAST
+    }
+
+    record Limits(
+            @Setting(key = "items.max", byDefault = "7", max = "10") int items,
+            @Setting(key = "body.limit", byDefault = "1MiB", min = "1KiB") int bodyBytes) {}
+
+    @SettingsFile(pid = PID)
+    record Thing(
+            Limits limits,
+            @Setting(key = "timeout", byDefault = "10s", max = "1h", restart = true)
+                    @Description("Timeout.")
+                    Duration timeout,
+            @Setting(key = "mode", byDefault = "auto") Mode mode,
+            @Setting(key = "enabled", byDefault = "true") boolean isEnabled,
+            @Setting(key = "percent", byDefault = "100", max = "100") double percent,
+            @Setting(key = "names", byDefault = "a,b") List<String> names,
+            @Setting(key = "folder") Optional<Path> folder,
+            @Setting(key = "header.host", byDefault = "a") String host,
+            @Setting(key = "header.*") Map<String, String> headers) {
+        Thing {
+            SettingsBinder.require(!host.contains("/"), "header.host", "a host name");
+            SettingsBinder.require(!headers.containsKey("token"), "header.token", "no token");
+        }
+    }
+
+    @Test
+    void usesDefaultsForAbsentKeys() {
+        assertThat(bind())
+                .isEqualTo(
+                        new Thing(
+                                new Limits(7, 1 << 20),
+                                Duration.ofSeconds(10),
+                                Mode.AUTO,
+                                true,
+                                100,
+                                List.of("a", "b"),
+                                Optional.empty(),
+                                "a",
+                                Map.of()));
+    }
+
+    @Test
+    void acceptsTypedAndStringValues() {
+        Thing thing =
+                bind(
+                        "items.max", " 9 ",
+                        "body.limit", "2KiB",
+                        "timeout", 0,
+                        "mode", "x-fast",
+                        "enabled", false,
+                        "percent", "0.5",
+                        "names", "x, y,",
+                        "folder", "x",
+                        "header.host", "b",
+                        "header.x.y", "z");
+
+        assertThat(thing)
+                .isEqualTo(
+                        new Thing(
+                                new Limits(9, 2048),
+                                Duration.ZERO,
+                                Mode.X_FAST,
+                                false,
+                                0.5,
+                                List.of("x", "y"),
+                                Optional.of(BASE.resolve("x")),
+                                "b",
+                                Map.of("x.y", "z")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "items.max, 11, an integer from 0 to 10",
+        "items.max, -1, an integer from 0 to 10",
+        "items.max, 1.5, an integer from 0 to 10",
+        "items.max, 99999999999999999999, an integer from 0 to 10",
+        "timeout, 30, 'a duration from 0 to 1h with a unit (ms, s, m, h or d)'",
+        "timeout, 1.5s, a duration",
+        "timeout, 2h, a duration",
+        "body.limit, 2048, 'a size from 1KiB to 2147483647B with a unit (B, KiB, MiB or GiB)'",
+        "body.limit, 16MB, a size",
+        "body.limit, 2GiB, a size",
+        "body.limit, 0, a size",
+        "percent, NaN, a number from 0 to 100",
+        "mode, fast, 'one of auto, x-fast'",
+        "enabled, yes, true or false",
+        "folder, a\0b, a path",
+        "header.host, a/b, a host name"
+    })
+    void reportsFileKeyValueAndExpectation(String key, String value, String expected) {
+        assertThatThrownBy(() -> bind(key, value, FILE, "file:/etc/com.example.thing-a.cfg"))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageStartingWith(
+                        "com.example.thing-a.cfg: %s = %s: expected %s", key, value, expected);
+    }
+
+    @Test
+    void omitsValueOfWildcardKeyFromError() {
+        assertThatThrownBy(() -> bind("header.token", "secret"))
+                .hasMessage(PID + ": header.token is invalid, expected no token");
+    }
+
+    @Test
+    void reportsEmptyValueAsNotSet() {
+        assertThatThrownBy(() -> bind("items.max", ""))
+                .hasMessageContaining("items.max is not set, expected an integer from 0 to 10");
+    }
+
+    @Test
+    void rejectsUnknownKey() {
+        assertThatThrownBy(() -> bind("component.id", 1L, "timeout.ms", "x"))
+                .hasMessage(
+                        PID
+                                + ": timeout.ms is an unknown key; the closest valid key is \"timeout\"");
+    }
+
+    @Test
+    void suggestsNoKeyIfNoneIsSimilar() {
+        assertThatThrownBy(() -> bind("banana", "x"))
+                .hasMessageEndingWith("banana is an unknown key");
+    }
+
+    @Test
+    void rejectsDuplicateKey(@TempDir Path etc) throws Exception {
+        Path file = Files.writeString(etc.resolve(PID + ".cfg"), "folder = a\nfolder: b");
+
+        assertThatThrownBy(() -> bind(FILE, file.toUri().toString(), "folder", "b"))
+                .hasMessage(file + ": folder is set more than once");
+    }
+
+    @Test
+    void rejectsPlaceholderThatWouldBecomeEmpty(@TempDir Path etc) throws Exception {
+        Path file =
+                Files.writeString(etc.resolve(PID + ".cfg"), "folder = ${user.dir}/${TLS_CERT}");
+
+        assertThatThrownBy(() -> bind(FILE, file.toUri().toString(), "folder", ""))
+                .hasMessageContainingAll(file + ": folder", "${TLS_CERT}", "$[env:TLS_CERT]");
+    }
+
+    @Test
+    void rejectsUnsetVariable() {
+        assertThatThrownBy(() -> bind("folder", "$[env:DIR]"))
+                .hasMessageEndingWith("folder refers to the unset environment variable DIR");
+    }
+
+    @Test
+    void addsBoundsAndRestartToDescription() {
+        assertThat(SettingsBinder.keys(Thing.class).get(2).description())
+                .isEqualTo("Timeout. From 0 to 1h. Requires a restart.");
+    }
+
+    private static Thing bind(Object... pairs) {
+        var properties = new HashMap<String, Object>();
+        for (int i = 0; i < pairs.length; i += 2) {
+            properties.put((String) pairs[i], pairs[i + 1]);
+        }
+        return SettingsBinder.bind(Thing.class, properties, BASE);
+    }
+}
