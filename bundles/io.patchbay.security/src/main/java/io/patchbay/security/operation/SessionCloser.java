@@ -122,9 +122,10 @@ public final class SessionCloser implements SecurityEvent.Listener {
     /** Disabled and deleted users are handled immediately, with an exemption for the caller. */
     private static boolean isSuperseded(StoredRealmSecurity security, Session session) {
         Identity identity = session.identity();
+        // The account is read last, because the user may be disabled between the two reads.
         return identity.authprovider().equals(Identity.REALM_USER)
-                && security.exactAccount(identity.authid()).filter(Account::isEnabled).isPresent()
-                && isStale(security, session);
+                && isStale(security, session)
+                && security.exactAccount(identity.authid()).filter(Account::isEnabled).isPresent();
     }
 
     private static boolean isStale(StoredRealmSecurity security, Session session) {
