@@ -286,7 +286,10 @@ public final class RouterProcess implements AutoCloseable {
 
     /** Returns an Awaitility factory whose timeout is long enough for a busy machine. */
     public static ConditionFactory eventually() {
-        return await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(20));
+        // A router that is starting or shedding load may close the connection of a poll.
+        return await().atMost(Duration.ofSeconds(60))
+                .pollInterval(Duration.ofMillis(20))
+                .ignoreExceptionsInstanceOf(IOException.class);
     }
 
     /** Kills the router. If it has used a bridge link, first asserts that its counters add up. */

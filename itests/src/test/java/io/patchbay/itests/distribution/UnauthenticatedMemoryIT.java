@@ -128,8 +128,13 @@ class UnauthenticatedMemoryIT {
             }
             RouterProcess.eventually().until(() -> router.metric(SHED) > before);
             established.assertSelfCall();
-            join().close();
-            assertThat(post("/basic/x", AdminClient.ADMIN, JSON, "{}").statusCode()).isEqualTo(200);
+            // New connections can be shed too until the router has read the whole flood.
+            RouterProcess.eventually().untilAsserted(() -> join().close());
+            RouterProcess.eventually()
+                    .until(
+                            () ->
+                                    post("/basic/x", AdminClient.ADMIN, JSON, "{}").statusCode()
+                                            == 200);
         }
     }
 
