@@ -105,6 +105,6 @@ public final class CyclesProbe {
     /** Asserts that the class loaders of replaced plug-ins are collected. Call after all cycles. */
     public void assertNoClassLoaderLeak(BundleContext context) {
         assertThat(Plugins.removedCount()).isGreaterThanOrEqualTo(HotDeployIT.CYCLES);
-        Plugins.awaitLoadersCollected();
+        new Plugins(context).awaitLoadersCollected();
     }
 }

@@ -3,10 +3,13 @@ package io.patchbay.itests.hotdeploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
+
 import io.patchbay.api.transport.Transport;
 import io.patchbay.itests.client.PluginJar;
 import io.patchbay.spi.deploy.Deployment;
 
+import org.awaitility.core.ConditionTimeoutException;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
@@ -17,6 +20,7 @@ import org.osgi.framework.wiring.BundleWiring;
 import java.io.IOException;
 import java.io.ObjectStreamClass;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.lang.ref.WeakReference;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -43,8 +47,6 @@ final class Plugins {
      * The class loaders of uninstalled and updated bundles, shared by all tests in the framework.
      */
     private static final List<WeakReference<ClassLoader>> REMOVED_LOADERS = new ArrayList<>();
-
-    private static final List<ClassLoader> IGNORED_LOADERS = new ArrayList<>();
 
     private static int updates;
 
@@ -128,41 +130,43 @@ final class Plugins {
         }
     }
 
-    /** Waits until the class loaders of all removed plug-ins have been garbage collected. */
-    static void awaitLoadersCollected() {
-        await().atMost(Duration.ofSeconds(20))
-                .pollInterval(Duration.ofMillis(200))
-                .pollInSameThread()
-                .untilAsserted(
-                        () -> {
-                            // The serialization cache drops cleared entries only when it is used.
-                            ObjectStreamClass.lookup(String.class);
-                            System.gc();
-                            assertThat(
-                                            REMOVED_LOADERS.stream()
-                                                    .map(WeakReference::get)
-                                                    .filter(Objects::nonNull)
-                                                    .filter(
-                                                            loader ->
-                                                                    !IGNORED_LOADERS.contains(
-                                                                            loader))
-                                                    .map(String::valueOf)
-                                                    .filter(name -> !hasKnownLeak(name)))
-                                    .isEmpty();
-                        });
-    }
-
     /**
-     * Known defect: replaced versions of these bundles sometimes stay in memory, for a reason that
-     * is not known yet.
+     * Waits until the class loaders of all removed plug-ins have been garbage collected. Otherwise
+     * writes a heap dump, because a leak that depends on timing is hard to reproduce.
      */
-    private static boolean hasKnownLeak(String loader) {
-        return loader.matches("io\\.patchbay\\.(core|store|store\\.replication) .*");
+    void awaitLoadersCollected() {
+        try {
+            await().atMost(Duration.ofSeconds(20))
+                    .pollInterval(Duration.ofMillis(200))
+                    .pollInSameThread()
+                    .untilAsserted(() -> assertThat(uncollectedLoaders()).isEmpty());
+        } catch (ConditionTimeoutException e) {
+            throw new AssertionError("class loaders have leaked; see " + dumpHeap(), e);
+        }
     }
 
-    /** Excludes the class loader of the running version of a bundle from the leak check. */
-    void ignoreLoader(String name) {
-        IGNORED_LOADERS.add(loader(find(name).orElseThrow()).get());
+    private static List<String> uncollectedLoaders() {
+        // The serialization cache drops cleared entries only when it is used.
+        ObjectStreamClass.lookup(String.class);
+        System.gc();
+        return REMOVED_LOADERS.stream()
+                .map(WeakReference::get)
+                .filter(Objects::nonNull)
+                .map(String::valueOf)
+                .toList();
+    }
+
+    private Path dumpHeap() {
+        Path file =
+                Path.of(context.getProperty("patchbay.home"))
+                        .resolveSibling("leak-" + ProcessHandle.current().pid() + ".hprof");
+        try {
+            ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+                    .dumpHeap(file.toString(), true);
+            return file;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Returns the number of class loaders discarded so far. */

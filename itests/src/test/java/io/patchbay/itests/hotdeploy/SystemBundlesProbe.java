@@ -27,8 +27,6 @@ public final class SystemBundlesProbe {
     private static final CountingConnector CONNECTOR = new CountingConnector();
 
     public void registerConnector(BundleContext context) {
-        // Known defect: the first bridge of the process stays in memory. Later ones must not.
-        new Plugins(context).ignoreLoader("io.patchbay.bridge");
         context.registerService(
                 BridgeConnector.class,
                 CONNECTOR,
@@ -61,7 +59,7 @@ public final class SystemBundlesProbe {
 
     public void assertNoClassLoaderLeak(BundleContext context) {
         assertThat(Plugins.removedCount()).isPositive();
-        Plugins.awaitLoadersCollected();
+        new Plugins(context).awaitLoadersCollected();
     }
 
     private static Path file(BundleContext context, String name) {
