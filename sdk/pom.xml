@@ -55,4 +55,51 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Fails if the API is incompatible with that of the distribution in the directory api.baseline. -->
+      <id>api-baseline</id>
+      <activation>
+        <property>
+          <name>api.baseline</name>
+        </property>
+      </activation>
+      <properties>
+        <api.baseline.version>${project.version}</api.baseline.version>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.github.siom79.japicmp</groupId>
+            <artifactId>japicmp-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>verify</phase>
+                <goals>
+                  <goal>cmp</goal>
+                </goals>
+                <configuration>
+                  <oldVersions>
+                    <file implementation="japicmp.maven.ConfigurationFile"><path>${api.baseline}/lib/io.patchbay.wamp-${api.baseline.version}.jar</path></file>
+                    <file implementation="japicmp.maven.ConfigurationFile"><path>${api.baseline}/lib/io.patchbay.api-${api.baseline.version}.jar</path></file>
+                  </oldVersions>
+                  <newVersions>
+                    <file implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/../bundles/io.patchbay.wamp/target/io.patchbay.wamp-${project.version}.jar</path></file>
+                    <file implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/../bundles/io.patchbay.api/target/io.patchbay.api-${project.version}.jar</path></file>
+                  </newVersions>
+                  <parameter>
+                    <skipPomModules>false</skipPomModules>
+                    <onlyModified>true</onlyModified>
+                    <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
+                    <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+                  </parameter>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
