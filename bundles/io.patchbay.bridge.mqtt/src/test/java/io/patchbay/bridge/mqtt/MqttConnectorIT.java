@@ -20,6 +20,7 @@ import io.patchbay.itests.brokers.MqttBroker;
 import io.patchbay.itests.brokers.MqttBroker.Kind;
 import io.patchbay.itests.brokers.MqttWireClient;
 import io.patchbay.itests.brokers.MqttWireClient.Message;
+import io.patchbay.itests.brokers.TcpProxy;
 import io.patchbay.testkit.RecordingRecordHandler;
 import io.patchbay.testkit.TestCertificate;
 import io.patchbay.wamp.Dict;

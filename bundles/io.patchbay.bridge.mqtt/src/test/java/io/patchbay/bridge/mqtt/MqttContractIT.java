@@ -2,6 +2,7 @@ package io.patchbay.bridge.mqtt;
 
 import io.patchbay.api.bridge.BridgeConnector;
 import io.patchbay.itests.brokers.MqttBroker;
+import io.patchbay.itests.brokers.TcpProxy;
 import io.patchbay.testkit.BidirectionalConnectorContract;
 import io.patchbay.testkit.TestCertificate;
 

@@ -1,5 +1,7 @@
 package io.patchbay.itests.interop;
 
+import io.patchbay.itests.brokers.TcpProxy;
+
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;

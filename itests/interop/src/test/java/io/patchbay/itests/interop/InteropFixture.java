@@ -1,5 +1,7 @@
 package io.patchbay.itests.interop;
 
+import io.patchbay.itests.brokers.TcpProxy;
+
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
