@@ -12,6 +12,7 @@ import java.util.Map;
 final class GatewayException extends ProblemException {
     private static final long serialVersionUID = 1;
 
+    static final String BAD_GATEWAY = "bondy.error.bad_gateway";
     private static final String INVALID_DATA = "bondy.error.invalid_data";
 
     private final String challenge;

@@ -47,21 +47,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
- * Processes one API request: decodes the body, authenticates the client, runs the action and
- * renders the response.
+ * Takes one API request through its steps: the login ({@link SessionPool}), decoding ({@link
+ * RequestDecoder}), the action ({@link ActionRunner}) and the response ({@link TemplateEvaluator}).
  */
 final class GatewayExchange {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayExchange.class);
-    private static final LogThrottle LOG_THROTTLE = new LogThrottle(5, 100);
-    private static final String BAD_GATEWAY = "bondy.error.bad_gateway";
-    private static final String NO_PROCEDURE = WampError.NO_SUCH_PROCEDURE.toString();
-    private static final String INVALID_EXPRESSION = "bondy.error.http_gateway.invalid_expression";
 
-    private static final RateLimitedLog UPSTREAM_LOG = new RateLimitedLog(LOG);
+    /** The last components of the error URIs that a 401 response reports. */
+    private static final Set<String> LOGIN_REJECTIONS = Set.of("authentication_failed", "authentication_denied", "no_matching_auth_method", "no_such_principal", "no_such_role");
 
     private final Services services;
     private final ApiOperation operation;
-    private final Action action;
     private final ApiVersion version;
     private final RequestPolicy policy;
     private final boolean isBodyDeferred;
@@ -69,7 +65,7 @@ final class GatewayExchange {
     private final String language;
     private final long cacheGeneration;
     private final Map<String, String> bindings;
-    private final Map<String, Object> context = new HashMap<>();
+    private final TemplateEvaluator templates;
 
     /** The streamed response, or null unless the client asked for progressive results. */
     private final @Nullable ProgressiveResponse stream;
@@ -102,7 +98,7 @@ final class GatewayExchange {
         this.isBodyDeferred = isBodyDeferred;
         this.services = services;
         this.operation = operation;
-        this.action = operation.action().orElseThrow();
+        this.templates = new TemplateEvaluator(operation, services.renderer());
         this.version = operation.resource().version();
         this.policy = operation.requestPolicy();
         this.http = http;
@@ -203,72 +199,8 @@ final class GatewayExchange {
     }
 
     private void decodeBody() {
-        try {
-            Object body = decodedBody();
-            validateBody(body);
-            var request = RequestVariables.request(http, bindings, body, language, trace.id());
-            if (operation.isTyped()) {
-                new ParameterDecoder(http, bindings).addTo(request, operation.parameters());
-            }
-            context.put("request", request);
-        } catch (DecodeLimitException e) {
-            throw invalidData(413, "the decoded request body is too large");
-        }
-    }
-
-    /**
-     * Decodes the body. A body that is only forwarded stays binary, unless {@code accepts} names
-     * its structured type and it is not compressed.
-     */
-    private @Nullable Object decodedBody() {
-        String contentType = String.join(",", http.header("content-type"));
-        String type = MediaType.baseType(contentType);
-        boolean isEncoded =
-                !http.header("content-encoding").stream().allMatch("identity"::equalsIgnoreCase);
-        if (operation.isStreamed() && operation.trafficPolicy().schema().isEmpty()) {
-            boolean isChecked =
-                    !isEncoded
-                            && BodyCodec.isStructured(type)
-                            && policy.accepts().stream()
-                                    .map(MediaType::baseType)
-                                    .anyMatch(type::equals);
-            if (!isChecked) {
-                return http.body();
-            }
-        }
-        if (isEncoded && http.body().length > 0 && BodyCodec.requiresDecoding(type)) {
-            throw invalidData(415, "this operation does not accept a content-encoding");
-        }
-        boolean isMultipart =
-                operation.isTyped() && type.equals(MultipartForm.TYPE) && http.body().length > 0;
-        Object body =
-                isMultipart
-                        ? MultipartForm.decode(contentType, http.body(), newDecodeBudget())
-                        : services.bodyCodec().decode(contentType, http.body(), newDecodeBudget());
-        return isMultipart || (operation.isTyped() && type.equals(BodyCodec.FORM))
-                ? version.schemas().types(operation.requestSchema()).convert(body)
-                : body;
-    }
-
-    private DecodeBudget newDecodeBudget() {
-        return new DecodeBudget(DecodeBudget.DEFAULT_LIMIT_BYTES, http.exchange()::reserveMemory);
-    }
-
-    private void validateBody(@Nullable Object body) {
-        Object isRequired = operation.source().get("body_required");
-        if (Boolean.TRUE.equals(isRequired) && http.body().length == 0 && !operation.isStreamed()) {
-            throw invalidData(400, "the request body is missing");
-        }
-        boolean isBodyOmitted =
-                http.body().length == 0
-                        && (!operation.expectsBody() || Boolean.FALSE.equals(isRequired));
-        Optional<BodySchema> schema = operation.trafficPolicy().schema();
-        if (schema.isPresent() && !isBodyOmitted) {
-            List<BodySchema.Violation> violations = schema.get().validate(body, newDecodeBudget());
-            if (!violations.isEmpty()) {
-                throw GatewayException.schemaViolation(violations);
-            }
-        }
+        var decoder = new RequestDecoder(operation, http, services.bodyCodec());
+        templates.set("request", decoder.decode(bindings, language, trace.id()));
     }
 
     /** Applies any per-user or per-key rate limit, then runs the action. */
@@ -293,188 +225,18 @@ final class GatewayExchange {
     }
 
     private CompletionStage<ActionResult> perform(LocalSession session) {
-        context.put("security", RequestVariables.security(session, language));
+        templates.set("security", RequestVariables.security(session, language));
         Optional<ProgressiveResponse> output = Optional.ofNullable(stream);
         var request =
                 new ActionRequest(
-                        evaluateParams(),
+                        templates.actionParams(http.target(), bindings),
                         http,
                         session,
                         operation.hasResponseTemplate(),
                         trace.options(),
-                        output.map(parts -> progress -> parts.write("part", body(progress))),
+                        output.map(parts -> progress -> parts.write("part", templates.resultBody(progress))),
                         () -> output.flatMap(ProgressiveResponse::backPressure));
-        Optional<CircuitBreakerRegistry.Policy> breaker = operation.trafficPolicy().breaker();
-        CompletionStage<ActionResult> performed =
-                breaker.isPresent()
-                        ? performWithCircuitBreaker(request, breaker.get())
-                        : action.type().perform(request);
-        return performed.whenComplete((result, failure) -> logServerError(request, result));
-    }
-
-    private void logServerError(ActionRequest request, @Nullable ActionResult result) {
-        int status =
-                switch (result) {
-                    case ActionResult.Failed failed -> status(failed.error());
-                    case ActionResult.DirectResponse direct -> direct.response().status();
-                    case null, default -> 0;
-                };
-        if (status < 500 || http.exchange().isAborted()) {
-            return;
-        }
-        String reason = "the upstream server returned this status, or its circuit breaker is open";
-        if (result instanceof ActionResult.Failed failed) {
-            reason =
-                    errorUri(failed.error())
-                            + ": "
-                            + (failed.cause() == null ? message(failed.error()) : failed.cause());
-        }
-        UPSTREAM_LOG.warn(
-                version.api(),
-                List.of(operation.pointer(), status),
-                "Upstream request failed",
-                "api",
-                version.api(),
-                "method",
-                operation.method(),
-                "route",
-                operation.resource().path(),
-                "upstream",
-                action.type().upstream(request.action()),
-                "status",
-                status,
-                "realm",
-                version.realm(),
-                "authid",
-                request.session().identity().authid(),
-                "address",
-                LogFields.address(http.connection()),
-                "request_id",
-                trace.id(),
-                "reason",
-                reason);
-    }
-
-    /**
-     * Runs the action unless the circuit is open. Requests aborted by the client do not affect the
-     * circuit breaker.
-     */
-    private CompletionStage<ActionResult> performWithCircuitBreaker(
-            ActionRequest request, CircuitBreakerRegistry.Policy limit) {
-        String upstream = action.type().upstream(request.action());
-        String key =
-                upstream.isEmpty()
-                        ? version.api() + " " + operation.pointer()
-                        : version.realm() + " " + action.type().name() + " " + upstream;
-        if (!services.breakers().allowRequest(key, limit)) {
-            String message = "circuit breaker is open after upstream failures; retry later";
-            return respondWith(TrafficFilter.unavailable(message));
-        }
-        var aborted = new AtomicBoolean();
-        http.exchange().onAbort(() -> aborted.set(true));
-        CompletionStage<ActionResult> performed = action.type().perform(request);
-        return performed.whenComplete(
-                (result, failure) -> {
-                    if (!aborted.get()) {
-                        services.breakers().recordResult(key, isFailure(result));
-                    }
-                });
-    }
-
-    /**
-     * Returns whether a result counts as a circuit breaker failure. An unregistered procedure does
-     * not, since there is no callee to protect.
-     */
-    private boolean isFailure(@Nullable ActionResult actionResult) {
-        return switch (actionResult) {
-            case ActionResult.Succeeded done -> false;
-            case ActionResult.Failed failed ->
-                    status(failed.error()) >= 500
-                            && !NO_PROCEDURE.equals(failed.error().get("error_uri"));
-            case ActionResult.DirectResponse direct -> direct.response().status() >= 500;
-            case null -> true;
-        };
-    }
-
-    @SuppressWarnings("unchecked") // action parameters are a JSON object
-    private Map<String, Object> evaluateParams() {
-        Map<String, Object> params =
-                evaluate(action.params()) instanceof Map<?, ?> fields
-                        ? (Map<String, Object>) fields
-                        : Map.of();
-        if (action.query().isPresent()) {
-            Template query = action.query().get();
-            var variables =
-                    RequestVariables.queryContext(
-                            context, http.target().query(), query.referencedPaths(List.of()));
-            params = new HashMap<>(params);
-            params.put("query_string", String.valueOf(evaluate(query, variables)));
-        }
-        if (action.path().isEmpty()) {
-            return params;
-        }
-        Template path = action.path().get();
-        String rawPath = http.target().path();
-        boolean hasCatchAll = operation.resource().path().endsWith(PathPattern.CATCH_ALL);
-        var variables =
-                RequestVariables.pathContext(
-                        context,
-                        rawPath,
-                        hasCatchAll
-                                ? RequestVariables.withExactCatchAll(bindings, rawPath)
-                                : bindings,
-                        path.referencedPaths(List.of()));
-        var paramsWithPath = new HashMap<>(params);
-        paramsWithPath.put("path", String.valueOf(evaluate(path, variables)));
-        return paramsWithPath;
-    }
-
-    private @Nullable Object evaluate(Template template) {
-        return evaluate(template, context);
-    }
-
-    private @Nullable Object evaluate(Template template, Map<String, ?> variables) {
-        try {
-            return template.evaluate(variables);
-        } catch (EvaluationException e) {
-            String message = String.valueOf(e.getMessage());
-            if (e.path().startsWith("request")) {
-                throw invalidData(400, message);
-            }
-            logTemplateFailure(e.pointer(), message);
-            throw new GatewayException(
-                    500,
-                    INVALID_EXPRESSION,
-                    "failed to evaluate an expression in the API specification");
-        }
-    }
-
-    /**
-     * Renders a response template. An invalid field, such as a header with a line break, yields 400
-     * if it derives from the request, 500 if it is constant, and 502 otherwise.
-     */
-    private HttpResponse render(Template template, int defaultStatus) {
-        try {
-            return services.renderer().render(evaluate(template), responseType, defaultStatus);
-        } catch (ResponseRenderer.InvalidResponseException e) {
-            Set<String> reads = template.referencedPaths(e.fieldPath());
-            String message = String.valueOf(e.getMessage());
-            if (reads.stream().anyMatch(path -> path.startsWith("request"))) {
-                throw invalidData(400, message);
-            }
-            logTemplateFailure(e.fieldPath(), message);
-            throw reads.isEmpty()
-                    ? new GatewayException(500, INVALID_EXPRESSION, message)
-                    : new GatewayException(502, BAD_GATEWAY, message);
-        }
-    }
-
-    /** Evaluates the {@code on_result} template for a result and returns only the body. */
-    private @Nullable Object body(Map<String, Object> result) {
-        context.put("action", Map.of("result", result));
-        return evaluate(operation.onResult()) instanceof Map<?, ?> fields
-                ? fields.get("body")
-                : null;
+        return new ActionRunner(operation, services.breakers(), trace.id()).run(request);
     }
 
     private void finishStream(
@@ -483,11 +245,10 @@ final class GatewayExchange {
             @Nullable Throwable failure) {
         try {
             if (result instanceof ActionResult.Succeeded done) {
-                stream.write("result", body(done.result()));
+                stream.write("result", templates.resultBody(done.result()));
             } else if (!stream.isCommitted()) {
-                responseType = "application/json";
-                stream.response()
-                        .complete(result == null ? failureResponse(failure) : response(result));
+                HttpResponse error = result == null ? failureResponse(failure) : templates.response(result, "application/json");
+                stream.response().complete(error);
             } else {
                 Object error =
                         result instanceof ActionResult.Failed failed ? failed.error() : Map.of();
@@ -500,7 +261,7 @@ final class GatewayExchange {
     }
 
     private HttpResponse responseWithCaching(ActionResult actionResult) {
-        HttpResponse response = response(actionResult);
+        HttpResponse response = templates.response(actionResult, responseType);
         Optional<ResponseCache> cache = operation.trafficPolicy().cache();
         if (cache.isEmpty() || cached.isPresent() || !http.method().equals("GET")) {
             return response;
@@ -519,53 +280,12 @@ final class GatewayExchange {
                         cacheGeneration);
     }
 
-    private HttpResponse response(ActionResult actionResult) {
-        return switch (actionResult) {
-            case ActionResult.DirectResponse direct -> direct.response();
-            case ActionResult.Succeeded done -> {
-                context.put("action", Map.of("result", done.result()));
-                yield render(operation.onResult(), operation.createsResource() ? 201 : 200);
-            }
-            case ActionResult.Failed failed -> errorResponse(failed.error());
-        };
-    }
-
-    private HttpResponse errorResponse(Map<String, Object> error) {
-        int status = status(error);
-        if (operation.onError().isEmpty()) {
-            return GatewayException.response(status, errorUri(error), message(error));
-        }
-        var errorFields = new HashMap<>(error);
-        errorFields.put("status_code", (long) status);
-        context.put("action", Map.of("error", errorFields));
-        return render(operation.onError().get(), status);
-    }
-
-    private int status(Map<String, Object> error) {
-        return error.get("status_code") instanceof Number code
-                ? code.intValue()
-                : policy.statusCodes().forError(errorUri(error));
-    }
-
-    private static String message(Map<String, Object> error) {
-        if (error.get("kwargs") instanceof Map<?, ?> kwargs && kwargs.get("message") != null) {
-            return String.valueOf(kwargs.get("message"));
-        }
-        return error.get("args") instanceof List<?> args && !args.isEmpty()
-                ? String.valueOf(args.getFirst())
-                : errorUri(error);
-    }
-
-    private static String errorUri(Map<String, Object> error) {
-        return String.valueOf(error.get("error_uri"));
-    }
-
     private HttpResponse failureResponse(@Nullable Throwable failure) {
         Throwable cause = WampException.unwrap(failure);
         return switch (cause) {
             case GatewayException gatewayError -> gatewayError.toResponse();
             case DecodeLimitException tooLarge ->
-                    GatewayException.response(502, BAD_GATEWAY, "the decoded result is too large");
+                    GatewayException.response(502, GatewayException.BAD_GATEWAY, "the decoded result is too large");
             case WampException wampError -> {
                 String uri = wampError.error().toString();
                 String message = String.valueOf(wampError.payload().args());
@@ -598,28 +318,9 @@ final class GatewayExchange {
                     "a bundle is being deployed; retry the request");
         }
         String error = wampError.error().toString();
-        throw switch (error.substring(error.lastIndexOf('.') + 1)) {
-            case "authentication_failed",
-                    "authentication_denied",
-                    "no_matching_auth_method",
-                    "no_such_principal",
-                    "no_such_role" ->
-                    RequestCredentials.unauthorized(version.realm(), policy.security());
-            default ->
-                    new GatewayException(
-                            policy.statusCodes().forError(error),
-                            error,
-                            "failed to join the realm");
-        };
-    }
-
-    private void logTemplateFailure(Object location, String reason) {
-        if (LOG_THROTTLE.tryAcquire(version.api() + " " + location, System.nanoTime())) {
-            LOG.warn(
-                    "Cannot evaluate the template of API {} at {}: {}; responding with an error",
-                    version.api(),
-                    location,
-                    reason);
+        if (LOGIN_REJECTIONS.contains(error.substring(error.lastIndexOf('.') + 1))) {
+            throw RequestCredentials.unauthorized(version.realm(), policy.security());
         }
+        throw new GatewayException(policy.statusCodes().forError(error), error, "failed to join the realm");
     }
 }

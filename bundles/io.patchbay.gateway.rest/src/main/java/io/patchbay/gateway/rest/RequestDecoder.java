@@ -1,0 +1,123 @@
+package io.patchbay.gateway.rest;
+
+import static io.patchbay.gateway.rest.GatewayException.invalidData;
+
+import static java.util.concurrent.CompletableFuture.completedStage;
+
+import io.patchbay.api.gateway.ActionRequest;
+import io.patchbay.api.gateway.ActionResult;
+import io.patchbay.api.http.HttpRequest;
+import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.session.LocalSession;
+import io.patchbay.api.session.WampException;
+import io.patchbay.expression.EvaluationException;
+import io.patchbay.expression.Template;
+import io.patchbay.gateway.rest.spec.ApiOperation;
+import io.patchbay.gateway.rest.spec.ApiOperation.Action;
+import io.patchbay.gateway.rest.spec.ApiVersion;
+import io.patchbay.gateway.rest.spec.RequestPolicy;
+import io.patchbay.gateway.rest.traffic.BodySchema;
+import io.patchbay.gateway.rest.traffic.CircuitBreakerRegistry;
+import io.patchbay.gateway.rest.traffic.RateLimiter;
+import io.patchbay.gateway.rest.traffic.ResponseCache;
+import io.patchbay.http.client.UpgradedConnection;
+import io.patchbay.support.http.PathPattern;
+import io.patchbay.support.log.LogFields;
+import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.log.RateLimitedLog;
+import io.patchbay.support.plugin.PluginGuard;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.DecodeLimitException;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+
+/** Decodes and validates the body and the parameters of one request. */
+record RequestDecoder(ApiOperation operation, HttpRequest http, BodyCodec bodyCodec) {
+    /**
+     * Returns the template variable {@code request}.
+     *
+     * @throws GatewayException if the body or a parameter is invalid
+     */
+    Map<String, Object> decode(Map<String, String> bindings, String language, String requestId) {
+        try {
+            Object body = decodedBody();
+            validateBody(body);
+            var request = RequestVariables.request(http, bindings, body, language, requestId);
+            if (operation.isTyped()) {
+                new ParameterDecoder(http, bindings).addTo(request, operation.parameters());
+            }
+            return request;
+        } catch (DecodeLimitException e) {
+            throw invalidData(413, "the decoded request body is too large");
+        }
+    }
+
+    /**
+     * Decodes the body. A body that is only forwarded stays binary, unless {@code accepts} names
+     * its structured type and it is not compressed.
+     */
+    private @Nullable Object decodedBody() {
+        String contentType = String.join(",", http.header("content-type"));
+        String type = MediaType.baseType(contentType);
+        boolean isEncoded =
+                !http.header("content-encoding").stream().allMatch("identity"::equalsIgnoreCase);
+        boolean isOnlyForwarded = operation.isStreamed() && operation.trafficPolicy().schema().isEmpty();
+        if (isOnlyForwarded && (isEncoded || !isAcceptedStructuredType(type))) {
+            return http.body();
+        }
+        if (isEncoded && http.body().length > 0 && BodyCodec.requiresDecoding(type)) {
+            throw invalidData(415, "this operation does not accept a content-encoding");
+        }
+        boolean isMultipart =
+                operation.isTyped() && type.equals(MultipartForm.TYPE) && http.body().length > 0;
+        Object body =
+                isMultipart
+                        ? MultipartForm.decode(contentType, http.body(), newDecodeBudget())
+                        : bodyCodec.decode(contentType, http.body(), newDecodeBudget());
+        return isMultipart || (operation.isTyped() && type.equals(BodyCodec.FORM))
+                ? operation.resource().version().schemas().types(operation.requestSchema()).convert(body)
+                : body;
+    }
+
+    private boolean isAcceptedStructuredType(String type) {
+        return BodyCodec.isStructured(type)
+                && operation.requestPolicy().accepts().stream().map(MediaType::baseType).anyMatch(type::equals);
+    }
+
+    private DecodeBudget newDecodeBudget() {
+        return new DecodeBudget(DecodeBudget.DEFAULT_LIMIT_BYTES, http.exchange()::reserveMemory);
+    }
+
+    private void validateBody(@Nullable Object body) {
+        Object isRequired = operation.source().get("body_required");
+        if (Boolean.TRUE.equals(isRequired) && http.body().length == 0 && !operation.isStreamed()) {
+            throw invalidData(400, "the request body is missing");
+        }
+        boolean isBodyOmitted =
+                http.body().length == 0
+                        && (!operation.expectsBody() || Boolean.FALSE.equals(isRequired));
+        Optional<BodySchema> schema = operation.trafficPolicy().schema();
+        if (schema.isPresent() && !isBodyOmitted) {
+            List<BodySchema.Violation> violations = schema.get().validate(body, newDecodeBudget());
+            if (!violations.isEmpty()) {
+                throw GatewayException.schemaViolation(violations);
+            }
+        }
+    }
+
+}

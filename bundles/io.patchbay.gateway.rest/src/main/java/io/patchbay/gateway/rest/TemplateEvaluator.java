@@ -1,0 +1,171 @@
+package io.patchbay.gateway.rest;
+
+import java.util.LinkedHashMap;
+import io.patchbay.api.http.TargetUri;
+import static io.patchbay.gateway.rest.GatewayException.invalidData;
+
+import static java.util.concurrent.CompletableFuture.completedStage;
+
+import io.patchbay.api.gateway.ActionRequest;
+import io.patchbay.api.gateway.ActionResult;
+import io.patchbay.api.http.HttpRequest;
+import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.session.LocalSession;
+import io.patchbay.api.session.WampException;
+import io.patchbay.expression.EvaluationException;
+import io.patchbay.expression.Template;
+import io.patchbay.gateway.rest.spec.ApiOperation;
+import io.patchbay.gateway.rest.spec.ApiOperation.Action;
+import io.patchbay.gateway.rest.spec.RequestPolicy;
+import io.patchbay.gateway.rest.traffic.BodySchema;
+import io.patchbay.gateway.rest.traffic.CircuitBreakerRegistry;
+import io.patchbay.gateway.rest.traffic.RateLimiter;
+import io.patchbay.gateway.rest.traffic.ResponseCache;
+import io.patchbay.http.client.UpgradedConnection;
+import io.patchbay.support.http.PathPattern;
+import io.patchbay.support.log.LogFields;
+import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.log.RateLimitedLog;
+import io.patchbay.support.plugin.PluginGuard;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.DecodeLimitException;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+
+/** Evaluates the templates of an operation for one request. Calls must not be concurrent. */
+final class TemplateEvaluator {
+    private static final Logger LOG = LoggerFactory.getLogger(TemplateEvaluator.class);
+    private static final LogThrottle LOG_THROTTLE = new LogThrottle(5, 100);
+    private static final String INVALID_EXPRESSION = "bondy.error.http_gateway.invalid_expression";
+
+    private final ApiOperation operation;
+    private final ResponseRenderer renderer;
+    private final Map<String, Object> variables = new HashMap<>();
+
+    TemplateEvaluator(ApiOperation operation, ResponseRenderer renderer) {
+        this.operation = operation;
+        this.renderer = renderer;
+    }
+
+    void set(String variable, Object value) {
+        variables.put(variable, value);
+    }
+
+    /**
+     * Returns the parameters of the action.
+     *
+     * @param bindings the values of the path variables, still percent-encoded
+     */
+    Map<String, Object> actionParams(TargetUri target, Map<String, String> bindings) {
+        Action action = operation.action().orElseThrow();
+        var params = new LinkedHashMap<String, Object>();
+        if (evaluate(action.params(), variables) instanceof Map<?, ?> fields) {
+            fields.forEach((name, value) -> params.put(name.toString(), value));
+        }
+        action.query().ifPresent(query -> params.put("query_string", query(query, target.query())));
+        action.path().ifPresent(path -> params.put("path", path(path, target.path(), bindings)));
+        return params;
+    }
+
+    private String query(Template query, String rawQuery) {
+        var scope = RequestVariables.queryContext(variables, rawQuery, query.referencedPaths(List.of()));
+        return String.valueOf(evaluate(query, scope));
+    }
+
+    private String path(Template path, String rawPath, Map<String, String> bindings) {
+        boolean hasCatchAll = operation.resource().path().endsWith(PathPattern.CATCH_ALL);
+        Map<String, String> exact = hasCatchAll ? RequestVariables.withExactCatchAll(bindings, rawPath) : bindings;
+        var scope = RequestVariables.pathContext(variables, rawPath, exact, path.referencedPaths(List.of()));
+        return String.valueOf(evaluate(path, scope));
+    }
+
+    /** Evaluates the {@code on_result} template for a result and returns only the body. */
+    @Nullable Object resultBody(Map<String, Object> result) {
+        set("action", Map.of("result", result));
+        return evaluate(operation.onResult(), variables) instanceof Map<?, ?> fields ? fields.get("body") : null;
+    }
+
+    HttpResponse response(ActionResult result, String mediaType) {
+        return switch (result) {
+            case ActionResult.DirectResponse direct -> direct.response();
+            case ActionResult.Succeeded done -> {
+                set("action", Map.of("result", done.result()));
+                yield render(operation.onResult(), mediaType, operation.createsResource() ? 201 : 200);
+            }
+            case ActionResult.Failed failed -> errorResponse(failed, mediaType);
+        };
+    }
+
+    private HttpResponse errorResponse(ActionResult.Failed failed, String mediaType) {
+        var error = ActionError.of(failed, operation.requestPolicy().statusCodes());
+        if (operation.onError().isEmpty()) {
+            return GatewayException.response(error.status(), error.uri(), error.message());
+        }
+        var fields = new HashMap<>(failed.error());
+        fields.put("status_code", (long) error.status());
+        set("action", Map.of("error", fields));
+        return render(operation.onError().get(), mediaType, error.status());
+    }
+
+    private @Nullable Object evaluate(Template template, Map<String, ?> scope) {
+        try {
+            return template.evaluate(scope);
+        } catch (EvaluationException e) {
+            String message = String.valueOf(e.getMessage());
+            if (e.path().startsWith("request")) {
+                throw invalidData(400, message);
+            }
+            logTemplateFailure(e.pointer(), message);
+            throw new GatewayException(
+                    500,
+                    INVALID_EXPRESSION,
+                    "failed to evaluate an expression in the API specification");
+        }
+    }
+
+    /**
+     * Renders a response template. An invalid field, such as a header with a line break, yields 400
+     * if it derives from the request, 500 if it is constant, and 502 otherwise.
+     */
+    private HttpResponse render(Template template, String mediaType, int defaultStatus) {
+        try {
+            return renderer.render(evaluate(template, variables), mediaType, defaultStatus);
+        } catch (ResponseRenderer.InvalidResponseException e) {
+            Set<String> reads = template.referencedPaths(e.fieldPath());
+            String message = String.valueOf(e.getMessage());
+            if (reads.stream().anyMatch(path -> path.startsWith("request"))) {
+                throw invalidData(400, message);
+            }
+            logTemplateFailure(e.fieldPath(), message);
+            throw reads.isEmpty()
+                    ? new GatewayException(500, INVALID_EXPRESSION, message)
+                    : new GatewayException(502, GatewayException.BAD_GATEWAY, message);
+        }
+    }
+
+    private void logTemplateFailure(Object location, String reason) {
+        String api = operation.resource().version().api();
+        if (LOG_THROTTLE.tryAcquire(api + " " + location, System.nanoTime())) {
+            LOG.warn(
+                    "Cannot evaluate the template of API {} at {}: {}; responding with an error",
+                    api,
+                    location,
+                    reason);
+        }
+    }
+}
