@@ -1,58 +1,32 @@
 package io.patchbay.gateway.rest;
 
-import io.patchbay.api.gateway.GatewayActionHandler;
-import static io.patchbay.gateway.rest.GatewayException.invalidData;
-
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import io.patchbay.api.gateway.ActionRequest;
 import io.patchbay.api.gateway.ActionResult;
-import io.patchbay.api.http.HttpRequest;
-import io.patchbay.api.http.HttpResponse;
-import io.patchbay.api.session.LocalSession;
-import io.patchbay.api.session.WampException;
-import io.patchbay.expression.EvaluationException;
-import io.patchbay.expression.Template;
+import io.patchbay.api.gateway.GatewayActionHandler;
 import io.patchbay.gateway.rest.spec.ApiOperation;
-import io.patchbay.gateway.rest.spec.ApiOperation.Action;
 import io.patchbay.gateway.rest.spec.ApiVersion;
-import io.patchbay.gateway.rest.spec.RequestPolicy;
-import io.patchbay.gateway.rest.traffic.BodySchema;
 import io.patchbay.gateway.rest.traffic.CircuitBreakerRegistry;
-import io.patchbay.gateway.rest.traffic.RateLimiter;
-import io.patchbay.gateway.rest.traffic.ResponseCache;
-import io.patchbay.http.client.UpgradedConnection;
-import io.patchbay.support.http.PathPattern;
 import io.patchbay.support.log.LogFields;
-import io.patchbay.support.log.LogThrottle;
 import io.patchbay.support.log.RateLimitedLog;
-import io.patchbay.support.plugin.PluginGuard;
-import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.WampError;
-import io.patchbay.wamp.format.DecodeBudget;
-import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
 
 /** Runs the action of one request behind its circuit breaker, and logs upstream failures. */
 record ActionRunner(ApiOperation operation, CircuitBreakerRegistry breakers, String requestId) {
-    private static final RateLimitedLog UPSTREAM_LOG = new RateLimitedLog(LoggerFactory.getLogger(ActionRunner.class));
+    private static final RateLimitedLog UPSTREAM_LOG =
+            new RateLimitedLog(LoggerFactory.getLogger(ActionRunner.class));
 
     CompletionStage<ActionResult> run(ActionRequest request) {
-        return operation.trafficPolicy().breaker()
+        return operation
+                .trafficPolicy()
+                .breaker()
                 .map(limit -> runWithCircuitBreaker(request, limit))
                 .orElseGet(() -> handler().perform(request))
                 .whenComplete((result, failure) -> logIfServerError(request, result));
@@ -66,7 +40,8 @@ record ActionRunner(ApiOperation operation, CircuitBreakerRegistry breakers, Str
      * Runs the action unless the circuit is open. Requests aborted by the client do not affect the
      * circuit breaker.
      */
-    private CompletionStage<ActionResult> runWithCircuitBreaker(ActionRequest request, CircuitBreakerRegistry.Policy limit) {
+    private CompletionStage<ActionResult> runWithCircuitBreaker(
+            ActionRequest request, CircuitBreakerRegistry.Policy limit) {
         ApiVersion version = operation.resource().version();
         String upstream = handler().upstream(request.action());
         String key =
@@ -75,7 +50,8 @@ record ActionRunner(ApiOperation operation, CircuitBreakerRegistry breakers, Str
                         : version.realm() + " " + handler().name() + " " + upstream;
         if (!breakers.allowRequest(key, limit)) {
             String message = "circuit breaker is open after upstream failures; retry later";
-            return completedStage(new ActionResult.DirectResponse(TrafficFilter.unavailable(message)));
+            return completedStage(
+                    new ActionResult.DirectResponse(TrafficFilter.unavailable(message)));
         }
         var aborted = new AtomicBoolean();
         request.http().exchange().onAbort(() -> aborted.set(true));
@@ -107,7 +83,8 @@ record ActionRunner(ApiOperation operation, CircuitBreakerRegistry breakers, Str
             Object detail = failed.cause() == null ? error.message() : failed.cause();
             logIfServerError(request, error.status(), error.uri() + ": " + detail);
         } else if (result instanceof ActionResult.DirectResponse direct) {
-            String reason = "the upstream server returned this status, or its circuit breaker is open";
+            String reason =
+                    "the upstream server returned this status, or its circuit breaker is open";
             logIfServerError(request, direct.response().status(), reason);
         }
     }
@@ -142,5 +119,4 @@ record ActionRunner(ApiOperation operation, CircuitBreakerRegistry breakers, Str
                 "reason",
                 reason);
     }
-
 }

@@ -3,6 +3,7 @@ package io.patchbay.gateway.rest;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.gateway.rest.spec.CompiledApi;
+import io.patchbay.gateway.rest.spec.UnknownActionException;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.spi.store.Change;
@@ -144,8 +145,10 @@ final class ApiFileLoader implements FileReloader.Loader {
         try {
             return compiler.apply(spec.asMap(), UnknownKeyPolicy.REJECT);
         } catch (ConfigException e) {
-            throw new ConfigException(
-                    "API " + spec.getString("id", spec.path()) + ": " + e.getMessage());
+            String message = "API " + spec.getString("id", spec.path()) + ": " + e.getMessage();
+            throw e instanceof UnknownActionException
+                    ? new UnknownActionException(message, e.path())
+                    : new ConfigException(message);
         }
     }
 }

@@ -10,6 +10,7 @@ import io.patchbay.gateway.rest.action.StaticAction;
 import io.patchbay.gateway.rest.action.WampCallAction;
 import io.patchbay.gateway.rest.action.WampPublishAction;
 import io.patchbay.gateway.rest.spec.ApiCompiler;
+import io.patchbay.gateway.rest.spec.UnknownActionException;
 import io.patchbay.support.reload.FileReloader;
 
 import org.osgi.framework.BundleContext;
@@ -26,11 +27,11 @@ import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeSet;
 
 /**
  * Publishes the last valid gateway settings as a service. {@link ApiGatewayComponent} depends on
@@ -146,20 +147,22 @@ public final class GatewayConfiguration {
                         forward)) {
             actions.put(action.name(), action);
         }
-        try {
-            FileReloader.validate(
-                    base.resolve(settings.apisFile()),
-                    file -> {
-                        for (ConfigReader spec : ApiFileLoader.readSpecs(file)) {
+        var warnings = new ArrayList<String>();
+        FileReloader.validate(
+                base.resolve(settings.apisFile()),
+                file -> {
+                    for (ConfigReader spec : ApiFileLoader.readSpecs(file)) {
+                        try {
                             ApiFileLoader.compile(spec, new ApiCompiler(actions, () -> 1)::compile);
+                        } catch (UnknownActionException e) {
+                            warnings.add(
+                                    file
+                                            + ": "
+                                            + e.getMessage()
+                                            + ", unless a plug-in provides this action type");
                         }
-                    });
-            return List.of();
-        } catch (ConfigException e) {
-            if (e.getMessage().contains("one of " + new TreeSet<>(actions.keySet()))) {
-                return List.of(e.getMessage() + ", unless a plug-in provides this action type");
-            }
-            throw e;
-        }
+                    }
+                });
+        return warnings;
     }
 }

@@ -10,32 +10,22 @@ import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;
-import io.patchbay.expression.EvaluationException;
-import io.patchbay.expression.Template;
 import io.patchbay.gateway.rest.spec.ApiOperation;
-import io.patchbay.gateway.rest.spec.ApiOperation.Action;
 import io.patchbay.gateway.rest.spec.ApiVersion;
 import io.patchbay.gateway.rest.spec.RequestPolicy;
-import io.patchbay.gateway.rest.traffic.BodySchema;
 import io.patchbay.gateway.rest.traffic.CircuitBreakerRegistry;
 import io.patchbay.gateway.rest.traffic.RateLimiter;
 import io.patchbay.gateway.rest.traffic.ResponseCache;
 import io.patchbay.http.client.UpgradedConnection;
-import io.patchbay.support.http.PathPattern;
-import io.patchbay.support.log.LogFields;
-import io.patchbay.support.log.LogThrottle;
-import io.patchbay.support.log.RateLimitedLog;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
-import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,7 +33,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
@@ -54,7 +43,13 @@ final class GatewayExchange {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayExchange.class);
 
     /** The last components of the error URIs that a 401 response reports. */
-    private static final Set<String> LOGIN_REJECTIONS = Set.of("authentication_failed", "authentication_denied", "no_matching_auth_method", "no_such_principal", "no_such_role");
+    private static final Set<String> LOGIN_REJECTIONS =
+            Set.of(
+                    "authentication_failed",
+                    "authentication_denied",
+                    "no_matching_auth_method",
+                    "no_such_principal",
+                    "no_such_role");
 
     private final Services services;
     private final ApiOperation operation;
@@ -234,7 +229,11 @@ final class GatewayExchange {
                         session,
                         operation.hasResponseTemplate(),
                         trace.options(),
-                        output.map(parts -> progress -> parts.write("part", templates.resultBody(progress))),
+                        output.map(
+                                parts ->
+                                        progress ->
+                                                parts.write(
+                                                        "part", templates.resultBody(progress))),
                         () -> output.flatMap(ProgressiveResponse::backPressure));
         return new ActionRunner(operation, services.breakers(), trace.id()).run(request);
     }
@@ -247,7 +246,10 @@ final class GatewayExchange {
             if (result instanceof ActionResult.Succeeded done) {
                 stream.write("result", templates.resultBody(done.result()));
             } else if (!stream.isCommitted()) {
-                HttpResponse error = result == null ? failureResponse(failure) : templates.response(result, "application/json");
+                HttpResponse error =
+                        result == null
+                                ? failureResponse(failure)
+                                : templates.response(result, "application/json");
                 stream.response().complete(error);
             } else {
                 Object error =
@@ -285,7 +287,8 @@ final class GatewayExchange {
         return switch (cause) {
             case GatewayException gatewayError -> gatewayError.toResponse();
             case DecodeLimitException tooLarge ->
-                    GatewayException.response(502, GatewayException.BAD_GATEWAY, "the decoded result is too large");
+                    GatewayException.response(
+                            502, GatewayException.BAD_GATEWAY, "the decoded result is too large");
             case WampException wampError -> {
                 String uri = wampError.error().toString();
                 String message = String.valueOf(wampError.payload().args());
@@ -321,6 +324,7 @@ final class GatewayExchange {
         if (LOGIN_REJECTIONS.contains(error.substring(error.lastIndexOf('.') + 1))) {
             throw RequestCredentials.unauthorized(version.realm(), policy.security());
         }
-        throw new GatewayException(policy.statusCodes().forError(error), error, "failed to join the realm");
+        throw new GatewayException(
+                policy.statusCodes().forError(error), error, "failed to join the realm");
     }
 }

@@ -2,49 +2,17 @@ package io.patchbay.gateway.rest;
 
 import static io.patchbay.gateway.rest.GatewayException.invalidData;
 
-import static java.util.concurrent.CompletableFuture.completedStage;
-
-import io.patchbay.api.gateway.ActionRequest;
-import io.patchbay.api.gateway.ActionResult;
 import io.patchbay.api.http.HttpRequest;
-import io.patchbay.api.http.HttpResponse;
-import io.patchbay.api.session.LocalSession;
-import io.patchbay.api.session.WampException;
-import io.patchbay.expression.EvaluationException;
-import io.patchbay.expression.Template;
 import io.patchbay.gateway.rest.spec.ApiOperation;
-import io.patchbay.gateway.rest.spec.ApiOperation.Action;
-import io.patchbay.gateway.rest.spec.ApiVersion;
-import io.patchbay.gateway.rest.spec.RequestPolicy;
 import io.patchbay.gateway.rest.traffic.BodySchema;
-import io.patchbay.gateway.rest.traffic.CircuitBreakerRegistry;
-import io.patchbay.gateway.rest.traffic.RateLimiter;
-import io.patchbay.gateway.rest.traffic.ResponseCache;
-import io.patchbay.http.client.UpgradedConnection;
-import io.patchbay.support.http.PathPattern;
-import io.patchbay.support.log.LogFields;
-import io.patchbay.support.log.LogThrottle;
-import io.patchbay.support.log.RateLimitedLog;
-import io.patchbay.support.plugin.PluginGuard;
-import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
 
 /** Decodes and validates the body and the parameters of one request. */
 record RequestDecoder(ApiOperation operation, HttpRequest http, BodyCodec bodyCodec) {
@@ -76,7 +44,8 @@ record RequestDecoder(ApiOperation operation, HttpRequest http, BodyCodec bodyCo
         String type = MediaType.baseType(contentType);
         boolean isEncoded =
                 !http.header("content-encoding").stream().allMatch("identity"::equalsIgnoreCase);
-        boolean isOnlyForwarded = operation.isStreamed() && operation.trafficPolicy().schema().isEmpty();
+        boolean isOnlyForwarded =
+                operation.isStreamed() && operation.trafficPolicy().schema().isEmpty();
         if (isOnlyForwarded && (isEncoded || !isAcceptedStructuredType(type))) {
             return http.body();
         }
@@ -90,13 +59,20 @@ record RequestDecoder(ApiOperation operation, HttpRequest http, BodyCodec bodyCo
                         ? MultipartForm.decode(contentType, http.body(), newDecodeBudget())
                         : bodyCodec.decode(contentType, http.body(), newDecodeBudget());
         return isMultipart || (operation.isTyped() && type.equals(BodyCodec.FORM))
-                ? operation.resource().version().schemas().types(operation.requestSchema()).convert(body)
+                ? operation
+                        .resource()
+                        .version()
+                        .schemas()
+                        .types(operation.requestSchema())
+                        .convert(body)
                 : body;
     }
 
     private boolean isAcceptedStructuredType(String type) {
         return BodyCodec.isStructured(type)
-                && operation.requestPolicy().accepts().stream().map(MediaType::baseType).anyMatch(type::equals);
+                && operation.requestPolicy().accepts().stream()
+                        .map(MediaType::baseType)
+                        .anyMatch(type::equals);
     }
 
     private DecodeBudget newDecodeBudget() {
@@ -119,5 +95,4 @@ record RequestDecoder(ApiOperation operation, HttpRequest http, BodyCodec bodyCo
             }
         }
     }
-
 }

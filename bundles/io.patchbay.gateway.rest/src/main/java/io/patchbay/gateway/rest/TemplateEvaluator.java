@@ -1,51 +1,26 @@
 package io.patchbay.gateway.rest;
 
-import java.util.LinkedHashMap;
-import io.patchbay.api.http.TargetUri;
 import static io.patchbay.gateway.rest.GatewayException.invalidData;
 
-import static java.util.concurrent.CompletableFuture.completedStage;
-
-import io.patchbay.api.gateway.ActionRequest;
 import io.patchbay.api.gateway.ActionResult;
-import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
-import io.patchbay.api.session.LocalSession;
-import io.patchbay.api.session.WampException;
+import io.patchbay.api.http.TargetUri;
 import io.patchbay.expression.EvaluationException;
 import io.patchbay.expression.Template;
 import io.patchbay.gateway.rest.spec.ApiOperation;
 import io.patchbay.gateway.rest.spec.ApiOperation.Action;
-import io.patchbay.gateway.rest.spec.RequestPolicy;
-import io.patchbay.gateway.rest.traffic.BodySchema;
-import io.patchbay.gateway.rest.traffic.CircuitBreakerRegistry;
-import io.patchbay.gateway.rest.traffic.RateLimiter;
-import io.patchbay.gateway.rest.traffic.ResponseCache;
-import io.patchbay.http.client.UpgradedConnection;
 import io.patchbay.support.http.PathPattern;
-import io.patchbay.support.log.LogFields;
 import io.patchbay.support.log.LogThrottle;
-import io.patchbay.support.log.RateLimitedLog;
-import io.patchbay.support.plugin.PluginGuard;
-import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.WampError;
-import io.patchbay.wamp.format.DecodeBudget;
-import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
 
 /** Evaluates the templates of an operation for one request. Calls must not be concurrent. */
 final class TemplateEvaluator {
@@ -83,21 +58,28 @@ final class TemplateEvaluator {
     }
 
     private String query(Template query, String rawQuery) {
-        var scope = RequestVariables.queryContext(variables, rawQuery, query.referencedPaths(List.of()));
+        var scope =
+                RequestVariables.queryContext(
+                        variables, rawQuery, query.referencedPaths(List.of()));
         return String.valueOf(evaluate(query, scope));
     }
 
     private String path(Template path, String rawPath, Map<String, String> bindings) {
         boolean hasCatchAll = operation.resource().path().endsWith(PathPattern.CATCH_ALL);
-        Map<String, String> exact = hasCatchAll ? RequestVariables.withExactCatchAll(bindings, rawPath) : bindings;
-        var scope = RequestVariables.pathContext(variables, rawPath, exact, path.referencedPaths(List.of()));
+        Map<String, String> exact =
+                hasCatchAll ? RequestVariables.withExactCatchAll(bindings, rawPath) : bindings;
+        var scope =
+                RequestVariables.pathContext(
+                        variables, rawPath, exact, path.referencedPaths(List.of()));
         return String.valueOf(evaluate(path, scope));
     }
 
     /** Evaluates the {@code on_result} template for a result and returns only the body. */
     @Nullable Object resultBody(Map<String, Object> result) {
         set("action", Map.of("result", result));
-        return evaluate(operation.onResult(), variables) instanceof Map<?, ?> fields ? fields.get("body") : null;
+        return evaluate(operation.onResult(), variables) instanceof Map<?, ?> fields
+                ? fields.get("body")
+                : null;
     }
 
     HttpResponse response(ActionResult result, String mediaType) {
@@ -105,7 +87,8 @@ final class TemplateEvaluator {
             case ActionResult.DirectResponse direct -> direct.response();
             case ActionResult.Succeeded done -> {
                 set("action", Map.of("result", done.result()));
-                yield render(operation.onResult(), mediaType, operation.createsResource() ? 201 : 200);
+                yield render(
+                        operation.onResult(), mediaType, operation.createsResource() ? 201 : 200);
             }
             case ActionResult.Failed failed -> errorResponse(failed, mediaType);
         };

@@ -283,7 +283,8 @@ public final class ApiCompiler {
     private Action compileAction(ConfigReader node, SpecScope scope) {
         GatewayActionHandler type = actionTypes.get(node.get("type").asString());
         if (type == null) {
-            throw node.invalid("type", "one of " + new TreeSet<>(actionTypes.keySet()));
+            var invalid = node.invalid("type", "one of " + new TreeSet<>(actionTypes.keySet()));
+            throw new UnknownActionException(invalid.getMessage(), invalid.path());
         }
         scope.fieldNames().checkAction(node, type, ALIASES);
         var fields = new LinkedHashMap<>(type.defaults());
