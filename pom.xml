@@ -115,8 +115,7 @@
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.transport.rawsocket</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.transport.websocket</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.transport.longpoll</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.transport.sse</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.transport.http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.staticfiles</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.migration</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.serializer.json</artifactId><version>${project.version}</version></dependency>

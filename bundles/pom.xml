@@ -30,8 +30,7 @@
     <module>io.patchbay.http</module>
     <module>io.patchbay.transport.rawsocket</module>
     <module>io.patchbay.transport.websocket</module>
-    <module>io.patchbay.transport.longpoll</module>
-    <module>io.patchbay.transport.sse</module>
+    <module>io.patchbay.transport.http</module>
     <module>io.patchbay.staticfiles</module>
     <module>io.patchbay.migration</module>
     <module>io.patchbay.serializer.json</module>

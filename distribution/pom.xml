@@ -80,8 +80,7 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.serializer.ubjson</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.transport.rawsocket</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.transport.websocket</artifactId></dependency>
-    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.transport.longpoll</artifactId></dependency>
-    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.transport.sse</artifactId></dependency>
+    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.transport.http</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.staticfiles</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.migration</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.auth.anonymous</artifactId></dependency>

@@ -34,8 +34,7 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.http</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.transport.rawsocket</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.transport.websocket</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.transport.longpoll</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.transport.sse</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.transport.http</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.staticfiles</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.migration</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.serializer.json</artifactId><scope>test</scope></dependency>

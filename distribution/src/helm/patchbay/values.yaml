@@ -10,7 +10,7 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# Features to enable, or with a leading "-" to disable, such as [kafka, mqtt, -longpoll].
+# Features to enable, or with a leading "-" to disable, such as [kafka, mqtt, -http-transports].
 features: []
 
 # Files of etc/ by name, such as realms.json. Each replaces the default file. A change restarts the pods one by one.

@@ -28,7 +28,7 @@ final class BondyListeners {
             }
         }
         if (names.isEmpty()) {
-            List.of("websocket", "longpoll", "sse", "gateway")
+            List.of("websocket", "http-transports", "gateway")
                     .forEach(name -> result.feature(name, false));
         } else {
             result.settings("gateway.rest").put("patchbay.http.listener", String.join(", ", names));

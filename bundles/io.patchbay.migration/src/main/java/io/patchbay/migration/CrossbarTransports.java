@@ -37,8 +37,13 @@ final class CrossbarTransports {
             List<ConfigReader> transports, Path nodeDirectory, ImportResult result) {
         var translator = new CrossbarTransports(nodeDirectory, result);
         transports.forEach(translator::transport);
-        for (String feature : List.of("websocket", "rawsocket", "longpoll", "sse")) {
+        for (String feature : List.of("websocket", "rawsocket")) {
             result.feature(feature, translator.instanceCounts.containsKey("transport." + feature));
+        }
+        boolean hasLongPoll = translator.instanceCounts.containsKey("transport.longpoll");
+        result.feature("http-transports", hasLongPoll);
+        if (hasLongPoll) {
+            result.settings("transport.sse").put("enabled", false);
         }
         return translator.listeners;
     }

@@ -16,10 +16,10 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.ReferenceCountUtil;
-import io.patchbay.http.stream.Deadline;
 import io.patchbay.http.stream.InboundHttpQueue;
 import io.patchbay.http.stream.IncomingBody;
 import io.patchbay.http.stream.OutgoingBody;
+import io.patchbay.net.Deadline;
 
 import org.jspecify.annotations.Nullable;
 

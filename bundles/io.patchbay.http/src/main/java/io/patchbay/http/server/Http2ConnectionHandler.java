@@ -13,8 +13,8 @@ import io.netty.handler.codec.http2.Http2StreamChannel;
 import io.netty.handler.codec.http2.Http2StreamFrameToHttpObjectCodec;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
-import io.patchbay.http.stream.Deadline;
 import io.patchbay.http.stream.ReadBufferCopyHandler;
+import io.patchbay.net.Deadline;
 import io.patchbay.net.NettyChannels;
 import io.patchbay.net.ShutdownEvent;
 

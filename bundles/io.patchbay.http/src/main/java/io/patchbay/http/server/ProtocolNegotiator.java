@@ -7,7 +7,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.ApplicationProtocolNegotiationHandler;
 import io.netty.handler.ssl.SslHandler;
-import io.patchbay.http.stream.Deadline;
+import io.patchbay.net.Deadline;
 import io.patchbay.net.NettyChannels;
 import io.patchbay.net.ShutdownEvent;
 

@@ -1,0 +1,84 @@
+package io.patchbay.transport.http;
+
+import io.patchbay.api.http.HttpRequest;
+import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.serializer.Subprotocol;
+
+import org.osgi.annotation.versioning.ConsumerType;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * The strategy by which an HTTP transport delivers messages to clients, such as long polling or
+ * server-sent events. Implementations must be thread-safe.
+ */
+@ConsumerType
+public interface DeliveryStrategy {
+    /** Returns the transport name, such as {@code longpoll}. */
+    String name();
+
+    /** Returns the HTTP method of receive requests. */
+    String receiveMethod();
+
+    /** Returns the transport's suffix for subprotocol names; may be empty. */
+    String subprotocolSuffix();
+
+    /** Returns whether this mode can deliver messages of the subprotocol. */
+    boolean supports(Subprotocol subprotocol);
+
+    /**
+     * Returns the interval after which {@link ReceiveRequest#onIdle} is called on an open receive
+     * request.
+     */
+    Duration idleTimeout();
+
+    /** Returns the HTTP status of successful send and close requests. */
+    int successStatus();
+
+    /**
+     * Starts handling a receive request. Called on the connection's event loop.
+     *
+     * @return the open request, or empty if the requested messages are no longer available
+     */
+    Optional<ReceiveRequest> receive(ReceiveContext context);
+
+    /**
+     * A receive request and the state of its connection.
+     *
+     * @param outbox the pending messages and those retained for replay
+     * @param loop the connection's event loop
+     * @param onWritable to be run on that loop when the request can send more
+     * @param response to be completed with the HTTP response
+     */
+    record ReceiveContext(
+            HttpRequest request,
+            Subprotocol subprotocol,
+            SequencedMessageQueue outbox,
+            Executor loop,
+            Runnable onWritable,
+            CompletableFuture<HttpResponse> response) {
+
+        /**
+         * Rewinds the outbox to just after the message identified by {@code Last-Event-ID}, if the
+         * header is present.
+         *
+         * @return false if the ID is invalid or later messages have been evicted
+         */
+        public boolean tryResume() {
+            String lastEventId = String.join(",", request.header("last-event-id"));
+            try {
+                return lastEventId.isEmpty() || outbox.rewind(Long.parseLong(lastEventId));
+            } catch (NumberFormatException e) {
+                return false;
+            }
+        }
+    }
+
+    /** Returns the most memory that sent messages occupy in the replay buffer. */
+    default int replayBytes() {
+        return 0;
+    }
+}

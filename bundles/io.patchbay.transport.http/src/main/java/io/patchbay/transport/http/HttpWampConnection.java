@@ -1,0 +1,442 @@
+package io.patchbay.transport.http;
+
+import io.netty.channel.EventLoop;
+import io.patchbay.api.http.HttpExchange;
+import io.patchbay.api.http.HttpRequest;
+import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.serializer.BatchReader;
+import io.patchbay.api.serializer.Subprotocol;
+import io.patchbay.api.transport.CloseReason;
+import io.patchbay.api.transport.Connection;
+import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.net.Deadline;
+import io.patchbay.net.EventLoops;
+import io.patchbay.net.NettyLoop;
+import io.patchbay.net.TrafficCounters;
+import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.MemoryBudget;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.MalformedDocumentException;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A logical WAMP connection that spans HTTP requests. Send requests carry inbound messages, and one
+ * receive request at a time carries outbound messages. The connection closes if no receive request
+ * arrives within the reconnect timeout. Confined to the event loop.
+ */
+final class HttpWampConnection implements Connection {
+    /** The time that a client has to fetch pending messages after closing starts. */
+    private static final Duration LINGER = Duration.ofSeconds(5);
+
+    /** The number of bytes delivered before yielding to other connections. */
+    private static final int MAX_BYTES_PER_ITERATION = 64 * 1024;
+
+    /** The number of bytes that may be queued beyond the message limit while reading is paused. */
+    private static final int MAX_BACKLOG_BYTES = 1 << 20;
+
+    /** The estimated heap size of an idle connection and its peer. */
+    private static final int CONNECTION_BYTES = 4096;
+
+    private final MemoryBudget budget;
+    private final NettyLoop loop;
+    private final ConnectionInfo info;
+    private final Subprotocol subprotocol;
+    private final DeliveryStrategy deliveryMode;
+    private final EndpointSettings settings;
+    private final TrafficCounters.PerLoop traffic;
+    private final Runnable onClosed;
+    private final Deadline deadline;
+    private final ReconnectTimeout reconnectTimeout;
+    private final SequencedMessageQueue outbox = new SequencedMessageQueue();
+    private final Deque<SendRequest> sendRequests = new ArrayDeque<>(2);
+    private long queuedBytes;
+    private HttpExchange download = HttpExchange.NONE;
+    private long earlierDownloadBytes;
+    private @Nullable ConnectionHandler handler;
+    private @Nullable ReceiveRequest receiveRequest;
+    private @Nullable CloseReason closeReason;
+    private boolean reading = true;
+    private boolean deliveryScheduled;
+    private boolean flushScheduled;
+    private boolean closed;
+    private volatile boolean trusted;
+    private @Nullable MemoryAccount account;
+    private volatile Uri realm = Uri.of("(none)");
+
+    /**
+     * Creates a connection.
+     *
+     * @param onClosed run once when the connection has closed
+     */
+    HttpWampConnection(
+            EventLoops loops,
+            ConnectionInfo info,
+            Subprotocol subprotocol,
+            DeliveryStrategy deliveryMode,
+            EndpointSettings settings,
+            TrafficCounters traffic,
+            Runnable onClosed) {
+        EventLoop eventLoop = loops.workers().next();
+        this.budget = loops.unauthenticatedBudget();
+        this.loop = loops.loop(eventLoop);
+        this.info = info;
+        this.subprotocol = subprotocol;
+        this.deliveryMode = deliveryMode;
+        this.settings = settings;
+        this.traffic = traffic.forLoop(loop);
+        this.onClosed = onClosed;
+        this.deadline = new Deadline(eventLoop, this::onTimeout);
+        this.reconnectTimeout = new ReconnectTimeout(settings.reconnectTimeout());
+    }
+
+    /** Sets the handler once the router has accepted the connection. */
+    void attach(ConnectionHandler newHandler) {
+        handler = newHandler;
+        awaitNextReceive();
+        if (!trusted) {
+            markUnauthenticated();
+        }
+    }
+
+    /** Returns whether the client has authenticated. Thread-safe. */
+    boolean isTrusted() {
+        return trusted;
+    }
+
+    /** Returns the realm of the most recent session. Thread-safe. */
+    Uri realm() {
+        return realm;
+    }
+
+    @Override
+    public void chargeTo(Uri newRealm, long session) {
+        realm = newRealm;
+    }
+
+    @Override
+    public long overheadBytes() {
+        return deliveryMode.replayBytes();
+    }
+
+    @Override
+    public void abort() {
+        loop.execute(this::closeNow);
+    }
+
+    @Override
+    public void markAuthenticated() {
+        trusted = true;
+        closeAccount();
+        download.markAuthenticated(realm);
+    }
+
+    @Override
+    public void markUnauthenticated() {
+        trusted = false;
+        if (account == null && !closed) {
+            account =
+                    budget.open(
+                            "the connection from " + info.remote(),
+                            () -> loop.execute(this::closeNow));
+            long buffered = outbox.pendingBytes() + queuedBytes;
+            reserveMemory(
+                    CONNECTION_BYTES
+                            + DecodeBudget.sizeOf(info.cookies())
+                            + info.headers().sizeBytes()
+                            + buffered);
+        }
+    }
+
+    @Override
+    public boolean reserveMemory(long bytes) {
+        return account == null || account.reserve(bytes);
+    }
+
+    @Override
+    public Runnable retainMemory() {
+        return account == null ? () -> {} : account.retain();
+    }
+
+    private void closeAccount() {
+        if (account != null) {
+            account.close();
+            account = null;
+        }
+    }
+
+    @Override
+    public NettyLoop loop() {
+        return loop;
+    }
+
+    @Override
+    public ConnectionInfo info() {
+        return info;
+    }
+
+    @Override
+    public int maxMessageBytes() {
+        return Integer.MAX_VALUE;
+    }
+
+    /** Returns false, because browsers send requests concurrently over several connections. */
+    @Override
+    public boolean isOrdered() {
+        return false;
+    }
+
+    @Override
+    public void send(byte[] head, int headLength, byte[] tail, int tailOffset, int tailLength) {
+        if (closeReason != null) {
+            return;
+        }
+        byte[] message = Arrays.copyOf(head, headLength + tailLength);
+        System.arraycopy(tail, tailOffset, message, headLength, tailLength);
+        outbox.add(message);
+        reserveMemory(message.length);
+        traffic.sent(message.length);
+        flushLater();
+    }
+
+    @Override
+    public long pendingBytes() {
+        return closed ? 0 : outbox.pendingBytes();
+    }
+
+    @Override
+    public long writtenBytes() {
+        return earlierDownloadBytes + download.writtenBytes();
+    }
+
+    @Override
+    public void setReading(boolean enabled) {
+        reading = enabled;
+        if (enabled && !sendRequests.isEmpty()) {
+            deliverLater();
+        }
+    }
+
+    @Override
+    public void close(CloseReason reason) {
+        if (closeReason != null) {
+            return;
+        }
+        closeReason = reason;
+        reconnectTimeout.resetProgress(writtenBytes());
+        reconnectTimeout.expireAtNextCheck();
+        deadline.set(LINGER);
+        deliverLater();
+        flushLater();
+    }
+
+    /** Queues a send request. The response is completed once its messages have been delivered. */
+    void handleSend(byte[] body, CompletableFuture<HttpResponse> response) {
+        if (closeReason != null || !reserveMemory(2L * body.length)) {
+            response.complete(TransportResponses.notFound());
+            return;
+        }
+        traffic.received(body.length);
+        try {
+            boolean isText = subprotocol.serializer().isText();
+            var batch =
+                    subprotocol.isBatched() ? new BatchReader(body, 0, body.length, isText) : null;
+            sendRequests.addLast(new SendRequest(body, batch, response));
+            queuedBytes += body.length;
+            if (queuedBytes - settings.messageLimitBytes() > MAX_BACKLOG_BYTES) {
+                onProtocolViolation("inbound queue limit exceeded by pending send requests");
+            }
+        } catch (MalformedDocumentException e) {
+            onProtocolViolation(String.valueOf(e.getMessage()));
+            response.complete(TransportResponses.error(400, "invalid_message"));
+        }
+        if (!deliveryScheduled) {
+            deliver();
+        }
+    }
+
+    private void deliverLater() {
+        if (!deliveryScheduled) {
+            deliveryScheduled = true;
+            loop.execute(this::deliver);
+        }
+    }
+
+    private void deliver() {
+        deliveryScheduled = false;
+        int remainingBytes = MAX_BYTES_PER_ITERATION;
+        while (reading && closeReason == null && handler != null && !sendRequests.isEmpty()) {
+            if (remainingBytes <= 0) {
+                deliverLater();
+                return;
+            }
+            SendRequest next = sendRequests.getFirst();
+            try {
+                remainingBytes -= next.deliverNext(handler);
+                traffic.delivered(1);
+            } catch (MalformedDocumentException e) {
+                onProtocolViolation(String.valueOf(e.getMessage()));
+            }
+            if (next.isDone() && closeReason != CloseReason.PROTOCOL_VIOLATION) {
+                sendRequests.removeFirst();
+                queuedBytes -= next.length();
+                next.respond(HttpResponse.of(deliveryMode.successStatus()));
+            }
+        }
+        if (closeReason != null) {
+            rejectSendRequests();
+        }
+    }
+
+    /** Rejects all queued send requests. A protocol violation is attributed to the first one. */
+    private void rejectSendRequests() {
+        if (closeReason == CloseReason.PROTOCOL_VIOLATION && !sendRequests.isEmpty()) {
+            sendRequests.removeFirst().respond(TransportResponses.error(400, "invalid_message"));
+        }
+        sendRequests.forEach(request -> request.respond(TransportResponses.notFound()));
+        sendRequests.clear();
+    }
+
+    private void onProtocolViolation(String reason) {
+        if (handler != null) {
+            handler.onProtocolViolation(reason);
+        }
+        close(CloseReason.PROTOCOL_VIOLATION);
+    }
+
+    /** Handles a receive request, replacing the previous one. */
+    void handleReceive(HttpRequest request, CompletableFuture<HttpResponse> response) {
+        if (closed) {
+            response.complete(TransportResponses.notFound());
+            return;
+        }
+        ReceiveRequest previous = receiveRequest;
+        receiveRequest = null;
+        if (previous != null) {
+            previous.onReplaced();
+        }
+        Optional<ReceiveRequest> opened =
+                deliveryMode.receive(
+                        new DeliveryStrategy.ReceiveContext(
+                                request, subprotocol, outbox, loop, this::flushLater, response));
+        if (opened.isEmpty()) {
+            response.complete(TransportResponses.error(410, "messages_lost"));
+            closeNow();
+            return;
+        }
+        receiveRequest = opened.get();
+        earlierDownloadBytes = writtenBytes();
+        reconnectTimeout.resetProgress(earlierDownloadBytes);
+        download = request.exchange();
+
+        if (trusted) {
+            download.markAuthenticated(realm);
+        }
+        request.exchange().onAbort(() -> loop.execute(() -> onReceiveAborted(opened.get())));
+        if (closeReason == null) {
+            deadline.set(deliveryMode.idleTimeout());
+        }
+        flush();
+    }
+
+    private void onReceiveAborted(ReceiveRequest aborted) {
+        if (closed) {
+            return;
+        }
+        if (receiveRequest == aborted) {
+            reconnectTimeout.resetProgress(writtenBytes());
+            awaitNextReceive();
+        }
+        if (aborted.onAborted(outbox)) {
+            flushLater();
+        } else {
+            closeNow();
+        }
+    }
+
+    private void awaitNextReceive() {
+        receiveRequest = null;
+        if (closeReason == null) {
+            reconnectTimeout.restart();
+            deadline.set(reconnectTimeout.checkInterval());
+        }
+    }
+
+    private void flushLater() {
+        if (!flushScheduled) {
+            flushScheduled = true;
+            loop.execute(this::flush);
+        }
+    }
+
+    private void flush() {
+        flushScheduled = false;
+        if (closed) {
+            return;
+        }
+        boolean hadPending = !outbox.isEmpty();
+        if (receiveRequest != null && !receiveRequest.send(outbox)) {
+            awaitNextReceive();
+        }
+        if (outbox.isEmpty() && closeReason != null) {
+            closeNow();
+        } else if (outbox.isEmpty() && hadPending && handler != null) {
+            handler.drained();
+        }
+    }
+
+    private void onTimeout() {
+        if (closeReason != null || receiveRequest == null) {
+            if (closeReason != CloseReason.TOO_SLOW && reconnectTimeout.check(writtenBytes())) {
+                deadline.set(reconnectTimeout.checkInterval());
+            } else {
+                closeNow();
+            }
+            return;
+        }
+        reconnectTimeout.resetProgress(writtenBytes());
+        if (receiveRequest.onIdle()) {
+            deadline.set(deliveryMode.idleTimeout());
+        } else {
+            awaitNextReceive();
+        }
+    }
+
+    /** Ends the session, after which the connection closes. */
+    void shutDown() {
+        if (handler != null && closeReason == null) {
+            handler.shutDown(WampError.SYSTEM_SHUTDOWN);
+        }
+    }
+
+    /** Closes immediately, discarding pending messages. */
+    void closeNow() {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        closeAccount();
+        closeReason = closeReason == null ? CloseReason.NORMAL : closeReason;
+        deadline.cancel();
+        rejectSendRequests();
+        if (receiveRequest != null) {
+            receiveRequest.onClosed();
+            receiveRequest = null;
+        }
+        if (handler != null) {
+            handler.closed();
+            handler = null;
+        }
+        onClosed.run();
+    }
+}

@@ -1,0 +1,44 @@
+package io.patchbay.transport.http.sse;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.patchbay.api.transport.ConnectionAcceptor;
+import io.patchbay.api.transport.Transport;
+import io.patchbay.testkit.HttpTransportClient;
+import io.patchbay.testkit.RawHttpConnection;
+import io.patchbay.testkit.TransportContract;
+
+import java.io.IOException;
+import java.net.SocketAddress;
+import java.util.IdentityHashMap;
+import java.util.Map;
+
+class SseTransportTest extends TransportContract {
+    private final Map<Transport, SseTestServer> servers = new IdentityHashMap<>();
+
+    @Override
+    protected Transport open(ConnectionAcceptor acceptor) {
+        var server = new SseTestServer(acceptor);
+        servers.put(server.listener(), server);
+        return server.listener();
+    }
+
+    @Override
+    protected void deactivate(Transport transport) {
+        servers.get(transport).close();
+    }
+
+    @Override
+    protected Client connect(SocketAddress address) throws IOException {
+        return new SseClient(address, "wamp.2.json.sse");
+    }
+
+    @Override
+    protected void assertRefused(SocketAddress address) throws IOException {
+        try (var http = new RawHttpConnection(address)) {
+            var response = HttpTransportClient.open(http, SseClient.PATH, "wamp.2.json");
+
+            assertThat(response.status()).isEqualTo(503);
+        }
+    }
+}
