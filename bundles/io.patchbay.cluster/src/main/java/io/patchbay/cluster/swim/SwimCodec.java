@@ -1,58 +1,71 @@
 package io.patchbay.cluster.swim;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufInputStream;
+import io.netty.buffer.Unpooled;
 import io.scalecube.cluster.transport.api.Message;
-import io.scalecube.cluster.transport.api.MessageCodec;
 
-import java.io.ByteArrayInputStream;
+import org.jspecify.annotations.Nullable;
+
 import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.Externalizable;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.ObjectInputFilter;
-import java.io.ObjectInputStream;
-import java.io.ObjectOutputStream;
-import java.io.ObjectStreamClass;
+import java.io.ObjectInput;
+import java.io.ObjectOutput;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.lang.reflect.Constructor;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
 
 /**
- * Encodes SWIM messages with Java serialization. Deserialization is limited to ScaleCube's classes,
- * enums and strings, and to {@link #MAX_BYTES} bytes.
+ * Encodes SWIM messages. A value is a tag byte followed by its content: nothing for null, modified
+ * UTF-8 for a string, the ordinal of an enum constant, the length and bytes of an array, or the
+ * fields that a ScaleCube type writes. No class name is sent, so a peer can create only the {@link
+ * #TYPES}.
  */
-final class SwimCodec implements MessageCodec {
+final class SwimCodec {
     private static final int MAX_BYTES = 1 << 20;
-    private static final ObjectInputFilter ALLOWED =
-            ObjectInputFilter.Config.createFilter(
-                    "maxbytes="
-                            + MAX_BYTES
-                            + ";maxdepth=8;maxrefs=100000;maxarray=100000;"
-                            + "io.scalecube.cluster.**;java.lang.Enum;java.lang.String;!*");
+    private static final int MAX_DEPTH = 8;
+    private static final int NULL_TAG = -1;
+    private static final Class<?> MEMBERSHIP_RECORD = scaleCube("membership.MembershipRecord");
 
-    private static final Map<String, Class<?>> CLASSES = new ConcurrentHashMap<>();
+    /** The index is the tag, so only append. */
+    private static final List<Class<?>> TYPES =
+            List.of(
+                    String.class,
+                    byte[].class,
+                    Message.class,
+                    scaleCube("Member"),
+                    scaleCube("fdetector.PingData"),
+                    scaleCube("fdetector.PingData$AckType"),
+                    scaleCube("gossip.Gossip"),
+                    scaleCube("gossip.GossipRequest"),
+                    MEMBERSHIP_RECORD,
+                    scaleCube("membership.MemberStatus"),
+                    scaleCube("membership.SyncData"),
+                    scaleCube("metadata.GetMetadataRequest"),
+                    scaleCube("metadata.GetMetadataResponse"));
 
-    /** Avoids the stack walk and class loader lock with which the JDK resolves every class. */
-    private static final class CachingInputStream extends ObjectInputStream {
-        CachingInputStream(InputStream stream) throws IOException {
-            super(stream);
-        }
+    private SwimCodec() {}
 
-        @Override
-        protected Class<?> resolveClass(ObjectStreamClass descriptor)
-                throws IOException, ClassNotFoundException {
-            Class<?> type = CLASSES.get(descriptor.getName());
-            if (type == null) {
-                type = super.resolveClass(descriptor);
-                CLASSES.put(descriptor.getName(), type);
-            }
-            return type;
+    /**
+     * ScaleCube leaves the encoding to the transport, although most of its types are not public.
+     */
+    private static Class<?> scaleCube(String name) {
+        try {
+            return Class.forName("io.scalecube.cluster." + name);
+        } catch (ClassNotFoundException e) {
+            throw new LinkageError("Unsupported ScaleCube version", e);
         }
     }
 
-    byte[] encode(Message message) {
+    static byte[] encode(Message message) {
         var bytes = new ByteArrayOutputStream();
         try {
-            serialize(message, bytes);
+            message.writeExternal(new Encoder(bytes));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -62,28 +75,105 @@ final class SwimCodec implements MessageCodec {
     /**
      * @throws IOException if the data is not a valid SWIM message
      */
-    Message decode(byte[] data, int offset, int length) throws IOException {
+    static Message decode(byte[] data, int offset, int length) throws IOException {
+        if (length > MAX_BYTES) {
+            throw new IOException("SWIM message of " + length + " bytes exceeds " + MAX_BYTES);
+        }
         try {
-            return deserialize(new ByteArrayInputStream(data, offset, length));
+            var message = new Message();
+            message.readExternal(new Decoder(Unpooled.wrappedBuffer(data, offset, length)));
+            return message;
         } catch (ClassNotFoundException | RuntimeException e) {
             throw new IOException("malformed SWIM message", e);
         }
     }
 
-    @Override
-    public Message deserialize(InputStream stream) throws IOException, ClassNotFoundException {
-        var message = new Message();
-        try (var in = new CachingInputStream(stream)) {
-            in.setObjectInputFilter(ALLOWED);
-            message.readExternal(in);
+    private static final class Encoder extends DataOutputStream implements ObjectOutput {
+        Encoder(OutputStream out) {
+            super(out);
         }
-        return message;
+
+        @Override
+        @SuppressWarnings("EnumOrdinal") // the constants cannot be named outside of ScaleCube
+        public void writeObject(@Nullable Object value) throws IOException {
+            if (value == null) {
+                writeByte(NULL_TAG);
+                return;
+            }
+            int tag = TYPES.indexOf(value.getClass());
+            if (tag < 0) {
+                throw new IOException("cannot encode " + value.getClass() + " in a SWIM message");
+            }
+            writeByte(tag);
+            switch (value) {
+                case String text -> writeUTF(text);
+                case Enum<?> constant -> writeByte(constant.ordinal());
+                case byte[] bytes -> {
+                    writeInt(bytes.length);
+                    write(bytes);
+                }
+                default -> ((Externalizable) value).writeExternal(this);
+            }
+        }
     }
 
-    @Override
-    public void serialize(Message message, OutputStream stream) throws IOException {
-        try (var out = new ObjectOutputStream(stream)) {
-            message.writeExternal(out);
+    private static final class Decoder extends ByteBufInputStream implements ObjectInput {
+        /** The types that are being read, innermost first. */
+        private final Deque<Class<?>> enclosing = new ArrayDeque<>();
+
+        Decoder(ByteBuf data) {
+            super(data);
+        }
+
+        /**
+         * Except for the incarnation of a membership record, every integer is a count for which
+         * ScaleCube allocates memory before it reads the elements.
+         */
+        @Override
+        public int readInt() throws IOException {
+            int value = super.readInt();
+            boolean isCount = !MEMBERSHIP_RECORD.equals(enclosing.peek());
+            if (isCount && (value < 0 || value > available())) {
+                throw new IOException("SWIM message is too short for " + value + " elements");
+            }
+            return value;
+        }
+
+        @Override
+        public @Nullable Object readObject() throws IOException {
+            int tag = readByte();
+            if (tag == NULL_TAG) {
+                return null;
+            }
+            if (enclosing.size() == MAX_DEPTH) {
+                throw new IOException("SWIM message is nested too deeply");
+            }
+            Class<?> type = TYPES.get(tag);
+            enclosing.push(type);
+            try {
+                return readValue(type);
+            } catch (ReflectiveOperationException e) {
+                throw new IOException("cannot create " + type, e);
+            } finally {
+                enclosing.pop();
+            }
+        }
+
+        private Object readValue(Class<?> type) throws IOException, ReflectiveOperationException {
+            if (type == String.class) {
+                return readUTF();
+            }
+            if (type == byte[].class) {
+                return readNBytes(readInt());
+            }
+            if (type.isEnum()) {
+                return type.getEnumConstants()[readByte()];
+            }
+            Constructor<?> constructor = type.getConstructor();
+            constructor.setAccessible(true);
+            var value = (Externalizable) constructor.newInstance();
+            value.readExternal(this);
+            return value;
         }
     }
 }

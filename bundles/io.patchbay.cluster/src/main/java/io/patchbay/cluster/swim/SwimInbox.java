@@ -31,7 +31,7 @@ final class SwimInbox {
     }
 
     void receive(byte[] data, int offset, int length) throws IOException {
-        Message message = new SwimCodec().decode(data, offset, length);
+        Message message = SwimCodec.decode(data, offset, length);
         executor.execute(
                 () -> {
                     if (consumer != null) {

@@ -92,7 +92,7 @@ public final class SwimProtocol implements MembershipProtocol, ClusterMessageHan
                         .metadataTimeout(METADATA_TIMEOUT_MS)
                         .metadataCodec(new TextMetadata());
         return new ClusterImpl(config)
-                .transport(c -> c.transportFactory(any -> transport).messageCodec(new SwimCodec()))
+                .transport(c -> c.transportFactory(any -> transport))
                 .membership(c -> c.seedMembers(seed).suspicionMult(suspicionFactor))
                 .membership(c -> c.syncInterval(SYNC_MS).namespace("patchbay"))
                 .failureDetector(c -> c.pingInterval(PING_MS).pingTimeout(PING_TIMEOUT_MS))

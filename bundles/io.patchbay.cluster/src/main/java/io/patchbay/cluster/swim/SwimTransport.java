@@ -36,7 +36,6 @@ final class SwimTransport implements Transport {
 
     private final ClusterLinkManager links;
     private final SwimInbox inbox;
-    private final SwimCodec codec = new SwimCodec();
     private final Sinks.Many<Message> received = Sinks.many().multicast().directBestEffort();
 
     /** ScaleCube's first SYNC message, which lists only this member. */
@@ -99,14 +98,15 @@ final class SwimTransport implements Transport {
         if (address.equals(ANY_NODE)) {
             if (introduction == null) {
                 // Without a correlation ID, ScaleCube treats it like a periodic SYNC.
-                introduction = codec.encode(Message.with(message).correlationId(null).build());
+                introduction = SwimCodec.encode(Message.with(message).correlationId(null).build());
                 inbox.open(received::tryEmitNext); // all parts of ScaleCube now listen
             }
-            links.sendMembershipMessageToAny(codec.encode(message));
+            links.sendMembershipMessageToAny(SwimCodec.encode(message));
         } else if (name.isEmpty() || name.equals(links.self().node().name())) {
             throw new IllegalArgumentException("no other node has the address " + address);
         } else {
-            links.sendMembershipMessage(name, advertisedAddress(address), codec.encode(message));
+            links.sendMembershipMessage(
+                    name, advertisedAddress(address), SwimCodec.encode(message));
         }
     }
 
