@@ -7,14 +7,12 @@ import io.netty.handler.ssl.OpenSslContextOption;
 import io.netty.handler.ssl.ReferenceCountedOpenSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
 import io.netty.util.ReferenceCountUtil;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.support.reload.FileWatch;
 
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,10 +36,7 @@ final class ServerTlsContext implements AutoCloseable {
 
     /** One version of the files. Each BoringSSL connection holds a reference to the context. */
     private record Generation(
-            SslContext context,
-            @Nullable BoringSslExporter exporter,
-            Instant expiry,
-            List<X509Certificate> clientCas) {}
+            SslContext context, Instant expiry, List<X509Certificate> clientCas) {}
 
     private final String source;
     private final TlsSettings settings;
@@ -77,11 +72,7 @@ final class ServerTlsContext implements AutoCloseable {
             ReferenceCountUtil.retain(generation.context);
         }
         try {
-            SslHandler handler = generation.context.newHandler(channel.alloc());
-            if (generation.exporter != null) {
-                generation.exporter.track(channel, handler);
-            }
-            TlsContext.install(channel, handler);
+            TlsContext.install(channel, generation.context.newHandler(channel.alloc()));
             return true;
         } finally {
             ReferenceCountUtil.release(generation.context);
@@ -148,7 +139,7 @@ final class ServerTlsContext implements AutoCloseable {
         try {
             if (!useBoringSsl(keys, clientCas)) {
                 var builder = SslContextBuilder.forServer(keys).sslProvider(SslProvider.JDK);
-                return new Generation(build(builder, clientCas), null, keys.expiry(), clientCas);
+                return new Generation(build(builder, clientCas), keys.expiry(), clientCas);
             }
             // Without the cache, Netty would encode and parse the key for every handshake.
             var cached =
@@ -161,8 +152,7 @@ final class ServerTlsContext implements AutoCloseable {
             // Resume only through tickets with generated keys, which cost no memory per client.
             context.sessionContext().setTicketKeys();
             context.sessionContext().setSessionCacheEnabled(false);
-            var exporter = new BoringSslExporter(context, TlsChannelBindings.EXPORTER);
-            return new Generation(context, exporter, keys.expiry(), clientCas);
+            return new Generation(context, keys.expiry(), clientCas);
         } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             throw TlsContext.invalid(source, "tls.certificate.file", settings.certificate(), e);
         }

@@ -3,7 +3,6 @@ package io.patchbay.net;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.OpenSslSession;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.AttributeKey;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,12 +24,8 @@ import javax.net.ssl.SSLSession;
 /** Computes the TLS channel bindings of a connection. */
 final class TlsChannelBindings {
     private static final Logger LOG = LoggerFactory.getLogger(TlsChannelBindings.class);
-    static final String LABEL = "EXPORTER-Channel-Binding"; // RFC 9266, section 3
-    static final int LENGTH = 32;
-
-    /** The {@code tls-exporter} value of a BoringSSL connection; see {@link BoringSslExporter}. */
-    static final AttributeKey<byte[]> EXPORTER =
-            AttributeKey.valueOf(TlsChannelBindings.class, "exporter");
+    private static final String LABEL = "EXPORTER-Channel-Binding"; // RFC 9266, section 3
+    private static final int LENGTH = 32;
 
     /** The JDK provider's keying material exporter; empty before Java 25. */
     private static final Optional<Method> EXPORT_METHOD = findExportMethod();
@@ -56,11 +51,7 @@ final class TlsChannelBindings {
         SSLSession session = handler.engine().getSession();
         var bindings = new HashMap<String, byte[]>();
         endPoint(session).ifPresent(hash -> bindings.put("tls-server-end-point", hash));
-        Optional<byte[]> exported =
-                session instanceof OpenSslSession
-                        ? Optional.ofNullable(channel.attr(EXPORTER).get())
-                        : exporter(session);
-        exported.ifPresent(key -> bindings.put("tls-exporter", key));
+        exporter(session).ifPresent(key -> bindings.put("tls-exporter", key));
         return Map.copyOf(bindings);
     }
 
@@ -94,9 +85,10 @@ final class TlsChannelBindings {
         return algorithm.startsWith("SHA512") ? "SHA-512" : "SHA-256";
     }
 
-    /** Computes {@code tls-exporter} (RFC 9266). */
+    /** Computes {@code tls-exporter} (RFC 9266), which netty-tcnative does not provide. */
     private static Optional<byte[]> exporter(SSLSession session) {
         if (EXPORT_METHOD.isEmpty()
+                || session instanceof OpenSslSession
                 || !(session instanceof ExtendedSSLSession)
                 || !session.getProtocol().equals("TLSv1.3")) {
             return Optional.empty();

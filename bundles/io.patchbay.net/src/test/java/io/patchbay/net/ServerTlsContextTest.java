@@ -24,8 +24,8 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -232,13 +232,9 @@ class ServerTlsContextTest {
 
     @ParameterizedTest
     @EnabledForJreRange(minVersion = 25, disabledReason = "The client needs the exporter API")
-    @CsvSource({
-        "BORINGSSL, TLS_AES_128_GCM_SHA256",
-        "BORINGSSL, TLS_AES_256_GCM_SHA384",
-        "JDK, TLS_AES_128_GCM_SHA256"
-    })
-    void agreesWithClientOnExporterBinding(TlsProvider provider, String cipher) throws Exception {
-        listen(provider, "TLSv1.3", ClientAuth.NONE, files(first));
+    @ValueSource(strings = {"TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384"})
+    void agreesWithClientOnExporterBinding(String cipher) throws Exception {
+        listen(TlsProvider.JDK, "TLSv1.3", ClientAuth.NONE, files(first));
         var export =
                 ExtendedSSLSession.class.getMethod(
                         "exportKeyingMaterialData", String.class, byte[].class, int.class);

@@ -2,6 +2,7 @@ package io.patchbay.transport.rawsocket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.patchbay.testkit.TestCertificate;
 
@@ -89,6 +90,7 @@ class OverTlsTest extends RawSocketTransportTest {
     @Test
     @EnabledForJreRange(minVersion = 25)
     void providesUniqueExporterBindingPerConnection() throws IOException {
+        assumeTrue(provider().equals("jdk"), "netty-tcnative has no exporter");
         try (RawClient firstClient = connectWithoutHandshake(address()).handshake();
                 RawClient secondClient = connectWithoutHandshake(address()).handshake()) {
             byte[] first = exporter();
