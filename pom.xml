@@ -105,6 +105,7 @@
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.spi</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.pki</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.json</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.support</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.expression</artifactId><version>${project.version}</version></dependency>
@@ -187,6 +188,7 @@
       <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-cbor</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>org.msgpack</groupId><artifactId>msgpack-core</artifactId><version>${msgpack.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
+      <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus.version}</version></dependency>
       <dependency><groupId>io.swagger.parser.v3</groupId><artifactId>swagger-parser-v3</artifactId><version>${swagger-parser.version}</version></dependency>
       <dependency><groupId>dev.harrel</groupId><artifactId>json-schema</artifactId><version>${json-schema.version}</version></dependency>

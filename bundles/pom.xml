@@ -18,6 +18,7 @@
     <module>io.patchbay.wamp</module>
     <module>io.patchbay.api</module>
     <module>io.patchbay.spi</module>
+    <module>io.patchbay.pki</module>
     <module>io.patchbay.json</module>
     <module>io.patchbay.support</module>
     <module>io.patchbay.expression</module>

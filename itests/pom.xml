@@ -24,6 +24,7 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.api</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.spi</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.pki</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.json</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.support</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.expression</artifactId><scope>test</scope></dependency>

@@ -17,5 +17,6 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.api</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.testkit</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.testsupport</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

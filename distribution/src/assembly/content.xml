@@ -101,6 +101,7 @@
       <includes>
         <include>io.patchbay:io.patchbay.cli</include>
         <include>io.patchbay:io.patchbay.support</include>
+        <include>io.patchbay:io.patchbay.pki</include>
         <include>info.picocli:picocli</include>
       </includes>
     </dependencySet>

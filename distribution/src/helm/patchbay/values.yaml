@@ -24,7 +24,7 @@ admin:
   existingSecret: ""
 
 cluster:
-  # A Secret with the keys ca.crt, tls.crt (for the name "*") and tls.key (PKCS#8). By default, one is generated.
+  # A Secret with the keys ca.crt, tls.crt (for the name "*") and tls.key. By default, one is generated.
   existingSecret: ""
   # The DNS domain of the Kubernetes cluster.
   domain: cluster.local

@@ -33,7 +33,7 @@ data:
   {{- with lookup "v1" "Secret" .Release.Namespace $name }}
   {{- toYaml .data | nindent 2 }}
   {{- else }}
-  {{- /* Ed25519 is the only key type that Helm encodes as PKCS#8. The key of the CA is discarded. */}}
+  {{- /* The key of the CA is discarded. */}}
   {{- $ca := genCAWithKey "Patchbay cluster authority" 3650 (genPrivateKey "ecdsa") }}
   {{- $node := genSignedCertWithKey "*" nil nil 3650 $ca (genPrivateKey "ed25519") }}
   ca.crt: {{ b64enc $ca.Cert }}

@@ -127,10 +127,10 @@ public final class TlsContext {
         try {
             settings.trustedCertificates().ifPresent(ca -> builder.trustManager(ca.toFile()));
             if (settings.certificate().isPresent() && settings.key().isPresent()) {
-                builder.keyManager(
-                        settings.certificate().get().toFile(), settings.key().get().toFile());
+                X509Certificate[] chain = Pem.readCertificates(settings.certificate().get());
+                builder.keyManager(Pem.readPrivateKey(settings.key().get(), chain[0]), chain);
             }
-        } catch (IllegalArgumentException e) {
+        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             throw new SSLException(
                     "Cannot load a PEM file of the TLS client (" + e.getMessage() + ")", e);
         }

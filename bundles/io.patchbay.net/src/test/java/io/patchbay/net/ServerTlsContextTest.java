@@ -12,7 +12,7 @@ import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.ReferenceCountedOpenSslContext;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.testkit.TestCertificate;
+import io.patchbay.testsupport.TestCertificate;
 import io.patchbay.wamp.WampError;
 
 import org.junit.jupiter.api.AfterEach;

@@ -10,7 +10,7 @@
  *   <li>Serializers: {@link SerializerContract}, with {@link SampleValues} and {@link
  *       DiagnosticNotation}.
  *   <li>Transports: {@link TransportContract}, with {@link RecordingAcceptor}, {@link
- *       StubSerializer}, {@link HttpTransportClient} and {@link TestCertificate}.
+ *       StubSerializer} and {@link HttpTransportClient}.
  *   <li>Users of the router's services: {@link ManualLoop} and {@link TestClient}.
  * </ul>
  */

@@ -47,6 +47,7 @@ class DependencyDirectionTest {
     private static final List<String> SHARED_LAYERS =
             List.of(
                     "io.patchbay.spi",
+                    "io.patchbay.pki",
                     "io.patchbay.json",
                     "io.patchbay.support",
                     "io.patchbay.expression",
@@ -58,6 +59,7 @@ class DependencyDirectionTest {
                     WAMP,
                     API,
                     "io.patchbay.spi",
+                    "io.patchbay.pki",
                     "io.patchbay.json",
                     "io.patchbay.support",
                     "io.patchbay.expression",

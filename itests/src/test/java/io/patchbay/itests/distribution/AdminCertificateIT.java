@@ -6,7 +6,7 @@ import static io.patchbay.itests.distribution.AdminClient.expect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.testkit.TestCertificate;
+import io.patchbay.testsupport.TestCertificate;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -8,7 +8,7 @@ import io.patchbay.itests.brokers.KafkaBroker;
 import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.Wamp;
-import io.patchbay.testkit.TestCertificate;
+import io.patchbay.testsupport.TestCertificate;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;

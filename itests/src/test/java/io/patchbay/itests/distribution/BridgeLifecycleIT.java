@@ -11,7 +11,7 @@ import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.PluginJar;
 import io.patchbay.itests.client.Wamp;
 import io.patchbay.json.Json;
-import io.patchbay.testkit.TestCertificate;
+import io.patchbay.testsupport.TestCertificate;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

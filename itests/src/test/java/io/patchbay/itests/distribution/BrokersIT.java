@@ -14,7 +14,7 @@ import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.OperationCoverage;
 import io.patchbay.itests.client.PluginJar;
 import io.patchbay.itests.client.Wamp;
-import io.patchbay.testkit.TestCertificate;
+import io.patchbay.testsupport.TestCertificate;
 
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;

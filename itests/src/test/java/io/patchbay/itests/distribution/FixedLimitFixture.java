@@ -6,7 +6,7 @@ import io.patchbay.itests.brokers.KafkaBroker;
 import io.patchbay.itests.brokers.MqttBroker;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
-import io.patchbay.testkit.TestCertificate;
+import io.patchbay.testsupport.TestCertificate;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;

@@ -5,7 +5,7 @@ import static io.patchbay.itests.distribution.RouterProcess.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.itests.client.Caller;
-import io.patchbay.testkit.TestCertificate;
+import io.patchbay.testsupport.TestCertificate;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

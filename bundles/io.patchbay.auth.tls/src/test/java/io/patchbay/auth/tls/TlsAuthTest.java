@@ -6,8 +6,8 @@ import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.AuthRequest;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.testkit.TestCertificate;
 import io.patchbay.testkit.TestPrincipal;
+import io.patchbay.testsupport.TestCertificate;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 

@@ -7,7 +7,7 @@ import io.patchbay.api.bridge.BrokerConnection;
 import io.patchbay.api.bridge.RecordHeader;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.itests.brokers.KafkaBroker;
-import io.patchbay.testkit.TestCertificate;
+import io.patchbay.testsupport.TestCertificate;
 import io.patchbay.wamp.Dict;
 
 import org.apache.kafka.clients.admin.Admin;

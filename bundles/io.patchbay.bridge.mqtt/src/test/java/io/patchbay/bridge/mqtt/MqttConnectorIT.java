@@ -22,7 +22,7 @@ import io.patchbay.itests.brokers.MqttWireClient;
 import io.patchbay.itests.brokers.MqttWireClient.Message;
 import io.patchbay.itests.brokers.TcpProxy;
 import io.patchbay.testkit.RecordingRecordHandler;
-import io.patchbay.testkit.TestCertificate;
+import io.patchbay.testsupport.TestCertificate;
 import io.patchbay.wamp.Dict;
 
 import org.junit.jupiter.api.AfterAll;

@@ -4,7 +4,7 @@ import io.patchbay.api.bridge.BridgeConnector;
 import io.patchbay.itests.brokers.MqttBroker;
 import io.patchbay.itests.brokers.TcpProxy;
 import io.patchbay.testkit.BidirectionalConnectorContract;
-import io.patchbay.testkit.TestCertificate;
+import io.patchbay.testsupport.TestCertificate;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -316,7 +316,7 @@ public final class Doctor {
             return Finding.error(
                     "certificates",
                     file + " or its key cannot be used: " + e,
-                    "provide a readable PEM certificate and its unencrypted PKCS#8 key");
+                    "provide a readable PEM certificate and its unencrypted key");
         }
     }
 

@@ -1,9 +1,17 @@
 package io.patchbay.cluster.pki;
 
+import io.patchbay.pki.CertificateRequest;
+
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.spec.ECGenParameterSpec;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 
 /** The {@code patchbay cluster} command, which generates the certificates of a cluster. */
@@ -21,6 +29,8 @@ public final class CertificateTool {
 
     private static final String NAME_PATTERN = "[A-Za-z0-9._@-]{1,64}";
     private static final String WILDCARD = "*";
+    private static final Duration CA_VALIDITY = Duration.ofDays(3650);
+    private static final Duration NODE_VALIDITY = Duration.ofDays(730);
 
     private final Path directory;
     private final PrintStream out;
@@ -54,7 +64,23 @@ public final class CertificateTool {
         } catch (IOException e) {
             err.println(e.getMessage());
             return 1;
+        } catch (GeneralSecurityException e) {
+            err.println("failed to generate the certificate: " + e.getMessage());
+            return 1;
         }
+    }
+
+    private static KeyPair generateKeys() throws GeneralSecurityException {
+        var generator = KeyPairGenerator.getInstance("EC");
+        generator.initialize(new ECGenParameterSpec("secp256r1"));
+        return generator.generateKeyPair();
+    }
+
+    private static CertificateRequest request(String name, KeyPair keys, Duration validity) {
+        // A node whose clock is behind would reject a certificate that starts now.
+        Instant start = Instant.now().minus(Duration.ofDays(1));
+        return new CertificateRequest(
+                name, keys.getPublic(), start, start.plus(validity), List.of());
     }
 
     private static boolean isValidName(String name) {
@@ -66,11 +92,13 @@ public final class CertificateTool {
         return 2;
     }
 
-    private int createAuthority() throws IOException {
+    private int createAuthority() throws IOException, GeneralSecurityException {
         Files.createDirectories(directory);
         KeyPairFiles target = KeyPairFiles.in(directory, "cluster-ca");
         target.requireAbsent();
-        new CertificateAuthority(target).create();
+        KeyPair keys = generateKeys();
+        CertificateRequest request = request("Patchbay cluster authority", keys, CA_VALIDITY);
+        target.write(request.selfSigned(keys.getPrivate()), keys.getPrivate());
         out.println(
                 "Created the CA certificate " + target.certificate() + "; copy it to every node.");
         out.printf(
@@ -78,7 +106,7 @@ public final class CertificateTool {
         return 0;
     }
 
-    private int issueNodeCertificate(String name) throws IOException {
+    private int issueNodeCertificate(String name) throws IOException, GeneralSecurityException {
         KeyPairFiles authority = KeyPairFiles.in(directory, "cluster-ca");
         if (!Files.isReadable(authority.key())) {
             throw new IOException(
@@ -86,7 +114,11 @@ public final class CertificateTool {
         }
         KeyPairFiles target = KeyPairFiles.in(directory, name.equals(WILDCARD) ? "any-node" : name);
         target.requireAbsent();
-        new CertificateAuthority(authority).issue(name, target);
+        KeyPair keys = generateKeys();
+        CertificateRequest request = request(name, keys, NODE_VALIDITY);
+        target.write(
+                request.signedBy(authority.readCertificate(), authority.readKey()),
+                keys.getPrivate());
         out.println(
                 "Add to etc/io.patchbay.cluster.cfg on "
                         + (name.equals(WILDCARD) ? "every node:" : name + ":"));

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.RequestHandling;
-import io.patchbay.testkit.TestCertificate;
+import io.patchbay.testsupport.TestCertificate;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;

@@ -3,7 +3,7 @@ package io.patchbay.http.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.patchbay.testkit.TestCertificate;
+import io.patchbay.testsupport.TestCertificate;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;

@@ -1,5 +1,7 @@
 package io.patchbay.support.crypto;
 
+import io.patchbay.pki.PrivateKeys;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -12,16 +14,12 @@ import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
+import java.security.spec.KeySpec;
 import java.util.Base64;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Reads and writes certificates and private keys in PEM format (RFC 7468). Reading blocks. */
 public final class Pem {
     private static final Base64.Encoder BASE64_LINES = Base64.getMimeEncoder(64, new byte[] {'\n'});
-    private static final Pattern PKCS8 =
-            Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]+)-----END PRIVATE KEY-----");
 
     private Pem() {}
 
@@ -60,30 +58,20 @@ public final class Pem {
     }
 
     /**
-     * Reads the unencrypted PKCS#8 private key that belongs to a certificate.
+     * Reads the unencrypted PKCS#8, PKCS#1 or SEC1 private key that belongs to a certificate.
      *
      * @throws GeneralSecurityException if the key is invalid or does not match the certificate
      */
     public static PrivateKey readPrivateKey(Path file, X509Certificate certificate)
             throws IOException, GeneralSecurityException {
         PublicKey publicKey = certificate.getPublicKey();
-        Matcher pem = PKCS8.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
-        if (!pem.find()) {
-            throw new GeneralSecurityException("no BEGIN PRIVATE KEY block found");
+        KeySpec encoded = PrivateKeys.parse(Files.readString(file, StandardCharsets.ISO_8859_1));
+        PrivateKey privateKey =
+                KeyFactory.getInstance(publicKey.getAlgorithm()).generatePrivate(encoded);
+        if (!isKeyPair(publicKey, privateKey)) {
+            throw new GeneralSecurityException("the private key does not match the certificate");
         }
-        try {
-            byte[] encoded = Base64.getMimeDecoder().decode(pem.group(1));
-            PrivateKey privateKey =
-                    KeyFactory.getInstance(publicKey.getAlgorithm())
-                            .generatePrivate(new PKCS8EncodedKeySpec(encoded));
-            if (!isKeyPair(publicKey, privateKey)) {
-                throw new GeneralSecurityException(
-                        "the private key does not match the certificate");
-            }
-            return privateKey;
-        } catch (IllegalArgumentException e) {
-            throw new GeneralSecurityException(e.getMessage(), e);
-        }
+        return privateKey;
     }
 
     private static boolean isKeyPair(PublicKey publicKey, PrivateKey key)

@@ -18,7 +18,7 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.support.memory.NodeMemory;
-import io.patchbay.testkit.TestCertificate;
+import io.patchbay.testsupport.TestCertificate;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -9,7 +9,7 @@ import io.patchbay.net.EventLoops;
 import io.patchbay.testkit.RecordingAcceptor;
 import io.patchbay.testkit.RecordingConnectionHandler;
 import io.patchbay.testkit.StubSerializer;
-import io.patchbay.testkit.TestCertificate;
+import io.patchbay.testsupport.TestCertificate;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -2,7 +2,7 @@ package io.patchbay.transport.websocket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.testkit.TestCertificate;
+import io.patchbay.testsupport.TestCertificate;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;

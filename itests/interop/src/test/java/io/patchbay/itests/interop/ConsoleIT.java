@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 
+import io.patchbay.testsupport.TestCertificate;
+
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,7 +33,7 @@ class ConsoleIT {
     @TempDir static Path folder;
 
     private static Browser browser;
-    private static Certificate certificate;
+    private static TestCertificate certificate;
     private static RunningRouter router;
     private static ConsoleUser user;
 
@@ -43,7 +45,7 @@ class ConsoleIT {
         browser.inject(Files.readString(Path.of("node_modules/axe-core/axe.min.js")));
         browser.inject(Files.readString(Path.of("src/test/js/console-driver.js")));
         user = new ConsoleUser(browser);
-        certificate = Certificate.create(folder);
+        certificate = TestCertificate.create(folder, "localhost");
         router = startNode("first", "");
         browser.open("http://127.0.0.1:" + router.port("http-admin") + "/console");
     }

@@ -1,6 +1,7 @@
 package io.patchbay.itests.interop;
 
 import io.patchbay.itests.brokers.TcpProxy;
+import io.patchbay.testsupport.TestCertificate;
 
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
@@ -25,7 +26,8 @@ final class InteropFixture implements AutoCloseable {
     private static final Namespace NAMESPACE = Namespace.create(InteropFixture.class);
 
     private final Map<Library, Agent> agents = new EnumMap<>(Library.class);
-    private final Certificate certificate = Certificate.create(emptyFolder("certificate"));
+    private final TestCertificate certificate =
+            TestCertificate.create(emptyFolder("certificate"), "localhost");
     private final RunningRouter router;
     private List<Client> sharedClients = List.of();
 
@@ -132,7 +134,7 @@ final class InteropFixture implements AutoCloseable {
     private Agent startAgent(Library library) {
         List<String> command = library.command();
         Path log = FOLDER.resolve(library.name().toLowerCase(Locale.ROOT) + ".log");
-        var environment = Map.of("NODE_EXTRA_CA_CERTS", certificate.file().toString());
+        var environment = Map.of("NODE_EXTRA_CA_CERTS", certificate.certificate().toString());
         return Agent.start(library.toString(), command, environment, log);
     }
 

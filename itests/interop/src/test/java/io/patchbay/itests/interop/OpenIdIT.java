@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.patchbay.testsupport.TestCertificate;
+
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -100,7 +102,7 @@ class OpenIdIT {
                 Files.createDirectories(folder.resolve("etc"))
                         .resolve("io.patchbay.identity.endpoints-office.cfg"),
                 "realm = com.office\nlistener = tls\nbase.path = /office\n");
-        router = RunningRouter.start(folder, Certificate.create(folder));
+        router = RunningRouter.start(folder, TestCertificate.create(folder, "localhost"));
         site = "http://127.0.0.1:" + router.port("http-public");
         provider =
                 new ProcessBuilder(

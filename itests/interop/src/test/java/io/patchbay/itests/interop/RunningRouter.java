@@ -2,6 +2,8 @@ package io.patchbay.itests.interop;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.patchbay.testsupport.TestCertificate;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -33,13 +35,13 @@ final class RunningRouter implements AutoCloseable {
     private static final Pattern READY = Pattern.compile(" ready in ");
 
     private final Path base;
-    private final Certificate certificate;
+    private final TestCertificate certificate;
     private final Path socket;
     private final Map<String, Integer> ports = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private final Process process;
 
-    private RunningRouter(Path base, Certificate certificate, Map<String, String> environment)
+    private RunningRouter(Path base, TestCertificate certificate, Map<String, String> environment)
             throws IOException {
         this.base = base;
         this.certificate = certificate;
@@ -66,13 +68,13 @@ final class RunningRouter implements AutoCloseable {
     }
 
     /** Starts a router in the given base directory and waits until it is ready. */
-    static RunningRouter start(Path base, Certificate certificate) {
+    static RunningRouter start(Path base, TestCertificate certificate) {
         return start(base, certificate, Map.of());
     }
 
     /** Starts a router with additional environment variables. */
     static RunningRouter start(
-            Path base, Certificate certificate, Map<String, String> environment) {
+            Path base, TestCertificate certificate, Map<String, String> environment) {
         try {
             var router = new RunningRouter(base, certificate, environment);
             router.ready.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
@@ -195,7 +197,7 @@ final class RunningRouter implements AutoCloseable {
 
     /** Returns the PEM certificate of the TLS listeners. */
     Path certificate() {
-        return certificate.file();
+        return certificate.certificate();
     }
 
     /** Sends SIGTERM to the router. */

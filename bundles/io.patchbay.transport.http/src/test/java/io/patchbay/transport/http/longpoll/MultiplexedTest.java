@@ -8,7 +8,7 @@ import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.testkit.RecordingAcceptor;
 import io.patchbay.testkit.RecordingConnectionHandler;
 import io.patchbay.testkit.StubSerializer;
-import io.patchbay.testkit.TestCertificate;
+import io.patchbay.testsupport.TestCertificate;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -1,0 +1,44 @@
+package io.patchbay.pki;
+
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.openssl.PEMEncryptedKeyPair;
+import org.bouncycastle.openssl.PEMKeyPair;
+import org.bouncycastle.openssl.PEMParser;
+import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.security.spec.InvalidKeySpecException;
+import java.security.spec.PKCS8EncodedKeySpec;
+
+/** Parses private keys in PEM format. Thread-safe. */
+public final class PrivateKeys {
+    private PrivateKeys() {}
+
+    /**
+     * Returns the first PKCS#8, PKCS#1 or SEC1 key in a text. Certificates and curve parameters
+     * before it are skipped.
+     *
+     * @throws InvalidKeySpecException if there is none, or it is malformed or encrypted; the
+     *     message contains no key material
+     */
+    public static PKCS8EncodedKeySpec parse(String pem) throws InvalidKeySpecException {
+        try (var parser = new PEMParser(new StringReader(pem))) {
+            for (Object block = parser.readObject(); block != null; block = parser.readObject()) {
+                if (block instanceof PrivateKeyInfo key) {
+                    return new PKCS8EncodedKeySpec(key.getEncoded());
+                }
+                if (block instanceof PEMKeyPair pair) {
+                    return new PKCS8EncodedKeySpec(pair.getPrivateKeyInfo().getEncoded());
+                }
+                if (block instanceof PEMEncryptedKeyPair
+                        || block instanceof PKCS8EncryptedPrivateKeyInfo) {
+                    throw new InvalidKeySpecException("the private key is encrypted");
+                }
+            }
+        } catch (IOException | RuntimeException e) {
+            throw new InvalidKeySpecException("the private key is malformed", e);
+        }
+        throw new InvalidKeySpecException("no private key found");
+    }
+}
