@@ -62,6 +62,9 @@ function parse({ status, text }) {
   } catch {
     throw new ApiError(status, `The server sent an unexpected response with status ${status}.`);
   }
+  if (status === 404 && value?.code === 'wamp.error.no_such_procedure') {
+    throw new ApiError(501, value.message); // the console requests only paths that some feature has
+  }
   if (status >= 400) {
     throw new ApiError(status, value?.message ?? `The request failed with status ${status}.`);
   }

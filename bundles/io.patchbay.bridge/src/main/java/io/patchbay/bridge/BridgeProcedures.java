@@ -1,6 +1,18 @@
 package io.patchbay.bridge;
 
 import static io.patchbay.api.management.ManagementProcedure.onMaster;
+import static io.patchbay.api.management.Parameter.keyword;
+import static io.patchbay.api.management.Parameter.optional;
+import static io.patchbay.api.management.Parameter.required;
+import static io.patchbay.api.management.Schema.ANY;
+import static io.patchbay.api.management.Schema.BOOLEAN;
+import static io.patchbay.api.management.Schema.INTEGER;
+import static io.patchbay.api.management.Schema.OBJECT;
+import static io.patchbay.api.management.Schema.STRING;
+import static io.patchbay.api.management.Schema.anyOf;
+import static io.patchbay.api.management.Schema.enumOf;
+import static io.patchbay.api.management.Schema.mapOf;
+import static io.patchbay.api.management.Schema.object;
 import static io.patchbay.bridge.config.BridgeSpecRepository.PAUSED;
 
 import io.patchbay.api.config.ConfigException;
@@ -8,6 +20,8 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.management.Parameter;
+import io.patchbay.api.management.Schema;
 import io.patchbay.bridge.config.BridgeSpecRepository;
 import io.patchbay.bridge.convert.ConversionException;
 import io.patchbay.bridge.inbound.InboundMapping;
@@ -51,6 +65,47 @@ final class BridgeProcedures {
     private static final String ERROR = "error";
     private static final int MAX_PAGE_SIZE = 10_000;
 
+    private static final Schema LINK_SPEC =
+            object("Link")
+                    .optional(STRING, NAME)
+                    .required(STRING, "connector")
+                    .with("additionalProperties", true);
+    private static final Schema LINK_DETAILS =
+            LINK_SPEC.extend("LinkDetails").required(STRING, NAME).optional(STRING, ERROR);
+    private static final Schema MATCH =
+            object().required(STRING, "realm", "topic").optional(OBJECT, "options");
+    private static final Schema MAPPING_SPEC =
+            object("Mapping")
+                    .optional(STRING, NAME)
+                    .required(STRING, "bridge")
+                    .optional(MATCH, "match")
+                    .optional(OBJECT, "from")
+                    .optional(ANY, "filter")
+                    .required(OBJECT, "action")
+                    .optional(enumOf("at_least_once", "at_most_once"), "delivery")
+                    .optional(OBJECT, "queue", "retry", "dead_letters", "meta")
+                    .optional(INTEGER, "shards")
+                    .optional(BOOLEAN, "paused", "ready");
+    private static final Schema OFFSETS =
+            object("Position")
+                    .describedAs(
+                            "The position at which an inbound mapping continues; the connector defines its members")
+                    .with("additionalProperties", true);
+    private static final Schema STATUS =
+            object("MappingStatus")
+                    .required(STRING, NAME, "bridge", "state")
+                    .optional(STRING, ERROR, "last_error")
+                    .optional(INTEGER, "received", "recovered", "returned", "delivered", "retried")
+                    .optional(INTEGER, "failed", "filtered", "looped", "corrupt_bytes")
+                    .optional(INTEGER, "dead_letters", "queued", "queued_bytes", "oldest_ms")
+                    .optional(INTEGER, "failover_events", "last_error_time")
+                    .optional(mapOf(INTEGER), "dropped");
+    private static final Schema DEAD_LETTER =
+            object("DeadLetter")
+                    .required(INTEGER, "id", "time")
+                    .required(STRING, "cause")
+                    .optional(ANY, "content");
+
     private final Control control;
     private final SpecRepository<LinkSpec> links;
     private final SpecRepository<MappingSpec> mappings;
@@ -88,29 +143,92 @@ final class BridgeProcedures {
     }
 
     Collection<ManagementProcedure> procedures() {
+        Parameter name = required(NAME, STRING);
+        Parameter link = required(LINK, LINK_SPEC);
+        Parameter mapping = required(MAPPING, MAPPING_SPEC);
+        Parameter ids = optional("ids", anyOf(INTEGER, INTEGER.list()));
         return List.of(
-                onMaster("bridge.link.add", onWorker(this::addLink), LINK),
-                onMaster("bridge.link.update", onWorker(this::updateLink), NAME, LINK),
-                onMaster("bridge.link.remove", call -> remove(call, links), NAME),
-                onMaster("bridge.link.get", call -> result(describeLink(requireLink(call))), NAME),
-                onMaster("bridge.link.list", this::listLinks),
-                onMaster("bridge.add", onWorker(this::add), MAPPING),
-                onMaster("bridge.update", onWorker(this::update), NAME, MAPPING),
-                onMaster("bridge.remove", call -> remove(call, mappings, PAUSED), NAME),
+                onMaster("bridge.link.add", "Add a broker link", link)
+                        .returns(LINK_DETAILS)
+                        .route("POST /bridge_links", 201)
+                        .handledBy(onWorker(this::addLink)),
+                onMaster("bridge.link.update", "Replace a broker link", name, link)
+                        .returns(LINK_DETAILS)
+                        .route("PUT /bridge_links/{link}")
+                        .handledBy(onWorker(this::updateLink)),
+                onMaster("bridge.link.remove", "Remove a broker link", name)
+                        .route("DELETE /bridge_links/{link}")
+                        .handledBy(call -> remove(call, links)),
+                onMaster("bridge.link.get", "Get a broker link", name)
+                        .returns(LINK_DETAILS)
+                        .route("GET /bridge_links/{link}")
+                        .answers(call -> describeLink(requireLink(call))),
+                onMaster("bridge.link.list", "List the broker links")
+                        .returns(LINK_DETAILS.list())
+                        .route("GET /bridge_links")
+                        .handledBy(this::listLinks),
+                onMaster("bridge.add", "Add a mapping", mapping)
+                        .returns(MAPPING_SPEC)
+                        .route("POST /bridges", 201)
+                        .handledBy(onWorker(this::add)),
+                onMaster("bridge.update", "Replace a mapping", name, mapping)
+                        .returns(MAPPING_SPEC)
+                        .route("PUT /bridges/{mapping}")
+                        .handledBy(onWorker(this::update)),
+                onMaster("bridge.remove", "Remove a mapping", name)
+                        .route("DELETE /bridges/{mapping}")
+                        .handledBy(call -> remove(call, mappings, PAUSED)),
+                onMaster("bridge.get", "Get a mapping", name)
+                        .returns(MAPPING_SPEC)
+                        .route("GET /bridges/{mapping}")
+                        .answers(call -> describeMapping(requireMappingSpec(call))),
+                onMaster("bridge.list", "List the mappings")
+                        .returns(MAPPING_SPEC.list())
+                        .route("GET /bridges")
+                        .handledBy(this::list),
+                onMaster("bridge.pause", "Pause a mapping", name)
+                        .route("PUT /bridges/{mapping}/paused")
+                        .handledBy(call -> pause(call, true)),
+                onMaster("bridge.resume", "Resume a mapping", name)
+                        .route("DELETE /bridges/{mapping}/paused")
+                        .handledBy(call -> pause(call, false)),
+                onMaster("bridge.restart", "Restart a mapping on this node", name)
+                        .route("POST /bridges/{mapping}/restart")
+                        .handledBy(this::restart),
                 onMaster(
-                        "bridge.get",
-                        call -> result(describeMapping(requireMappingSpec(call))),
-                        NAME),
-                onMaster("bridge.list", this::list),
-                onMaster("bridge.pause", call -> pause(call, true), NAME),
-                onMaster("bridge.resume", call -> pause(call, false), NAME),
-                onMaster("bridge.restart", this::restart, NAME),
-                onMaster("bridge.offsets.reset", onWorker(this::resetOffsets), NAME, POSITION),
-                onMaster("bridge.status", this::status).withOptionalArgs(NAME),
-                onMaster("bridge.check", onWorker(this::check), MAPPING).withOptionalArgs("sample"),
-                onMaster("bridge.dead_letter.list", this::listDeadLetters, NAME),
-                onMaster("bridge.dead_letter.replay", this::replay, NAME).withOptionalArgs("ids"),
-                onMaster("bridge.dead_letter.purge", this::purge, NAME).withOptionalArgs("ids"));
+                                "bridge.offsets.reset",
+                                "Reset the offsets of a paused inbound mapping",
+                                name,
+                                required(POSITION, OFFSETS))
+                        .returns(OBJECT)
+                        .route("PUT /bridges/{mapping}/offsets")
+                        .handledBy(onWorker(this::resetOffsets)),
+                onMaster("bridge.status", "Get the status of a mapping", optional(NAME, STRING))
+                        .returns(STATUS)
+                        .route("GET /bridges/{mapping}/status")
+                        .handledBy(this::status),
+                onMaster("bridge.check", "Dry-run a mapping", mapping, optional("sample", OBJECT))
+                        .returns(OBJECT)
+                        .readOnly()
+                        .route("POST /services/check_bridge")
+                        .handledBy(onWorker(this::check)),
+                onMaster(
+                                "bridge.dead_letter.list",
+                                "List the dead letters of a mapping, by default 100",
+                                name,
+                                Parameter.limit(MAX_PAGE_SIZE),
+                                keyword("after", INTEGER))
+                        .returns(DEAD_LETTER.list())
+                        .route("GET /bridges/{mapping}/dead_letters")
+                        .handledBy(this::listDeadLetters),
+                onMaster("bridge.dead_letter.replay", "Replay and count dead letters", name, ids)
+                        .returns(INTEGER)
+                        .route("POST /bridges/{mapping}/dead_letters")
+                        .handledBy(this::replay),
+                onMaster("bridge.dead_letter.purge", "Purge and count dead letters", name, ids)
+                        .returns(INTEGER)
+                        .route("DELETE /bridges/{mapping}/dead_letters")
+                        .handledBy(this::purge));
     }
 
     private static CompletionStage<Payload> result(Object result) {
@@ -345,7 +463,8 @@ final class BridgeProcedures {
 
     /**
      * Converts the caller's IDs, which start at 1 like WAMP IDs, to internal IDs. An empty list
-     * selects all dead letters. The admin API passes the ID as a keyword argument.
+     * selects all dead letters. A keyword argument is accepted too, because ignoring it would
+     * select all.
      */
     private static List<Long> ids(ManagementCall call) {
         Object ids = call.has("ids") ? call.arguments().get("ids") : call.keywords().get("ids");

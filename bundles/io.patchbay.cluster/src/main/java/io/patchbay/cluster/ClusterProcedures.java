@@ -1,6 +1,12 @@
 package io.patchbay.cluster;
 
 import static io.patchbay.api.management.ManagementProcedure.onMaster;
+import static io.patchbay.api.management.Parameter.required;
+import static io.patchbay.api.management.Schema.BOOLEAN;
+import static io.patchbay.api.management.Schema.INTEGER;
+import static io.patchbay.api.management.Schema.STRING;
+import static io.patchbay.api.management.Schema.mapOf;
+import static io.patchbay.api.management.Schema.object;
 
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementCall;
@@ -8,6 +14,7 @@ import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementEvents;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
+import io.patchbay.api.management.Schema;
 import io.patchbay.cluster.config.HostPortFormat;
 import io.patchbay.cluster.link.NodeLink;
 import io.patchbay.spi.cluster.Node;
@@ -45,6 +52,21 @@ public final class ClusterProcedures implements ManagementProcedures {
     private static final String ADDRESS = "address";
     private static final String NAME = "name";
 
+    private static final Schema INFO =
+            object("ClusterInfo")
+                    .required(STRING, "nodename", ADDRESS)
+                    .optional(STRING, "cluster_id", "boot_id")
+                    .required(INTEGER, "nodes")
+                    .required(STRING.list(), "unreachable")
+                    .optional(BOOLEAN, "discovering");
+    private static final Schema CONNECTION =
+            object("ClusterConnection")
+                    .required(STRING, "node")
+                    .required(BOOLEAN, "connected")
+                    .optional(STRING, ADDRESS, "relay")
+                    .optional(INTEGER, "connections", "clock_skew_ms")
+                    .optional(mapOf(INTEGER), "channels");
+
     private final ClusterComponent cluster;
     private final ListenerRegistration registration;
     private Set<Node> lastReachable = Set.of();
@@ -69,12 +91,27 @@ public final class ClusterProcedures implements ManagementProcedures {
     @Override
     public Collection<ManagementProcedure> procedures() {
         return List.of(
-                onMaster("cluster.members", this::members),
-                onMaster("cluster.info", this::info),
-                onMaster("cluster.connections", this::connections),
-                onMaster("cluster.join", this::join, ADDRESS),
-                onMaster("cluster.leave", this::leave),
-                onMaster("cluster.forget", this::forget, NAME));
+                onMaster("cluster.members", "List the reachable nodes, including this one")
+                        .returns(STRING.list())
+                        .route("GET /cluster/members")
+                        .handledBy(this::members),
+                onMaster("cluster.info", "Get the cluster status of this node")
+                        .returns(INFO)
+                        .route("GET /cluster")
+                        .handledBy(this::info),
+                onMaster("cluster.connections", "List the connections to other nodes")
+                        .returns(CONNECTION.list())
+                        .route("GET /cluster/connections")
+                        .handledBy(this::connections),
+                onMaster("cluster.join", "Join the cluster of a node", required(ADDRESS, STRING))
+                        .route("POST /cluster/members")
+                        .handledBy(this::join),
+                onMaster("cluster.leave", "Leave the cluster")
+                        .route("POST /services/leave_cluster")
+                        .handledBy(this::leave),
+                onMaster("cluster.forget", "Remove a dead node", required(NAME, STRING))
+                        .route("DELETE /cluster/members/{node}")
+                        .handledBy(this::forget));
     }
 
     private CompletionStage<Payload> members(ManagementCall call) {

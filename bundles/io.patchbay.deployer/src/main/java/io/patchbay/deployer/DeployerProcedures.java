@@ -4,20 +4,27 @@ import static io.patchbay.api.management.ManagementError.INVALID_DATATYPE;
 import static io.patchbay.api.management.ManagementError.INVALID_VALUE;
 import static io.patchbay.api.management.ManagementError.NOT_FOUND;
 import static io.patchbay.api.management.ManagementError.exception;
+import static io.patchbay.api.management.ManagementProcedure.onMaster;
+import static io.patchbay.api.management.Parameter.required;
+import static io.patchbay.api.management.Schema.BOOLEAN;
+import static io.patchbay.api.management.Schema.OBJECT;
+import static io.patchbay.api.management.Schema.STRING;
+import static io.patchbay.api.management.Schema.binary;
+import static io.patchbay.api.management.Schema.object;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
+import io.patchbay.api.management.Parameter;
+import io.patchbay.api.management.Schema;
 import io.patchbay.api.permission.Action;
 import io.patchbay.deployer.feature.Feature;
 import io.patchbay.deployer.feature.FeatureSelection;
 import io.patchbay.deployer.repository.BundleJar;
 import io.patchbay.deployer.repository.InvalidBundleException;
-import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
-import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
 import java.io.IOException;
@@ -44,6 +51,29 @@ record DeployerProcedures(
     private static final String CALL_PATH =
             "io\\.patchbay\\.(core|security|http|(store|management|transport|serializer).*)";
 
+    private static final Schema COMPONENT =
+            object("Component").required(STRING, "name", "state").optional(STRING, "reason");
+    private static final Schema BUNDLES =
+            object("Bundle")
+                    .required(STRING, "name", "state")
+                    .optional(STRING, "version", "reason", "source", "sha256")
+                    .optional(STRING.list(), "provides")
+                    .optional(COMPONENT.list(), "components")
+                    .list();
+    private static final Schema COMPARISON =
+            object("BundleComparison")
+                    .required(STRING.list(), "nodes")
+                    .required(OBJECT.list(), "differences");
+    private static final Schema FEATURE =
+            object("Feature")
+                    .required(STRING, "name")
+                    .optional(STRING, "description")
+                    .required(BOOLEAN, "installed")
+                    .optional(BOOLEAN, "default")
+                    .optional(STRING.list(), "requires", "bundles");
+    private static final Schema FEATURE_CHANGE =
+            object("FeatureChange").optional(STRING.list(), "installed", "uninstalled");
+
     /** A handler that may block. */
     @FunctionalInterface
     private interface Operation {
@@ -52,26 +82,59 @@ record DeployerProcedures(
 
     @Override
     public Collection<ManagementProcedure> procedures() {
-        return List.of(
-                procedure("bundle.list", call -> toJson(deployer.status())),
-                procedure("bundle.get", call -> toJson(find(call.stringArg("name"))), "name"),
-                restricted("bundle.install", this::install, "jar"),
-                restricted("bundle.remove", this::remove, "name"),
-                restricted("bundle.rollback", this::rollBack, "name"),
-                procedure("cluster.bundle.list", call -> clusterComparison.get()),
-                procedure("feature.list", call -> features()),
-                procedure("feature.install", call -> setFeature(call, true), "name"),
-                procedure("feature.uninstall", call -> setFeature(call, false), "name"));
+        return declarations().stream().map(this::requireEnabledApi).toList();
     }
 
-    private static ManagementProcedure procedure(
-            String name, Operation operation, String... arguments) {
-        return ManagementProcedure.onMaster(
-                name,
-                call ->
-                        CompletableFuture.supplyAsync(
-                                () -> run(operation, call), Thread::startVirtualThread),
-                arguments);
+    private List<ManagementProcedure> declarations() {
+        Parameter name = required("name", STRING);
+        Parameter jar = required("jar", binary("application/java-archive"));
+        return List.of(
+                onMaster("bundle.list", "List the bundles and jars of this node")
+                        .returns(BUNDLES)
+                        .route("GET /bundles")
+                        .handledBy(blocking(call -> toJson(deployer.status()))),
+                onMaster("bundle.get", "List the versions of a bundle", name)
+                        .returns(BUNDLES)
+                        .route("GET /bundles/{bundle}")
+                        .handledBy(blocking(call -> toJson(find(call.stringArg("name"))))),
+                onMaster("bundle.install", "Install or update a bundle", jar)
+                        .returns(BUNDLES)
+                        .requires(Action.DEPLOY)
+                        .maxBodyBytes(48 << 20)
+                        .route("POST /bundles")
+                        .handledBy(blocking(this::install)),
+                onMaster("bundle.remove", "Remove the deployed jars of a bundle", name)
+                        .returns(BUNDLES)
+                        .requires(Action.DEPLOY)
+                        .route("DELETE /bundles/{bundle}")
+                        .handledBy(blocking(this::remove)),
+                onMaster("bundle.rollback", "Restore the previous version of a bundle", name)
+                        .returns(BUNDLES)
+                        .requires(Action.DEPLOY)
+                        .route("POST /bundles/{bundle}/rollback")
+                        .handledBy(blocking(this::rollBack)),
+                onMaster("cluster.bundle.list", "Compare the bundles of the nodes")
+                        .returns(COMPARISON)
+                        .route("GET /cluster/bundles")
+                        .handledBy(blocking(call -> clusterComparison.get())),
+                onMaster("feature.list", "List the features")
+                        .returns(FEATURE.list())
+                        .route("GET /features")
+                        .handledBy(blocking(call -> features())),
+                onMaster("feature.install", "Install a feature", name)
+                        .returns(FEATURE_CHANGE)
+                        .route("PUT /features/{feature}")
+                        .handledBy(blocking(call -> setFeature(call, true))),
+                onMaster("feature.uninstall", "Uninstall a feature", name)
+                        .returns(FEATURE_CHANGE)
+                        .route("DELETE /features/{feature}")
+                        .handledBy(blocking(call -> setFeature(call, false))));
+    }
+
+    private static ManagementProcedure.Handler blocking(Operation operation) {
+        return call ->
+                CompletableFuture.supplyAsync(
+                        () -> run(operation, call), Thread::startVirtualThread);
     }
 
     private static Payload run(Operation operation, ManagementCall call) {
@@ -84,30 +147,22 @@ record DeployerProcedures(
         }
     }
 
-    /** Defines a procedure that decides which code runs. */
-    private ManagementProcedure restricted(String name, Operation operation, String argument) {
-        Uri uri = Uri.of("bondy." + name);
-        Operation checked =
-                call -> {
-                    authorize(call, uri);
-                    return operation.apply(call);
-                };
-        return procedure(name, checked, argument);
-    }
-
-    private void authorize(ManagementCall call, Uri procedure) {
-        if (!isApiEnabled.getAsBoolean()) {
-            throw exception(
-                    WampError.NOT_AUTHORIZED,
-                    "deployment through the API is disabled; set api.enabled = true in"
-                            + " etc/io.patchbay.deployer.cfg");
-        } else if (!call.caller()
-                .permissions()
-                .isAllowed(Action.DEPLOY, procedure, MatchPolicy.EXACT)) {
-            throw exception(
-                    WampError.NOT_AUTHORIZED,
-                    "%s on '%s' is not granted".formatted(Action.DEPLOY.permission(), procedure));
+    /** Refuses a deployment while the API is disabled, whatever the caller's permissions. */
+    private ManagementProcedure requireEnabledApi(ManagementProcedure procedure) {
+        if (procedure.operation().permission() != Action.DEPLOY) {
+            return procedure;
         }
+        return new ManagementProcedure(
+                procedure.operation(),
+                call -> {
+                    if (!isApiEnabled.getAsBoolean()) {
+                        throw exception(
+                                WampError.NOT_AUTHORIZED,
+                                "deployment through the API is disabled; set api.enabled = true in"
+                                        + " etc/io.patchbay.deployer.cfg");
+                    }
+                    return procedure.handler().handle(call);
+                });
     }
 
     private Object install(ManagementCall call) throws IOException, InterruptedException {

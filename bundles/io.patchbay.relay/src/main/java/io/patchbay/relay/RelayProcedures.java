@@ -1,9 +1,16 @@
 package io.patchbay.relay;
 
 import static io.patchbay.api.management.ManagementProcedure.onMaster;
+import static io.patchbay.api.management.Parameter.keyword;
+import static io.patchbay.api.management.Parameter.optional;
+import static io.patchbay.api.management.Parameter.required;
+import static io.patchbay.api.management.Schema.BOOLEAN;
+import static io.patchbay.api.management.Schema.OBJECT;
+import static io.patchbay.api.management.Schema.STRING;
 
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.management.Parameter;
 import io.patchbay.relay.spec.RelaySpec;
 import io.patchbay.relay.spec.RelaySpecReader;
 import io.patchbay.spi.store.Store;
@@ -35,17 +42,36 @@ record RelayProcedures(
     private static final String ENABLED = "enabled";
 
     Collection<ManagementProcedure> procedures() {
-        String prefix = "router.bridge.";
+        Parameter name = required(NAME, STRING);
+        Parameter spec = required(SPEC, OBJECT);
         return List.of(
-                onMaster(prefix + "add", this::add, SPEC),
-                onMaster(prefix + "check_spec", this::checkSpec, SPEC),
-                onMaster(prefix + "update", this::update, NAME, SPEC),
-                onMaster(prefix + "get", call -> result(redact(requireSpec(call))), NAME),
-                onMaster(prefix + "list", this::list),
-                onMaster(prefix + "status", this::status).withOptionalArgs(NAME),
-                onMaster(prefix + "start", call -> setEnabled(call, true), NAME),
-                onMaster(prefix + "stop", call -> setEnabled(call, false), NAME),
-                onMaster(prefix + "remove", this::remove, NAME));
+                onMaster("router.bridge.add", "Add a relay", spec, keyword("autostart", BOOLEAN))
+                        .returns(OBJECT)
+                        .handledBy(this::add),
+                onMaster("router.bridge.check_spec", "Validate a relay's specification", spec)
+                        .returns(OBJECT)
+                        .readOnly()
+                        .handledBy(this::checkSpec),
+                onMaster("router.bridge.update", "Replace and restart a relay", name, spec)
+                        .returns(OBJECT)
+                        .handledBy(this::update),
+                onMaster("router.bridge.get", "Get a relay's specification with its defaults", name)
+                        .returns(OBJECT)
+                        .readOnly()
+                        .answers(call -> redact(requireSpec(call))),
+                onMaster("router.bridge.list", "List the relays' specifications")
+                        .returns(OBJECT.list())
+                        .readOnly()
+                        .handledBy(this::list),
+                onMaster("router.bridge.status", "Get the relays' status", optional(NAME, STRING))
+                        .returns(OBJECT)
+                        .readOnly()
+                        .handledBy(this::status),
+                onMaster("router.bridge.start", "Enable a relay", name)
+                        .handledBy(call -> setEnabled(call, true)),
+                onMaster("router.bridge.stop", "Disable a relay", name)
+                        .handledBy(call -> setEnabled(call, false)),
+                onMaster("router.bridge.remove", "Remove a relay", name).handledBy(this::remove));
     }
 
     private static CompletionStage<Payload> result(Object result) {

@@ -103,7 +103,7 @@ final class SecurityHarness implements SessionTerminator, AutoCloseable {
                         directory,
                         tickets,
                         tokens)
-                .forEach(procedure -> procedures.put(procedure.name(), procedure));
+                .forEach(procedure -> procedures.put(procedure.operation().name(), procedure));
         closer = new SessionCloser(directory, realms.repository());
         executor.addListener(closer);
         closer.setTerminator(this);

@@ -1,6 +1,13 @@
 package io.patchbay.store;
 
 import static io.patchbay.api.management.ManagementProcedure.onMaster;
+import static io.patchbay.api.management.Parameter.optional;
+import static io.patchbay.api.management.Parameter.required;
+import static io.patchbay.api.management.Schema.BOOLEAN;
+import static io.patchbay.api.management.Schema.INTEGER;
+import static io.patchbay.api.management.Schema.STRING;
+import static io.patchbay.api.management.Schema.anyOf;
+import static io.patchbay.api.management.Schema.object;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.management.ManagementCall;
@@ -8,6 +15,7 @@ import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementEvents;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
+import io.patchbay.api.management.Schema;
 import io.patchbay.api.session.WampException;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.store.BackupSummary;
@@ -97,10 +105,27 @@ public final class BackupProcedures implements ManagementProcedures {
 
     @Override
     public Collection<ManagementProcedure> procedures() {
+        Schema location = object("Backup").optional(STRING, PATH).closed();
+        Schema file = object("BackupFile").required(STRING, FILENAME).closed();
+        Schema status =
+                object("BackupStatus")
+                        .optional(STRING, FILENAME, STATUS)
+                        .optional(anyOf(INTEGER, STRING), "timestamp")
+                        .optional(INTEGER, "bytes")
+                        .optional(BOOLEAN, "encrypted");
         return List.of(
-                onMaster("backup.create", this::create).withOptionalArgs("info"),
-                onMaster("backup.restore", this::restore, "info"),
-                onMaster("backup.status", this::status).withOptionalArgs("info"));
+                onMaster("backup.create", "Start a backup of the store", optional("info", location))
+                        .returns(status)
+                        .route("POST /services/create_backup")
+                        .handledBy(this::create),
+                onMaster("backup.restore", "Start to restore a backup", required("info", file))
+                        .returns(status)
+                        .route("POST /services/restore_backup")
+                        .handledBy(this::restore),
+                onMaster("backup.status", "Get the status of a backup", optional("info", file))
+                        .returns(status)
+                        .route("GET /services/backup_status")
+                        .handledBy(this::status));
     }
 
     private CompletionStage<Payload> create(ManagementCall call) {

@@ -214,7 +214,7 @@ class AdminApiIT {
             delimiter = '|',
             value = {
                 "GET|/realms/com.nowhere|404|bondy.error.not_found",
-                "GET|/nothing|404|bondy.error.not_found",
+                "GET|/nothing|404|wamp.error.no_such_procedure",
                 "GET|/realms/com.acme/users/nobody|404|bondy.error.not_found",
                 "PATCH|/realms|405|bondy.error.invalid_data",
                 "GET|/realms/com.acme?colour=red|400|bondy.error.invalid_data",

@@ -64,9 +64,7 @@ class AdminPathsIT {
     void responsesMatchOpenApiDocument() {
         List<String> violations = List.copyOf(responses.violations);
         responses.violations.clear();
-        assertThat(violations)
-                .as("responses that contradict results.json or schemas.json")
-                .isEmpty();
+        assertThat(violations).as("responses that contradict the declared results").isEmpty();
     }
 
     @AfterAll

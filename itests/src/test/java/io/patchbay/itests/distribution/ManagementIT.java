@@ -6,8 +6,10 @@ import static io.patchbay.itests.distribution.ManagedRouter.assertRejected;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.patchbay.api.management.ManagementOperation;
 import io.patchbay.itests.client.Caller;
 import io.patchbay.itests.client.Exercises;
+import io.patchbay.itests.docs.DeclaredOperations;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -51,6 +53,18 @@ class ManagementIT {
                 assertThat(caller.result("com.bondy.ping")).isEqualTo("pong");
                 assertThat(caller.result("com.leapsight.bondy.ping")).isEqualTo("pong");
             }
+        }
+    }
+
+    @Test
+    @Exercises("bondy.procedure.list")
+    void listsDeclaredProcedures() throws IOException {
+        try (Caller admin = router.admin()) {
+            assertThat(Caller.list(admin.result("bondy.procedure.list")))
+                    .extracting(procedure -> Caller.dict(procedure).get("uri"))
+                    .contains("bondy.ping", "bondy.user.add")
+                    .isSubsetOf(
+                            DeclaredOperations.ALL.stream().map(ManagementOperation::uri).toList());
         }
     }
 

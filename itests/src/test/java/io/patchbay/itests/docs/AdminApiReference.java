@@ -27,11 +27,17 @@ final class AdminApiReference {
 
     static List<ReferenceEntry> entries() throws ReflectiveOperationException {
         Class<?> generator = Class.forName("io.patchbay.management.rest.api.AdminOpenApi");
+        Class<?> table = Class.forName("io.patchbay.management.rest.api.AdminRoutes");
+        var constructor = table.getDeclaredConstructor(List.class);
+        constructor.setAccessible(true);
+        Object routes = constructor.newInstance(DeclaredOperations.ALL);
         JsonNode document =
                 new ObjectMapper()
                         .valueToTree(
                                 ReflectionSupport.invokeMethod(
-                                        generator.getDeclaredMethod("document"), null));
+                                        generator.getDeclaredMethod("document", table),
+                                        null,
+                                        routes));
         var entries = new ArrayList<ReferenceEntry>();
         for (var path : document.get("paths").properties()) {
             for (var method : path.getValue().properties()) {
@@ -122,7 +128,7 @@ final class AdminApiReference {
         return (notes + field.path("description").asText()).strip();
     }
 
-    private static String type(JsonNode schema) {
+    static String type(JsonNode schema) {
         JsonNode alternatives = schema.has("oneOf") ? schema.get("oneOf") : schema.path("anyOf");
         JsonNode type = schema.path("type");
         if (schema.has("$ref")) {
@@ -135,6 +141,8 @@ final class AdminApiReference {
                     .collect(Collectors.joining(" or "));
         } else if (schema.has("enum")) {
             return codeList(schema.get("enum").valueStream().map(JsonNode::asText).toList());
+        } else if (schema.has("contentMediaType")) {
+            return "binary " + code(schema.get("contentMediaType").asText());
         } else if (schema.has("items")) {
             return "array of " + type(schema.get("items"));
         } else if (schema.has("properties")) {

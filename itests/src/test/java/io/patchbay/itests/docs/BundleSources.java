@@ -20,13 +20,7 @@ final class BundleSources {
 
     /** Returns the syntax trees of the files that contain a match of a regular expression. */
     static Iterable<? extends CompilationUnitTree> parse(String regex) throws IOException {
-        var pattern = Pattern.compile(regex);
-        var files = new ArrayList<Path>();
-        for (Path file : all()) {
-            if (pattern.matcher(Files.readString(file)).find()) {
-                files.add(file);
-            }
-        }
+        List<Path> files = matching(regex);
         var compiler = ToolProvider.getSystemJavaCompiler();
         try (var manager = compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
             var sources = manager.getJavaFileObjectsFromPaths(files);
@@ -35,6 +29,29 @@ final class BundleSources {
                                     null, manager, null, List.of("-proc:none"), null, sources))
                     .parse();
         }
+    }
+
+    /** Returns the top-level classes outside the API whose files match a regular expression. */
+    static List<String> classNames(String regex) throws IOException {
+        return matching(regex).stream()
+                .map(
+                        file ->
+                                file.toString()
+                                        .replaceAll(".*/src/main/java/|\\.java$", "")
+                                        .replace('/', '.'))
+                .filter(name -> !name.startsWith("io.patchbay.api."))
+                .toList();
+    }
+
+    private static List<Path> matching(String regex) throws IOException {
+        var pattern = Pattern.compile(regex);
+        var files = new ArrayList<Path>();
+        for (Path file : all()) {
+            if (pattern.matcher(Files.readString(file)).find()) {
+                files.add(file);
+            }
+        }
+        return files;
     }
 
     private static List<Path> all() throws IOException {

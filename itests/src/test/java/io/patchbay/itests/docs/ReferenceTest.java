@@ -45,6 +45,11 @@ class ReferenceTest {
         check("admin-api.md", AdminApiReference.entries());
     }
 
+    @Test
+    void managementReferenceMatchesDeclaredOperations() throws Exception {
+        check("management.md", ManagementReference.entries());
+    }
+
     private static void check(String name, List<ReferenceEntry> entries) throws IOException {
         Path page = Path.of("../distribution/docs/reference", name);
         var remaining = new ArrayList<>(entries);

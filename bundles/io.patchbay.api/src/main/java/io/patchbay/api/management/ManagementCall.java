@@ -30,7 +30,7 @@ import java.util.function.Predicate;
  */
 public record ManagementCall(
         Session caller, Uri realm, Map<String, Object> arguments, Map<String, Object> keywords) {
-    private static final int MAX_PAGE_SIZE = 10_000;
+    static final int MAX_PAGE_SIZE = 10_000;
     private static final String LIMIT = "limit";
 
     public ManagementCall {

@@ -1,35 +1,35 @@
 package io.patchbay.api.management;
 
+import io.patchbay.api.management.ManagementOperation.Route;
+import io.patchbay.api.management.ManagementOperation.Scope;
+import io.patchbay.api.permission.Action;
+import io.patchbay.api.session.Session;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
 
+import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
- * The definition of a management procedure. Authorization and the argument count are checked before
+ * A management operation with its handler. Authorization and the argument count are checked before
  * the handler is called.
  *
- * @param name the URI without the {@code bondy.} prefix
- * @param required the names of the required positional arguments
- * @param optional the names of the optional positional arguments that follow them
+ * <pre>
+ * inRealm("weather.get", "Get the weather of a place", required("place", STRING))
+ *         .returns(STRING)
+ *         .route("GET /realms/{realm}/weather/{place}")
+ *         .answers(call -&gt; "sunny in " + call.stringArg("place"))
+ * </pre>
  */
-public record ManagementProcedure(
-        String name, Scope scope, List<String> required, List<String> optional, Handler handler) {
-
-    /** The target of a procedure, which restricts its callers in addition to the realm's grants. */
-    public enum Scope {
-        /** Acts on the calling session. Open to all sessions, including anonymous ones. */
-        SESSION,
-        /**
-         * Acts on the caller's realm. Sessions of the master realm may target another realm through
-         * an additional first argument. Not open to anonymous sessions.
-         */
-        REALM,
-        /** Acts on the whole router. Open only to non-anonymous sessions of the master realm. */
-        MASTER
-    }
+public record ManagementProcedure(ManagementOperation operation, Handler handler) {
 
     /** The implementation of a management procedure. */
     @ConsumerType
@@ -46,33 +46,147 @@ public record ManagementProcedure(
         CompletionStage<Payload> handle(ManagementCall call);
     }
 
-    public ManagementProcedure {
-        required = List.copyOf(required);
-        optional = List.copyOf(optional);
+    /** Starts the declaration of an operation with {@link Scope#SESSION}. */
+    public static Builder ofSession(String name, String summary, Parameter... parameters) {
+        return new Builder(name, Scope.SESSION, summary, parameters);
     }
 
-    /** Defines a procedure with {@link Scope#SESSION}. */
-    public static ManagementProcedure ofSession(String name, Handler handler, String... required) {
-        return of(name, Scope.SESSION, handler, required);
+    /** Starts the declaration of an operation with {@link Scope#REALM}. */
+    public static Builder inRealm(String name, String summary, Parameter... parameters) {
+        return new Builder(name, Scope.REALM, summary, parameters);
     }
 
-    /** Defines a procedure with {@link Scope#REALM}. */
-    public static ManagementProcedure inRealm(String name, Handler handler, String... required) {
-        return of(name, Scope.REALM, handler, required);
+    /** Starts the declaration of an operation with {@link Scope#MASTER}. */
+    public static Builder onMaster(String name, String summary, Parameter... parameters) {
+        return new Builder(name, Scope.MASTER, summary, parameters);
     }
 
-    /** Defines a procedure with {@link Scope#MASTER}. */
-    public static ManagementProcedure onMaster(String name, Handler handler, String... required) {
-        return of(name, Scope.MASTER, handler, required);
-    }
+    /** Declares a {@link ManagementOperation}, and ends with its handler. Not thread-safe. */
+    public static final class Builder {
+        private final String name;
+        private final Scope scope;
+        private final String summary;
+        private final List<Parameter> parameters;
+        private final List<Route> routes = new ArrayList<>();
+        private @Nullable Schema result;
+        private boolean isResultOptional;
+        private boolean isReadOnly;
+        private @Nullable Action permission;
+        private int maxBodyBytes;
 
-    private static ManagementProcedure of(
-            String name, Scope scope, Handler handler, String... required) {
-        return new ManagementProcedure(name, scope, List.of(required), List.of(), handler);
-    }
+        private Builder(String name, Scope scope, String summary, Parameter... parameters) {
+            this.name = name;
+            this.scope = scope;
+            this.summary = summary;
+            this.parameters = List.of(parameters);
+        }
 
-    /** Returns a copy with the given optional positional arguments. */
-    public ManagementProcedure withOptionalArgs(String... arguments) {
-        return new ManagementProcedure(name, scope, required, List.of(arguments), handler);
+        /** Declares the type of the result. */
+        public Builder returns(Schema type) {
+            result = type;
+            return this;
+        }
+
+        /** Declares the type of a result that not every call has. */
+        public Builder mayReturn(Schema type) {
+            isResultOptional = true;
+            return returns(type);
+        }
+
+        /** Declares that calls change nothing and are not audited. A GET route implies this. */
+        public Builder readOnly() {
+            isReadOnly = true;
+            return this;
+        }
+
+        /** Requires a permission on the procedure's URI in addition to {@code wamp.call}. */
+        public Builder requires(Action action) {
+            permission = action;
+            return this;
+        }
+
+        /** Allows a large HTTP request body, which is read only after authentication. */
+        public Builder maxBodyBytes(int bytes) {
+            maxBodyBytes = bytes;
+            return this;
+        }
+
+        /**
+         * Adds a route to the admin API, such as <code>PUT /realms/{realm}/users/{user}</code>.
+         *
+         * <p>The path parameters are the first positional arguments, in order. For POST and PUT,
+         * the remaining ones are the fields of the body, or the whole body if only one object or
+         * binary argument remains. For GET and DELETE, or if only optional scalars remain, they are
+         * query parameters, like all keyword arguments.
+         *
+         * @throws IllegalArgumentException if the method or the path is invalid
+         */
+        public Builder route(String request) {
+            return route(request, 200);
+        }
+
+        /**
+         * Like {@link #route(String)}, with another status.
+         *
+         * @param status 201 to add a {@code Location} header, or 204 to discard the result
+         */
+        public Builder route(String request, int status) {
+            String method = request.split(" ", -1)[0];
+            routes.add(new Route(method, request.substring(method.length()).strip(), status));
+            isReadOnly |= method.equals("GET");
+            return this;
+        }
+
+        /** Ends with a handler that computes the result at once. */
+        public ManagementProcedure answers(Function<ManagementCall, Object> query) {
+            return runs(call -> CompletableFuture.completedStage(query.apply(call)));
+        }
+
+        /** Ends with an asynchronous handler, whose value is discarded if no result is declared. */
+        public ManagementProcedure runs(Function<ManagementCall, CompletionStage<?>> action) {
+            boolean hasResult = result != null;
+            return handledBy(
+                    call ->
+                            action.apply(call)
+                                    .thenApply(
+                                            value ->
+                                                    hasResult && value != null
+                                                            ? Payload.of(value)
+                                                            : Payload.EMPTY));
+        }
+
+        /** Ends with a handler that builds the payload itself. */
+        public ManagementProcedure handledBy(Handler handler) {
+            var operation =
+                    new ManagementOperation(
+                            name,
+                            scope,
+                            summary,
+                            parameters,
+                            result,
+                            isResultOptional,
+                            isReadOnly,
+                            permission,
+                            maxBodyBytes,
+                            routes);
+            return new ManagementProcedure(
+                    operation,
+                    call -> {
+                        checkPermission(operation, call.caller());
+                        return handler.handle(call);
+                    });
+        }
+
+        private static void checkPermission(ManagementOperation operation, Session caller) {
+            Action action = operation.permission();
+            if (action != null
+                    && !caller.permissions()
+                            .isAllowed(action, Uri.of(operation.uri()), MatchPolicy.EXACT)) {
+                throw ManagementError.exception(
+                        WampError.NOT_AUTHORIZED,
+                        "%s on '%s' is not granted"
+                                .formatted(action.permission(), operation.uri()));
+            }
+        }
     }
 }

@@ -192,6 +192,12 @@ final class AdminClient {
                 Values.get(body, "message") instanceof String text
                         ? text
                         : "the router responded with status " + status;
+        if ("wamp.error.no_such_procedure".equals(Values.get(body, "code"))) {
+            return new CommandException(
+                    ExitCode.FAILURE,
+                    message,
+                    "Its feature may not be installed; see 'patchbay feature list'.");
+        }
         return switch (status) {
             case 401 ->
                     new CommandException(
@@ -200,11 +206,6 @@ final class AdminClient {
                             "Log in with --admin-user or --admin-token-file. From another host, the master realm also needs a source for this address; see docs/reference/cli.md.");
             case 403 -> new CommandException(ExitCode.DENIED, message);
             case 404 -> new CommandException(ExitCode.NOT_FOUND, message);
-            case 501 ->
-                    new CommandException(
-                            ExitCode.FAILURE,
-                            message,
-                            "Its feature may not be installed; see 'patchbay feature list'.");
             default -> CommandException.failure(message);
         };
     }

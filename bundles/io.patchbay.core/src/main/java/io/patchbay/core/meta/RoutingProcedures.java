@@ -2,11 +2,25 @@ package io.patchbay.core.meta;
 
 import static io.patchbay.api.management.ManagementProcedure.inRealm;
 import static io.patchbay.api.management.ManagementProcedure.ofSession;
+import static io.patchbay.api.management.Parameter.LIMIT;
+import static io.patchbay.api.management.Parameter.SEARCH;
+import static io.patchbay.api.management.Parameter.keyword;
+import static io.patchbay.api.management.Parameter.optional;
+import static io.patchbay.api.management.Parameter.required;
+import static io.patchbay.api.management.Schema.BOOLEAN;
+import static io.patchbay.api.management.Schema.INTEGER;
+import static io.patchbay.api.management.Schema.OBJECT;
+import static io.patchbay.api.management.Schema.STRING;
+import static io.patchbay.api.management.Schema.anyOf;
+import static io.patchbay.api.management.Schema.mapOf;
+import static io.patchbay.api.management.Schema.object;
 
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
+import io.patchbay.api.management.Parameter;
+import io.patchbay.api.management.Schema;
 import io.patchbay.api.session.Identity;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmRegistry;
@@ -29,6 +43,37 @@ import java.util.concurrent.CompletionStage;
  */
 public final class RoutingProcedures implements ManagementProcedures {
 
+    private static final Schema TRANSPORT =
+            object().optional(STRING, "type", "listener", "peername").optional(BOOLEAN, "secure");
+    private static final Schema SESSION =
+            object("Session")
+                    .required(INTEGER, "session")
+                    .required(STRING, "authid", "authrole", "authmethod", "node")
+                    .optional(STRING, "authprovider", "agent")
+                    .required(TRANSPORT, "transport");
+    private static final Schema QUOTA_USAGE =
+            object("QuotaUsage")
+                    .required(STRING, "node")
+                    .required(OBJECT, "limits")
+                    .required(mapOf(INTEGER), "usage")
+                    .optional(mapOf(mapOf(INTEGER)), "exceeded");
+    private static final Schema REGISTRATION =
+            registryEntry("Registration").required(STRING, "invoke").required(INTEGER, "callees");
+    private static final Schema SUBSCRIPTION =
+            registryEntry("Subscription").required(INTEGER, "subscribers");
+    private static final Schema CALLEE =
+            object("Callee")
+                    .required(INTEGER, "session_id")
+                    .optional(REGISTRATION.list(), "registrations");
+    private static final Schema REGISTRATION_SUMMARY =
+            object("RegistrationSummary")
+                    .required(INTEGER, "registrations", "callees")
+                    .required(mapOf(INTEGER), "match_policy", "invoke");
+    private static final Schema SUBSCRIPTION_SUMMARY =
+            object("SubscriptionSummary")
+                    .required(INTEGER, "subscriptions", "subscribers")
+                    .required(mapOf(INTEGER), "match_policy");
+
     private final RealmRegistry realms;
 
     public RoutingProcedures(RealmRegistry realms) {
@@ -37,22 +82,76 @@ public final class RoutingProcedures implements ManagementProcedures {
 
     @Override
     public Collection<ManagementProcedure> procedures() {
+        Parameter after = keyword("after", INTEGER);
+        Parameter session = required("session", INTEGER);
+        Parameter registration = required("registration", INTEGER);
+        Parameter subscription = required("subscription", INTEGER);
+        Parameter procedure = optional("procedure", anyOf(INTEGER, STRING));
         return List.of(
-                ofSession("session.self", this::self),
-                inRealm("session.list", call -> sessions(call).list()),
-                inRealm("session.summary", call -> sessions(call).summary()),
-                inRealm("session.get", call -> sessions(call).get(), "session"),
-                inRealm("session.kill", call -> sessions(call).kill(), "session"),
-                inRealm("quota.usage", this::quotaUsage),
-                inRealm("registration.list", call -> views(call).registrations()),
-                inRealm("registration.get", call -> views(call).registration(), "registration"),
-                inRealm("registration.summary", call -> views(call).registrationSummary()),
-                inRealm("registration.callee.list", call -> views(call).callees())
-                        .withOptionalArgs("procedure"),
-                inRealm("registration.callee.get", call -> views(call).callee(), "session"),
-                inRealm("subscription.list", call -> views(call).subscriptions()),
-                inRealm("subscription.get", call -> views(call).subscription(), "subscription"),
-                inRealm("subscription.summary", call -> views(call).subscriptionSummary()));
+                ofSession("session.self", "Get the caller's session")
+                        .returns(OBJECT)
+                        .readOnly()
+                        .handledBy(this::self),
+                inRealm("session.list", "List the sessions, sorted by ID", LIMIT, after, SEARCH)
+                        .returns(SESSION.list())
+                        .route("GET /realms/{realm}/sessions")
+                        .handledBy(call -> sessions(call).list()),
+                inRealm("session.summary", "Count the sessions")
+                        .returns(object("SessionSummary").required(INTEGER, "sessions"))
+                        .route("GET /realms/{realm}/sessions_summary")
+                        .handledBy(call -> sessions(call).summary()),
+                inRealm("session.get", "Get all details of a session", session)
+                        .returns(SESSION)
+                        .route("GET /realms/{realm}/sessions/{session}")
+                        .handledBy(call -> sessions(call).get()),
+                inRealm("session.kill", "Kill a session", session, keyword("message", STRING))
+                        .route("DELETE /realms/{realm}/sessions/{session}")
+                        .handledBy(call -> sessions(call).kill()),
+                inRealm("quota.usage", "Get the quotas of a realm and their usage on this node")
+                        .returns(QUOTA_USAGE)
+                        .route("GET /realms/{realm}/quota_usage")
+                        .handledBy(this::quotaUsage),
+                inRealm("registration.list", "List the registrations", LIMIT, after, SEARCH)
+                        .returns(REGISTRATION.list())
+                        .route("GET /realms/{realm}/registrations")
+                        .handledBy(call -> views(call).registrations()),
+                inRealm("registration.get", "Get a registration", registration)
+                        .returns(REGISTRATION)
+                        .route("GET /realms/{realm}/registrations/{registration}")
+                        .handledBy(call -> views(call).registration()),
+                inRealm("registration.summary", "Count the registrations")
+                        .returns(REGISTRATION_SUMMARY)
+                        .route("GET /realms/{realm}/registrations_summary")
+                        .handledBy(call -> views(call).registrationSummary()),
+                inRealm("registration.callee.list", "List the callees", procedure, LIMIT)
+                        .returns(CALLEE.list())
+                        .route("GET /realms/{realm}/callees")
+                        .route("GET /realms/{realm}/registrations/{registration}/callees")
+                        .handledBy(call -> views(call).callees()),
+                inRealm("registration.callee.get", "Get a callee's registrations", session, LIMIT)
+                        .returns(CALLEE)
+                        .route("GET /realms/{realm}/callees/{session}")
+                        .handledBy(call -> views(call).callee()),
+                inRealm("subscription.list", "List the subscriptions", LIMIT, after, SEARCH)
+                        .returns(SUBSCRIPTION.list())
+                        .route("GET /realms/{realm}/subscriptions")
+                        .handledBy(call -> views(call).subscriptions()),
+                inRealm("subscription.get", "Get a subscription", subscription)
+                        .returns(SUBSCRIPTION)
+                        .route("GET /realms/{realm}/subscriptions/{subscription}")
+                        .handledBy(call -> views(call).subscription()),
+                inRealm("subscription.summary", "Count the subscriptions")
+                        .returns(SUBSCRIPTION_SUMMARY)
+                        .route("GET /realms/{realm}/subscriptions_summary")
+                        .handledBy(call -> views(call).subscriptionSummary()));
+    }
+
+    private static Schema registryEntry(String name) {
+        return object(name)
+                .required(INTEGER, "entry_id")
+                .required(STRING, "uri", "match_policy", "created")
+                .optional(STRING, "type", "realm_uri")
+                .optional(STRING.list(), "other_nodes");
     }
 
     private CompletionStage<Payload> quotaUsage(ManagementCall call) {

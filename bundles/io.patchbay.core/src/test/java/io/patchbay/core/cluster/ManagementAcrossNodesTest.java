@@ -58,7 +58,7 @@ class ManagementAcrossNodesTest {
         ManagementProcedure procedure =
                 new RoutingProcedures(nodes.get(0).realms())
                         .procedures().stream()
-                                .filter(item -> item.name().equals(name))
+                                .filter(item -> item.operation().name().equals(name))
                                 .findFirst()
                                 .orElseThrow();
         var call = new ManagementCall(operator, Uri.of(RouterKit.REALM), arguments, keywords);

@@ -1,5 +1,12 @@
 package io.patchbay.gateway.outbound;
 
+import static io.patchbay.api.management.ManagementProcedure.onMaster;
+import static io.patchbay.api.management.Parameter.required;
+import static io.patchbay.api.management.Schema.BOOLEAN;
+import static io.patchbay.api.management.Schema.OBJECT;
+import static io.patchbay.api.management.Schema.STRING;
+import static io.patchbay.api.management.Schema.object;
+
 import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.SecretProvider;
@@ -9,6 +16,7 @@ import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
+import io.patchbay.api.management.Parameter;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.spi.store.Store;
@@ -205,11 +213,22 @@ public final class RpcGateway implements ManagementProcedures, MetricSource, Rea
 
     @Override
     public Collection<ManagementProcedure> procedures() {
+        Parameter name = required(NAME, STRING);
+        Parameter data = required(DATA, OBJECT);
         return List.of(
-                ManagementProcedure.onMaster("rpc_gateway.service.load", this::load, NAME, DATA),
-                ManagementProcedure.onMaster("rpc_gateway.service.get", this::get, NAME),
-                ManagementProcedure.onMaster("rpc_gateway.service.list", this::list),
-                ManagementProcedure.onMaster("rpc_gateway.service.delete", this::delete, NAME));
+                onMaster("rpc_gateway.service.load", "Add or replace an HTTP service", name, data)
+                        .handledBy(this::load),
+                onMaster("rpc_gateway.service.get", "Get an HTTP service", name)
+                        .returns(OBJECT)
+                        .readOnly()
+                        .handledBy(this::get),
+                onMaster("rpc_gateway.service.list", "List the HTTP services")
+                        .returns(
+                                object().required(STRING, NAME).required(BOOLEAN, "running").list())
+                        .readOnly()
+                        .handledBy(this::list),
+                onMaster("rpc_gateway.service.delete", "Delete an HTTP service", name)
+                        .handledBy(this::delete));
     }
 
     /**

@@ -261,7 +261,7 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
 
     @Override
     public Collection<ManagementProcedure> procedures() {
-        return procedures.all();
+        return procedures.procedures();
     }
 
     @Deactivate

@@ -1,6 +1,17 @@
 package io.patchbay.gateway.rest;
 
 import static io.patchbay.api.management.ManagementProcedure.onMaster;
+import static io.patchbay.api.management.Parameter.keyword;
+import static io.patchbay.api.management.Parameter.optional;
+import static io.patchbay.api.management.Parameter.required;
+import static io.patchbay.api.management.Schema.BOOLEAN;
+import static io.patchbay.api.management.Schema.INTEGER;
+import static io.patchbay.api.management.Schema.OBJECT;
+import static io.patchbay.api.management.Schema.STRING;
+import static io.patchbay.api.management.Schema.anyOf;
+import static io.patchbay.api.management.Schema.binary;
+import static io.patchbay.api.management.Schema.enumOf;
+import static io.patchbay.api.management.Schema.object;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
 
@@ -8,6 +19,8 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.management.Parameter;
+import io.patchbay.api.management.Schema;
 import io.patchbay.gateway.rest.ApiSpecRepository.SpecRevision;
 import io.patchbay.gateway.rest.openapi.DocumentParser;
 import io.patchbay.gateway.rest.openapi.OpenApiExporter;
@@ -48,6 +61,34 @@ final class ApiManagementProcedures {
     /** Bounds the estimated heap size of the result of {@link #list}. */
     private static final long MAX_LIST_BYTES = MemoryPolicy.DOCUMENT.bytes();
 
+    private static final int MAX_DOCUMENT_BYTES = 16 << 20;
+
+    private static final Schema API_SPEC =
+            object("ApiSpec")
+                    .required(STRING, ID, "realm_uri")
+                    .optional(STRING, "name", "host")
+                    .required(OBJECT, "versions")
+                    .with("additionalProperties", true);
+    private static final Schema OPENAPI =
+            object("OpenApiDocument")
+                    .required(STRING, "openapi")
+                    .required(OBJECT, "info", "paths")
+                    .optional(OBJECT, "components")
+                    .with("additionalProperties", true);
+    private static final Schema API_REVISION =
+            object("ApiRevision")
+                    .required(STRING, ID, "realm_uri", "author")
+                    .required(INTEGER, REVISION, "ts")
+                    .optional(STRING, "name", "host", "error")
+                    .optional(OBJECT, "meta")
+                    .optional(BOOLEAN, "active")
+                    .optional(STRING.list(), WARNINGS);
+    private static final Schema VALIDATION =
+            object("ApiValidation")
+                    .required(STRING, ID)
+                    .required(BOOLEAN, "valid")
+                    .required(STRING.list(), "paths", WARNINGS);
+
     private final ApiRegistry registry;
     private final ApiSpecRepository repository;
     private final RealmTracker realmTracker;
@@ -68,26 +109,58 @@ final class ApiManagementProcedures {
         this.realmTracker = realmTracker;
     }
 
-    Collection<ManagementProcedure> all() {
+    Collection<ManagementProcedure> procedures() {
+        Parameter id = required(ID, STRING);
+        Parameter spec = required(SPEC, anyOf(API_SPEC, OPENAPI, binary("application/yaml")));
         return List.of(
-                procedure("load", this::load, SPEC),
-                procedure("validate", this::validate, SPEC),
-                procedure("get", this::get, ID),
-                procedure("info", this::info, ID),
-                procedure("openapi", this::exportOpenApi, ID).withOptionalArgs(VERSION),
-                procedure("list", this::list),
-                procedure("status", this::status),
-                procedure("delete", this::delete, ID),
-                procedure("history", this::history, ID),
-                procedure("rollback", this::rollback, ID, REVISION));
+                onMaster(PREFIX + "load", "Load an API", spec, keyword(DETAILS, BOOLEAN))
+                        .mayReturn(API_REVISION)
+                        .maxBodyBytes(MAX_DOCUMENT_BYTES)
+                        .route("POST /api_specs", 201)
+                        .route("POST /services/load_api_spec")
+                        .handledBy(queued(this::load)),
+                onMaster(PREFIX + "validate", "Validate an API without loading it", spec)
+                        .returns(VALIDATION)
+                        .readOnly()
+                        .maxBodyBytes(MAX_DOCUMENT_BYTES)
+                        .route("POST /services/validate_api_spec")
+                        .handledBy(queued(this::validate)),
+                onMaster(PREFIX + "get", "Get the specification of an API", id)
+                        .returns(API_SPEC)
+                        .route("GET /api_specs/{api}")
+                        .handledBy(queued(this::get)),
+                onMaster(PREFIX + "info", "Get the current revision and status of an API", id)
+                        .returns(API_REVISION)
+                        .route("GET /api_specs/{api}/info")
+                        .handledBy(queued(this::info)),
+                onMaster(PREFIX + "openapi", "Export an API", id, optional(VERSION, STRING))
+                        .returns(OPENAPI)
+                        .route("GET /api_specs/{api}/openapi")
+                        .handledBy(queued(this::exportOpenApi)),
+                onMaster(PREFIX + "list", "List the specifications of all APIs")
+                        .returns(API_SPEC.list())
+                        .route("GET /api_specs")
+                        .handledBy(queued(this::list)),
+                onMaster(PREFIX + "status", "List the revision and status of all APIs")
+                        .returns(API_REVISION.list())
+                        .readOnly()
+                        .handledBy(queued(this::status)),
+                onMaster(PREFIX + "delete", "Delete an API, if it exists", id)
+                        .returns(enumOf("ok"))
+                        .route("DELETE /api_specs/{api}", 204)
+                        .handledBy(queued(this::delete)),
+                onMaster(PREFIX + "history", "List an API's last 20 revisions, newest first", id)
+                        .returns(API_REVISION.list())
+                        .route("GET /api_specs/{api}/history")
+                        .handledBy(queued(this::history)),
+                onMaster(PREFIX + "rollback", "Reload a revision", id, required(REVISION, INTEGER))
+                        .returns(API_REVISION)
+                        .route("PUT /api_specs/{api}/revision/{revision}")
+                        .handledBy(queued(this::rollback)));
     }
 
-    private ManagementProcedure procedure(
-            String name, ManagementProcedure.Handler handler, String... required) {
-        return onMaster(
-                PREFIX + name,
-                call -> completedStage(call).thenComposeAsync(handler::handle, executor),
-                required);
+    private ManagementProcedure.Handler queued(ManagementProcedure.Handler handler) {
+        return call -> completedStage(call).thenComposeAsync(handler::handle, executor);
     }
 
     /**

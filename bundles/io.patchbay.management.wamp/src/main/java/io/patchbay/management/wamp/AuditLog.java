@@ -1,7 +1,7 @@
 package io.patchbay.management.wamp;
 
 import io.patchbay.api.management.ManagementCall;
-import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.management.ManagementOperation;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.session.WampException;
 import io.patchbay.json.Json;
@@ -46,32 +46,6 @@ final class AuditLog {
     /** The quotes and the comma of a list element. */
     private static final int ELEMENT_OVERHEAD = 3;
 
-    /** The last URI components of read-only procedures, which are not audited. */
-    private static final Set<String> READ_ONLY_VERBS =
-            Set.of(
-                    "authorize",
-                    "check",
-                    "check_spec",
-                    "conflicts",
-                    "connections",
-                    "explain",
-                    "get",
-                    "grants",
-                    "history",
-                    "info",
-                    "is_enabled",
-                    "list",
-                    "match",
-                    "members",
-                    "openapi",
-                    "ping",
-                    "self",
-                    "status",
-                    "summary",
-                    "usage",
-                    "validate",
-                    "verify");
-
     /** The arguments and fields whose values identify the target and are safe to log. */
     private static final Set<String> IDENTIFYING_FIELDS =
             Set.of(
@@ -101,28 +75,29 @@ final class AuditLog {
     }
 
     /** Logs a call that was rejected before its arguments were parsed. */
-    void logRejected(ManagementProcedure procedure, Session caller, Throwable failure) {
-        if (!isReadOnly(procedure)) {
-            failureLog.managementCallFailed(caller, uri(procedure), null, reason(failure));
+    void logRejected(ManagementOperation operation, Session caller, Throwable failure) {
+        if (!operation.isReadOnly()) {
+            failureLog.managementCallFailed(caller, operation.uri(), null, reason(failure));
         }
     }
 
     /** Logs a completed call. The failure is {@code null} on success. */
     void logCompleted(
-            ManagementProcedure procedure,
+            ManagementOperation operation,
             ManagementCall call,
             @Nullable Payload result,
             @Nullable Throwable failure) {
-        if (isReadOnly(procedure)) {
+        if (operation.isReadOnly()) {
             return;
         }
         var target = new LinkedHashMap<String, Object>();
         target.put("target_realm", abbreviate(call.realm().toString()));
         new TreeMap<>(call.arguments()).forEach((name, value) -> addArgument(target, name, value));
         if (failure == null) {
-            write(procedure, call.caller(), target, outcome(result));
+            write(operation, call.caller(), target, outcome(result));
         } else {
-            failureLog.managementCallFailed(call.caller(), uri(procedure), target, reason(failure));
+            failureLog.managementCallFailed(
+                    call.caller(), operation.uri(), target, reason(failure));
         }
     }
 
@@ -132,15 +107,6 @@ final class AuditLog {
             return isChanged ? "partial" : "unchanged";
         }
         return "done";
-    }
-
-    private static boolean isReadOnly(ManagementProcedure procedure) {
-        String name = procedure.name();
-        return READ_ONLY_VERBS.contains(name.substring(name.lastIndexOf('.') + 1));
-    }
-
-    private static String uri(ManagementProcedure procedure) {
-        return ProcedureNameResolver.PREFIX + procedure.name();
     }
 
     /**
@@ -199,13 +165,13 @@ final class AuditLog {
     }
 
     private void write(
-            ManagementProcedure procedure,
+            ManagementOperation operation,
             Session caller,
             Map<String, Object> target,
             String outcome) {
         var entry = new LinkedHashMap<String, Object>();
         entry.put("time", Instant.now().toString());
-        entry.put("procedure", uri(procedure));
+        entry.put("procedure", operation.uri());
         entry.put("outcome", outcome);
         entry.put("authid", abbreviate(caller.identity().authid()));
         entry.put("authrole", abbreviate(caller.identity().authrole()));

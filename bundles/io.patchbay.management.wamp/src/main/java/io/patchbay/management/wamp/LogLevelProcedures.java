@@ -1,9 +1,17 @@
 package io.patchbay.management.wamp;
 
+import static io.patchbay.api.management.ManagementProcedure.onMaster;
+import static io.patchbay.api.management.Parameter.required;
+import static io.patchbay.api.management.Schema.STRING;
+import static io.patchbay.api.management.Schema.enumOf;
+import static io.patchbay.api.management.Schema.object;
+
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
+import io.patchbay.api.management.Parameter;
+import io.patchbay.api.management.Schema;
 import io.patchbay.api.session.WampException;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.format.LetterCase;
@@ -32,7 +40,7 @@ public final class LogLevelProcedures implements ManagementProcedures {
     private static final Pattern LOGGER_NAME = Pattern.compile("(?!\\.)[\\w.$-]{1,200}(?<!\\.)");
 
     private final Map<String, String> levels;
-    private final boolean isAvailable;
+    private final boolean lacksLauncher;
 
     /**
      * @param levels the launcher's view of the log levels by logger name, in which removing an
@@ -46,19 +54,34 @@ public final class LogLevelProcedures implements ManagementProcedures {
                             target = "(patchbay.logging=levels)",
                             cardinality = ReferenceCardinality.OPTIONAL)
                     @Nullable Object levels) {
-        this.isAvailable = levels != null;
+        this.lacksLauncher = levels == null;
         this.levels = levels == null ? Map.of() : (Map<String, String>) levels;
     }
 
     @Override
     public Collection<ManagementProcedure> procedures() {
-        if (!isAvailable) {
+        if (lacksLauncher) {
             return List.of();
         }
+        Parameter logger = required(LOGGER, STRING);
+        Schema level = enumOf(LEVELS.toArray(String[]::new));
+        Schema entry = object("LogLevel").required(STRING, LOGGER).required(level, LEVEL);
         return List.of(
-                ManagementProcedure.onMaster("log.level.list", this::list),
-                ManagementProcedure.onMaster("log.level.set", this::set, LOGGER, LEVEL),
-                ManagementProcedure.onMaster("log.level.reset", this::reset, LOGGER));
+                onMaster("log.level.list", "List the loggers that have a level")
+                        .returns(entry.list())
+                        .route("GET /log_levels")
+                        .handledBy(this::list),
+                onMaster(
+                                "log.level.set",
+                                "Set a log level until this node restarts",
+                                logger,
+                                required(LEVEL, level))
+                        .returns(entry)
+                        .route("PUT /log_levels/{logger}")
+                        .handledBy(this::set),
+                onMaster("log.level.reset", "Restore the configured log level", logger)
+                        .route("DELETE /log_levels/{logger}")
+                        .handledBy(this::reset));
     }
 
     private CompletionStage<Payload> list(ManagementCall call) {

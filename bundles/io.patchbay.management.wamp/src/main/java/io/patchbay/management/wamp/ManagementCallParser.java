@@ -2,8 +2,10 @@ package io.patchbay.management.wamp;
 
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
-import io.patchbay.api.management.ManagementProcedure;
-import io.patchbay.api.management.ManagementProcedure.Scope;
+import io.patchbay.api.management.ManagementOperation;
+import io.patchbay.api.management.ManagementOperation.Scope;
+import io.patchbay.api.management.Parameter;
+import io.patchbay.api.management.Parameter.Kind;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.session.WampException;
 import io.patchbay.spi.realm.RealmDirectory;
@@ -34,14 +36,15 @@ final class ManagementCallParser {
      * @throws WampException if the caller may not manage the realm or the number of arguments is
      *     wrong
      */
-    static ManagementCall parse(ManagementProcedure procedure, Session caller, Payload payload) {
+    static ManagementCall parse(ManagementOperation operation, Session caller, Payload payload) {
         List<Object> args = payload.args();
         boolean hasRealmArgument =
-                procedure.scope() == Scope.REALM && args.size() > procedure.required().size();
+                operation.scope() == Scope.REALM
+                        && args.size() > operation.parameters(Kind.REQUIRED).size();
         return new ManagementCall(
                 caller,
                 hasRealmArgument ? targetRealm(args.get(0), caller) : caller.realm(),
-                bindArguments(procedure, hasRealmArgument ? args.subList(1, args.size()) : args),
+                bindArguments(operation, hasRealmArgument ? args.subList(1, args.size()) : args),
                 payload.kwargs());
     }
 
@@ -89,10 +92,14 @@ final class ManagementCallParser {
         return realm;
     }
 
+    static List<String> names(ManagementOperation operation, Kind kind) {
+        return operation.parameters(kind).stream().map(Parameter::name).toList();
+    }
+
     private static Map<String, Object> bindArguments(
-            ManagementProcedure procedure, List<Object> args) {
-        List<String> required = procedure.required();
-        List<String> optional = procedure.optional();
+            ManagementOperation operation, List<Object> args) {
+        List<String> required = names(operation, Kind.REQUIRED);
+        List<String> optional = names(operation, Kind.OPTIONAL);
         if (args.size() < required.size()) {
             String missing = required.get(args.size());
             throw ManagementError.exception(

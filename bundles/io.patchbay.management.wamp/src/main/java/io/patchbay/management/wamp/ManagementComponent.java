@@ -6,6 +6,7 @@ import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
+import io.patchbay.spi.management.ManagementCatalog;
 import io.patchbay.support.log.LogThrottle;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
@@ -51,7 +52,7 @@ public final class ManagementComponent implements ManagementEvents {
     private final ManagementDispatcher dispatcher;
     private final Map<Uri, LocalSession> realmSessions = new ConcurrentHashMap<>();
     private final ListenerRegistration registration;
-    private @Nullable ServiceRegistration<ManagementEvents> eventsService;
+    private List<ServiceRegistration<?>> services = List.of();
 
     @Activate
     public ManagementComponent(@Reference LocalSessions sessions) {
@@ -73,12 +74,15 @@ public final class ManagementComponent implements ManagementEvents {
     }
 
     /**
-     * Registers the service only after activation. Its users provide the procedures that this
+     * Registers the services only after activation. Their users provide the procedures that this
      * component binds, so a declared service would let two activations wait for each other.
      */
     @Activate
     void start(BundleContext bundle) {
-        eventsService = bundle.registerService(ManagementEvents.class, this, null);
+        services =
+                List.of(
+                        bundle.registerService(ManagementCatalog.class, registry, null),
+                        bundle.registerService(ManagementEvents.class, this, null));
     }
 
     private void joinRealm(Uri realm) {
@@ -140,9 +144,7 @@ public final class ManagementComponent implements ManagementEvents {
 
     @Deactivate
     void deactivate() {
-        if (eventsService != null) {
-            eventsService.unregister();
-        }
+        services.forEach(ServiceRegistration::unregister);
         registration.close();
         List.copyOf(realmSessions.keySet()).forEach(this::leaveRealm);
 

@@ -2,6 +2,7 @@ package io.patchbay.management.wamp;
 
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
+import io.patchbay.api.management.ManagementOperation;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.LocalSessions;
@@ -87,13 +88,15 @@ final class ManagementDispatcher {
 
     /** One call. Its steps run on different threads, one after the other. */
     private final class Request {
-        private final ManagementProcedure procedure;
+        private final ManagementOperation operation;
+        private final ManagementProcedure.Handler handler;
         private final Session caller;
         private final MemoryAccount memory;
         private final CompletableFuture<Payload> response = new CompletableFuture<>();
 
         Request(ManagementProcedure procedure, Session caller) {
-            this.procedure = procedure;
+            this.operation = procedure.operation();
+            this.handler = procedure.handler();
             this.caller = caller;
             this.memory =
                     NodeMemory.SHARED.realm(caller.realm()).openUnsheddable("a management call");
@@ -106,7 +109,7 @@ final class ManagementDispatcher {
                 // Anonymous clients share one turn, because each of them has another authid.
                 String client =
                         ManagementCallParser.isAnonymous(caller) ? "" : caller.identity().authid();
-                authorizeAlias(procedure, caller, details)
+                authorizeAlias(operation, caller, details)
                         .thenCompose(
                                 allowed ->
                                         worker.submit(
@@ -122,14 +125,14 @@ final class ManagementDispatcher {
         }
 
         private void authorize() {
-            checkGranted(caller, procedure);
-            ManagementCallParser.checkScope(procedure.scope(), caller);
+            checkGranted(caller, operation);
+            ManagementCallParser.checkScope(operation.scope(), caller);
         }
 
         /** Administrators of the router may pass large documents and jars through the admin API. */
         private boolean allowsLargeArguments() {
             return ManagementCallParser.isOnMaster(caller)
-                    && procedure.scope() != ManagementProcedure.Scope.SESSION;
+                    && operation.scope() != ManagementOperation.Scope.SESSION;
         }
 
         /** Returns the size that the arguments have in the queue. */
@@ -151,12 +154,12 @@ final class ManagementDispatcher {
             // The caller may have lost its session or its grant while the call was queued.
             findCaller(caller.realm(), caller.id());
             authorize();
-            ManagementCall call = ManagementCallParser.parse(procedure, caller, decode(payload));
+            ManagementCall call = ManagementCallParser.parse(operation, caller, decode(payload));
             invoke(call)
                     .whenComplete(
                             (result, failure) -> {
                                 try {
-                                    auditLog.logCompleted(procedure, call, result, failure);
+                                    auditLog.logCompleted(operation, call, result, failure);
                                 } finally {
                                     finish(result, failure);
                                 }
@@ -187,7 +190,7 @@ final class ManagementDispatcher {
 
         private CompletionStage<Payload> invoke(ManagementCall call) {
             try {
-                return procedure.handler().handle(call);
+                return handler.handle(call);
             } catch (RuntimeException e) {
                 return CompletableFuture.failedStage(e);
             }
@@ -198,16 +201,16 @@ final class ManagementDispatcher {
                     && e.error().equals(WampError.NOT_AUTHORIZED)) {
                 String reason = String.valueOf(e.payload().args().getFirst());
                 securityLog.denied(
-                        caller, Action.CALL.permission(), canonicalUri(procedure), reason);
+                        caller, Action.CALL.permission(), Uri.of(operation.uri()), reason);
             } else {
-                auditLog.logRejected(procedure, caller, failure);
+                auditLog.logRejected(operation, caller, failure);
             }
             finish(null, failure);
         }
 
         private void finish(@Nullable Payload result, @Nullable Throwable failure) {
             memory.close();
-            complete(procedure, response, result, failure);
+            complete(operation, response, result, failure);
         }
     }
 
@@ -232,8 +235,8 @@ final class ManagementDispatcher {
     }
 
     /** Checks the permission for the canonical URI, so that an alias cannot bypass it. */
-    private static void checkGranted(Session caller, ManagementProcedure procedure) {
-        Uri uri = canonicalUri(procedure);
+    private static void checkGranted(Session caller, ManagementOperation operation) {
+        Uri uri = Uri.of(operation.uri());
         if (!caller.permissions().isGranted(Action.CALL, uri, MatchPolicy.EXACT)) {
             throw notAuthorized(uri);
         }
@@ -241,8 +244,8 @@ final class ManagementDispatcher {
 
     /** Asks dynamic authorizers about the canonical URI, unless the dealer already has. */
     private static CompletionStage<Void> authorizeAlias(
-            ManagementProcedure procedure, Session caller, Dict details) {
-        Uri uri = canonicalUri(procedure);
+            ManagementOperation operation, Session caller, Dict details) {
+        Uri uri = Uri.of(operation.uri());
         if (!caller.permissions().requiresAsyncCheck()
                 || uri.toString().equals(details.string("procedure"))) {
             return CompletableFuture.completedStage(null);
@@ -257,10 +260,6 @@ final class ManagementDispatcher {
                         });
     }
 
-    private static Uri canonicalUri(ManagementProcedure procedure) {
-        return Uri.of(ProcedureNameResolver.PREFIX + procedure.name());
-    }
-
     private static WampException notAuthorized(Uri uri) {
         return ManagementError.exception(
                 WampError.NOT_AUTHORIZED,
@@ -273,7 +272,7 @@ final class ManagementDispatcher {
     }
 
     private static void complete(
-            ManagementProcedure procedure,
+            ManagementOperation operation,
             CompletableFuture<Payload> response,
             @Nullable Payload result,
             @Nullable Throwable failure) {
@@ -287,7 +286,7 @@ final class ManagementDispatcher {
                     case WampException wampException -> wampException;
                     case StoreException e when e.reason() != StoreException.Reason.BACKUP ->
                             storeUnavailable(e);
-                    case null, default -> internalError(procedure.name(), cause);
+                    case null, default -> internalError(operation.name(), cause);
                 });
     }
 

@@ -6,10 +6,8 @@ import java.util.Optional;
 
 /** Maps procedure URIs with alternative prefixes or legacy names to canonical names. */
 final class ProcedureNameResolver {
-    static final String PREFIX = "bondy.";
-
     /** The equivalent prefixes under which all procedures are registered. */
-    static final List<String> PREFIXES = List.of(PREFIX, "com.bondy.", "com.leapsight.bondy.");
+    static final List<String> PREFIXES = List.of("bondy.", "com.bondy.", "com.leapsight.bondy.");
 
     private static final String SECURITY = "security.";
     private static final String GATEWAY = "api_gateway.";

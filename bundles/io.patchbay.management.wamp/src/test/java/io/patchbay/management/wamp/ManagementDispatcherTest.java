@@ -1,5 +1,13 @@
 package io.patchbay.management.wamp;
 
+import static io.patchbay.api.management.ManagementProcedure.inRealm;
+import static io.patchbay.api.management.ManagementProcedure.ofSession;
+import static io.patchbay.api.management.ManagementProcedure.onMaster;
+import static io.patchbay.api.management.Parameter.optional;
+import static io.patchbay.api.management.Parameter.required;
+import static io.patchbay.api.management.Schema.OBJECT;
+import static io.patchbay.api.management.Schema.STRING;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Logger;
@@ -9,6 +17,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.management.Parameter;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
@@ -84,18 +93,18 @@ class ManagementDispatcherTest {
     private Executor queue = Runnable::run;
 
     ManagementDispatcherTest() {
+        Parameter a = required("a", STRING);
+        ManagementProcedure.Handler echo = ManagementDispatcherTest::echo;
         registry.add(
                 () ->
                         List.of(
-                                ManagementProcedure.ofSession(
-                                        "own.get", ManagementDispatcherTest::echo, "a"),
-                                ManagementProcedure.inRealm(
-                                                "some.get", ManagementDispatcherTest::echo, "a")
-                                        .withOptionalArgs("b"),
-                                ManagementProcedure.onMaster(
-                                        "all.get", ManagementDispatcherTest::echo, "a"),
-                                ManagementProcedure.inRealm(
-                                        "some.fail", call -> throwInternalError())),
+                                ofSession("own.get", "Echo", a).readOnly().handledBy(echo),
+                                inRealm("some.get", "Echo", a, optional("b", STRING))
+                                        .readOnly()
+                                        .handledBy(echo),
+                                onMaster("all.get", "Echo", a).readOnly().handledBy(echo),
+                                inRealm("some.fail", "Fail")
+                                        .handledBy(call -> throwInternalError())),
                 Map.of());
     }
 
@@ -279,9 +288,9 @@ class ManagementDispatcherTest {
         registry.add(
                 () ->
                         List.of(
-                                ManagementProcedure.inRealm(
-                                        "some.revoke",
-                                        call -> CompletableFuture.completedStage(result))),
+                                inRealm("some.revoke", "Revoke")
+                                        .handledBy(
+                                                call -> CompletableFuture.completedStage(result))),
                 Map.of());
         var log = new ListAppender<ILoggingEvent>();
         log.start();
@@ -297,8 +306,8 @@ class ManagementDispatcherTest {
     @Test
     void movesExcessAuditEntriesOfTenantToOverflowLog() {
         var procedure =
-                ManagementProcedure.inRealm(
-                        "some.set", call -> CompletableFuture.completedStage(Payload.EMPTY));
+                inRealm("some.set", "Set")
+                        .handledBy(call -> CompletableFuture.completedStage(Payload.EMPTY));
         registry.add(() -> List.of(procedure), Map.of());
         var log = new ListAppender<ILoggingEvent>();
         log.start();
@@ -323,11 +332,15 @@ class ManagementDispatcherTest {
         registry.add(
                 () ->
                         List.of(
-                                ManagementProcedure.inRealm(
-                                        "some.set",
-                                        call -> CompletableFuture.completedStage(Payload.EMPTY),
-                                        "authid",
-                                        "data")),
+                                inRealm(
+                                                "some.set",
+                                                "Set",
+                                                required("authid", STRING),
+                                                required("data", OBJECT))
+                                        .handledBy(
+                                                call ->
+                                                        CompletableFuture.completedStage(
+                                                                Payload.EMPTY))),
                 Map.of());
         var log = new ListAppender<ILoggingEvent>();
         log.start();

@@ -2,6 +2,7 @@ package io.patchbay.management.wamp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.api.management.ManagementOperation;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
 
@@ -9,13 +10,12 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 
 class ProcedureRegistryTest {
     private final ProcedureRegistry registry = new ProcedureRegistry();
 
-    private static ManagementProcedure procedure(String name, String argument) {
-        return ManagementProcedure.inRealm(name, call -> new CompletableFuture<>(), argument);
+    private static ManagementProcedure procedure(String name, String summary) {
+        return ManagementProcedure.inRealm(name, summary).answers(call -> "");
     }
 
     @Test
@@ -24,10 +24,14 @@ class ProcedureRegistryTest {
 
         registry.add(provider, Map.of());
         assertThat(registry.find("weather.get")).isPresent();
+        assertThat(registry.operations())
+                .extracting(ManagementOperation::name)
+                .containsExactly("ping", "procedure.list", "weather.get");
 
         registry.remove(provider);
         assertThat(registry.find("weather.get")).isEmpty();
         assertThat(registry.find("ping")).isPresent();
+        assertThat(registry.operations()).hasSize(2);
     }
 
     @Test
@@ -38,10 +42,12 @@ class ProcedureRegistryTest {
 
         registry.add(older, Map.of());
         registry.add(newest, Map.of());
-        assertThat(registry.find("weather.get").orElseThrow().required()).containsExactly("newest");
-        assertThat(registry.find("ping").orElseThrow().required()).isEmpty();
+        assertThat(registry.find("weather.get").orElseThrow().operation().summary())
+                .isEqualTo("newest");
+        assertThat(registry.find("ping").orElseThrow().operation().summary()).isNotEqualTo("older");
 
         registry.remove(newest);
-        assertThat(registry.find("weather.get").orElseThrow().required()).containsExactly("older");
+        assertThat(registry.find("weather.get").orElseThrow().operation().summary())
+                .isEqualTo("older");
     }
 }

@@ -1,6 +1,17 @@
 package io.patchbay.security.procedure;
 
+import static io.patchbay.api.management.ManagementProcedure.inRealm;
+import static io.patchbay.api.management.Parameter.required;
+import static io.patchbay.api.management.Schema.STRING;
+import static io.patchbay.security.procedure.SecurityProcedures.reporting;
+import static io.patchbay.security.procedure.SecuritySchemas.GRANT;
+import static io.patchbay.security.procedure.SecuritySchemas.GROUP;
+import static io.patchbay.security.procedure.SecuritySchemas.NAMES;
+
 import io.patchbay.api.management.ManagementCall;
+import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.management.Parameter;
+import io.patchbay.api.management.Schema;
 import io.patchbay.security.operation.GrantOperations;
 import io.patchbay.security.operation.GroupOperations;
 import io.patchbay.security.operation.Outcome;
@@ -12,18 +23,48 @@ import java.util.concurrent.CompletionStage;
 
 /** The {@code bondy.group.*} procedures. */
 record GroupProcedures(GroupOperations groups, GrantOperations grants) {
-    void addTo(ProcedureTable table) {
-        table.inRealm("group.add", "data")
-                .returnsAsync(call -> groups.add(call.realm(), call.dictArg("data")));
-        table.inRealm("group.get", "name").returns(call -> groups.get(call.realm(), name(call)));
-        table.inRealm("group.list").returns(call -> groups.list(call.realm()));
-        table.inRealm("group.update", "name", "data").returnsAsync(this::update);
-        table.inRealm("group.delete", "name").runs(call -> groups.remove(call.realm(), name(call)));
-        table.inRealm("group.add_group", "name", "groups").returnsAsync(this::addGroups);
-        table.inRealm("group.add_groups", "name", "groups").returnsAsync(this::addGroups);
-        table.inRealm("group.remove_group", "name", "groups").reports(this::removeGroups);
-        table.inRealm("group.remove_groups", "name", "groups").reports(this::removeGroups);
-        table.inRealm("group.grants", "name").returns(this::listGrants);
+    private static final Schema DETAILS = GROUP.extend("GroupDetails").required(STRING, "name");
+
+    List<ManagementProcedure> procedures() {
+        Parameter name = required("name", STRING);
+        Parameter data = required("data", GROUP);
+        Parameter parents = required("groups", NAMES);
+        return List.of(
+                inRealm("group.add", "Add a group", data)
+                        .returns(DETAILS)
+                        .route("POST /realms/{realm}/groups", 201)
+                        .runs(call -> groups.add(call.realm(), call.dictArg("data"))),
+                inRealm("group.get", "Get a group", name)
+                        .returns(DETAILS)
+                        .route("GET /realms/{realm}/groups/{group}")
+                        .answers(call -> groups.get(call.realm(), name(call))),
+                inRealm("group.list", "List the groups")
+                        .returns(DETAILS.list())
+                        .route("GET /realms/{realm}/groups")
+                        .answers(call -> groups.list(call.realm())),
+                inRealm("group.update", "Change fields of a group", name, data)
+                        .returns(DETAILS)
+                        .route("PUT /realms/{realm}/groups/{group}")
+                        .runs(this::update),
+                inRealm("group.delete", "Delete a group", name)
+                        .route("DELETE /realms/{realm}/groups/{group}")
+                        .runs(call -> groups.remove(call.realm(), name(call))),
+                inRealm("group.add_group", "Add a group to another group", name, parents)
+                        .returns(DETAILS)
+                        .runs(this::addGroups),
+                inRealm("group.add_groups", "Add a group to other groups", name, parents)
+                        .returns(DETAILS)
+                        .runs(this::addGroups),
+                inRealm("group.remove_group", "Remove a group from another group", name, parents)
+                        .returns(DETAILS)
+                        .handledBy(reporting(this::removeGroups)),
+                inRealm("group.remove_groups", "Remove a group from other groups", name, parents)
+                        .returns(DETAILS)
+                        .handledBy(reporting(this::removeGroups)),
+                inRealm("group.grants", "List the direct grants of a group", name)
+                        .returns(GRANT.list())
+                        .route("GET /realms/{realm}/groups/{group}/grants")
+                        .answers(this::listGrants));
     }
 
     private static String name(ManagementCall call) {

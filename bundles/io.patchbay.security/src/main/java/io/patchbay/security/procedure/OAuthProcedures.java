@@ -1,7 +1,20 @@
 package io.patchbay.security.procedure;
 
+import static io.patchbay.api.management.ManagementProcedure.inRealm;
+import static io.patchbay.api.management.Parameter.keyword;
+import static io.patchbay.api.management.Parameter.required;
+import static io.patchbay.api.management.Schema.OBJECT;
+import static io.patchbay.api.management.Schema.STRING;
+import static io.patchbay.security.procedure.SecurityProcedures.reporting;
+import static io.patchbay.security.procedure.SecuritySchemas.OUTCOME;
+import static io.patchbay.security.procedure.SecuritySchemas.USER;
+import static io.patchbay.security.procedure.SecuritySchemas.USER_DETAILS;
+
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
+import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.management.Parameter;
+import io.patchbay.api.management.Schema;
 import io.patchbay.security.oauth.OAuthAccountOperations;
 import io.patchbay.security.oauth.OAuthTokenIssuer;
 import io.patchbay.security.operation.GroupOperations;
@@ -11,38 +24,99 @@ import io.patchbay.security.operation.UserOperations;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** The {@code bondy.oauth2.*} procedures. Thread-safe. */
 record OAuthProcedures(OAuthTokenIssuer tokens, UserOperations users, GroupOperations groups) {
     private static final int MAX_PAGE_SIZE = 1000;
 
-    void addTo(ProcedureTable table) {
+    private static final Parameter PAGE_SIZE = Parameter.limit(MAX_PAGE_SIZE);
+    private static final Parameter AFTER = keyword("after", STRING);
+    private static final Schema CLIENT =
+            USER.extend("OAuthClient").optional(STRING, "client_id", "client_secret");
+
+    List<ManagementProcedure> procedures() {
+        var clients = OAuthAccountOperations.clients(users, groups);
         var owners = OAuthAccountOperations.owners(users, groups);
-        addAccounts(table, "oauth2.client.", OAuthAccountOperations.clients(users, groups));
-        addAccounts(table, "oauth2.resource_owner.", owners);
-        table.inRealm("oauth2.resource_owners.list").returns(call -> list(call, owners));
-        table.inRealm("oauth2.token.get", "client_id", "token").returns(this::get);
-        table.inRealm("oauth2.token.refresh", "client_id", "token").returnsAsync(this::refresh);
-        table.inRealm("oauth2.token.revoke", "client_id", "token")
-                .reports(
-                        call ->
-                                tokens.revokeGrant(
-                                        call.realm(), client(call), call.stringArg("token")));
-        table.inRealm("oauth2.token.revoke_all", "client_id", "authid").reports(this::revokeAll);
+        return Stream.of(
+                        accountProcedures("client", "client", CLIENT, clients),
+                        accountProcedures("resource_owner", "owner", USER_DETAILS, owners),
+                        List.of(
+                                listProcedure(
+                                        "resource_owners", "resource owner", USER_DETAILS, owners)),
+                        tokenProcedures())
+                .flatMap(List::stream)
+                .toList();
     }
 
-    private static void addAccounts(
-            ProcedureTable table, String prefix, OAuthAccountOperations accounts) {
-        String id = accounts.idField();
-        table.inRealm(prefix + "add", "data")
-                .returnsAsync(
-                        call -> forCaller(accounts, call).add(call.realm(), call.dictArg("data")));
-        table.inRealm(prefix + "update", id, "data").returnsAsync(call -> update(call, accounts));
-        table.inRealm(prefix + "delete", id)
-                .runs(call -> accounts.remove(call.realm(), call.stringArg(id)));
-        table.inRealm(prefix + "get", id)
-                .returns(call -> accounts.get(call.realm(), call.stringArg(id)));
-        table.inRealm(prefix + "list").returns(call -> list(call, accounts));
+    private List<ManagementProcedure> tokenProcedures() {
+        Parameter client = required("client_id", STRING);
+        Parameter token = required("token", STRING);
+        return List.of(
+                inRealm("oauth2.token.get", "Look up a refresh token", client, token)
+                        .returns(OBJECT)
+                        .readOnly()
+                        .answers(this::get),
+                inRealm("oauth2.token.refresh", "Exchange a refresh token", client, token)
+                        .returns(OBJECT)
+                        .runs(this::refresh),
+                inRealm("oauth2.token.revoke", "Revoke a refresh token", client, token)
+                        .mayReturn(OUTCOME)
+                        .handledBy(reporting(this::revoke)),
+                inRealm(
+                                "oauth2.token.revoke_all",
+                                "Revoke a user's tokens for a client",
+                                client,
+                                required("authid", STRING))
+                        .mayReturn(OUTCOME)
+                        .handledBy(reporting(this::revokeAll)));
+    }
+
+    /**
+     * @param kind the kind of account in procedure names and paths
+     * @param pathParameter the name of an account's path parameter
+     */
+    private static List<ManagementProcedure> accountProcedures(
+            String kind, String pathParameter, Schema result, OAuthAccountOperations accounts) {
+        String prefix = "oauth2." + kind;
+        String noun = kind.replace('_', ' ');
+        String collection = " /realms/{realm}/" + kind + "s";
+        String account = collection + "/{" + pathParameter + "}";
+        Parameter id = required(accounts.idField(), STRING);
+        Parameter data = required("data", USER);
+        return List.of(
+                inRealm(prefix + ".add", "Add an OAuth 2 " + noun, data)
+                        .returns(result)
+                        .route("POST" + collection, 201)
+                        .runs(call -> add(call, accounts)),
+                inRealm(prefix + ".update", "Change fields of an OAuth 2 " + noun, id, data)
+                        .returns(result)
+                        .route("PUT" + account)
+                        .runs(call -> update(call, accounts)),
+                inRealm(prefix + ".delete", "Delete an OAuth 2 " + noun, id)
+                        .route("DELETE" + account)
+                        .runs(call -> accounts.remove(call.realm(), call.stringArg(id.name()))),
+                inRealm(prefix + ".get", "Get an OAuth 2 " + noun, id)
+                        .returns(result)
+                        .readOnly()
+                        .answers(call -> accounts.get(call.realm(), call.stringArg(id.name()))),
+                listProcedure(kind, noun, result, accounts));
+    }
+
+    private static ManagementProcedure listProcedure(
+            String kind, String noun, Schema result, OAuthAccountOperations accounts) {
+        return inRealm(
+                        "oauth2." + kind + ".list",
+                        "List the OAuth 2 " + noun + "s",
+                        PAGE_SIZE,
+                        AFTER)
+                .returns(result.list())
+                .readOnly()
+                .answers(call -> list(call, accounts));
+    }
+
+    private static CompletionStage<?> add(ManagementCall call, OAuthAccountOperations accounts) {
+        return forCaller(accounts, call).add(call.realm(), call.dictArg("data"));
     }
 
     private static OAuthAccountOperations forCaller(
@@ -77,6 +151,10 @@ record OAuthProcedures(OAuthTokenIssuer tokens, UserOperations users, GroupOpera
     private static RuntimeException notFound() {
         return ManagementError.exception(
                 ManagementError.NOT_FOUND, "argument 'token' is not a valid refresh token");
+    }
+
+    private CompletionStage<Outcome> revoke(ManagementCall call) {
+        return tokens.revokeGrant(call.realm(), client(call), call.stringArg("token"));
     }
 
     private CompletionStage<Outcome> revokeAll(ManagementCall call) {

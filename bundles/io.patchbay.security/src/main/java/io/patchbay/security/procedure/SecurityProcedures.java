@@ -1,20 +1,34 @@
 package io.patchbay.security.procedure;
 
+import io.patchbay.api.management.ManagementCall;
+import io.patchbay.api.management.ManagementError;
+import io.patchbay.api.management.ManagementOperation.Scope;
 import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.management.ManagementProcedure.Handler;
+import io.patchbay.api.session.WampException;
 import io.patchbay.security.authentication.LoginThrottle;
 import io.patchbay.security.oauth.OAuthTokenIssuer;
 import io.patchbay.security.operation.AsyncPasswordHasher;
 import io.patchbay.security.operation.GrantOperations;
 import io.patchbay.security.operation.GroupOperations;
 import io.patchbay.security.operation.OperationExecutor;
+import io.patchbay.security.operation.OperationRejectedException;
+import io.patchbay.security.operation.Outcome;
 import io.patchbay.security.operation.RealmOperations;
 import io.patchbay.security.operation.SourceOperations;
 import io.patchbay.security.operation.UserOperations;
 import io.patchbay.security.realm.StoredRealmDirectory;
+import io.patchbay.security.record.RecordLimits;
 import io.patchbay.security.ticket.TicketIssuer;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Assembles all management procedures of the security bundle. */
 public final class SecurityProcedures {
@@ -36,13 +50,60 @@ public final class SecurityProcedures {
         var groups = new GroupOperations(executor);
         var sources = new SourceOperations(executor);
         var grants = new GrantOperations(executor);
-        var table = new ProcedureTable();
-        new RealmProcedures(realms, grants).addTo(table);
-        new UserProcedures(users, grants, throttle).addTo(table);
-        new GroupProcedures(groups, grants).addTo(table);
-        new SourceAndGrantProcedures(sources, grants, directory).addTo(table);
-        new TicketProcedures(tickets).addTo(table);
-        new OAuthProcedures(tokens, users, groups).addTo(table);
-        return table.procedures();
+        return Stream.of(
+                        new RealmProcedures(realms, grants).procedures(),
+                        new UserProcedures(users, grants, throttle).procedures(),
+                        new GroupProcedures(groups, grants).procedures(),
+                        new SourceAndGrantProcedures(sources, grants, directory).procedures(),
+                        new TicketProcedures(tickets).procedures(),
+                        new OAuthProcedures(tokens, users, groups).procedures())
+                .flatMap(List::stream)
+                .map(SecurityProcedures::guard)
+                .toList();
+    }
+
+    /** Returns a handler that responds with the effect of an operation that removes access. */
+    static Handler reporting(Function<ManagementCall, CompletionStage<Outcome>> operation) {
+        return call -> operation.apply(call).thenApply(Outcome::toPayload);
+    }
+
+    /** Limits the arguments, queues changes by the caller's realm and converts rejections. */
+    private static ManagementProcedure guard(ManagementProcedure procedure) {
+        Scope scope = procedure.operation().scope();
+        return new ManagementProcedure(
+                procedure.operation(), call -> handle(scope, procedure.handler(), call));
+    }
+
+    private static CompletionStage<Payload> handle(
+            Scope scope, Handler handler, ManagementCall call) {
+        try {
+            if (scope != Scope.MASTER) {
+                checkSize(call);
+            }
+            return OperationExecutor.onBehalfOf(call.caller().realm(), () -> handler.handle(call))
+                    .exceptionallyCompose(SecurityProcedures::toWampError);
+        } catch (OperationRejectedException e) {
+            return toWampError(e);
+        }
+    }
+
+    private static void checkSize(ManagementCall call) {
+        if (!RecordLimits.ARGUMENTS.allows(List.of(call.arguments(), call.keywords()))) {
+            throw new OperationRejectedException(
+                    OperationRejectedException.INVALID_DATA,
+                    "the arguments are too large, expected " + RecordLimits.ARGUMENTS);
+        }
+    }
+
+    private static CompletionStage<Payload> toWampError(Throwable failure) {
+        if (!(WampException.unwrap(failure) instanceof OperationRejectedException rejection)) {
+            return CompletableFuture.failedStage(failure);
+        }
+        Uri error = Uri.of(rejection.error());
+        String message = String.valueOf(rejection.getMessage());
+        return CompletableFuture.failedStage(
+                rejection.field().isEmpty()
+                        ? ManagementError.exception(error, message)
+                        : ManagementError.exception(error, message, rejection.field()));
     }
 }

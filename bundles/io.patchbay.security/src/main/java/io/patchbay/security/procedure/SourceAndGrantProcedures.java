@@ -1,9 +1,28 @@
 package io.patchbay.security.procedure;
 
+import static io.patchbay.api.management.ManagementProcedure.inRealm;
+import static io.patchbay.api.management.Parameter.keyword;
+import static io.patchbay.api.management.Parameter.optional;
+import static io.patchbay.api.management.Parameter.required;
+import static io.patchbay.api.management.Schema.BOOLEAN;
+import static io.patchbay.api.management.Schema.OBJECT;
+import static io.patchbay.api.management.Schema.STRING;
+import static io.patchbay.api.management.Schema.anyOf;
+import static io.patchbay.api.management.Schema.enumOf;
+import static io.patchbay.api.management.Schema.object;
 import static io.patchbay.security.operation.OperationRejectedException.notFound;
+import static io.patchbay.security.procedure.SecurityProcedures.reporting;
+import static io.patchbay.security.procedure.SecuritySchemas.GRANT;
+import static io.patchbay.security.procedure.SecuritySchemas.MATCH;
+import static io.patchbay.security.procedure.SecuritySchemas.NAMES;
+import static io.patchbay.security.procedure.SecuritySchemas.OUTCOME;
+import static io.patchbay.security.procedure.SecuritySchemas.SOURCE;
 
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
+import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.management.Parameter;
+import io.patchbay.api.management.Schema;
 import io.patchbay.api.session.WampException;
 import io.patchbay.security.operation.GrantOperations;
 import io.patchbay.security.operation.Outcome;
@@ -25,26 +44,97 @@ import java.util.concurrent.CompletionStage;
 record SourceAndGrantProcedures(
         SourceOperations sources, GrantOperations grants, StoredRealmDirectory directory) {
 
-    void addTo(ProcedureTable table) {
-        table.inRealm("source.add", "data").returnsAsync(this::addSource);
-        table.inRealm("source.get", "usernames", "cidr")
-                .returns(
-                        call -> sources.get(call.realm(), usernames(call), call.stringArg("cidr")));
-        table.inRealm("source.list").returns(call -> sources.list(call.realm()));
-        table.inRealm("source.match", "username").optional("ip").returns(this::matchSources);
-        table.inRealm("source.delete", "usernames", "cidr")
-                .reports(
-                        call ->
-                                sources.remove(
-                                        call.realm(), usernames(call), call.stringArg("cidr")));
-        table.inRealm("grant.create", "data").reports(this::createGrant);
-        table.inRealm("grant.revoke", "data")
-                .reports(call -> grants.revoke(call.realm(), call.dictArg("data")));
-        table.inRealm("rbac.authorize", "authid", "permission", "resource")
-                .optional("context")
-                .handledBy(call -> authorization(call).execute());
-        table.inRealm("rbac.explain", "authid", "permission", "resource")
-                .handledBy(call -> authorization(call).explain());
+    private static final Schema REASON =
+            enumOf(
+                    "allow_grant",
+                    "deny_grant",
+                    "no_grant",
+                    "implicit_grant",
+                    "security_disabled",
+                    "user_disabled",
+                    "authorizer");
+    private static final Schema PERMISSION_CHECK =
+            object("PermissionCheck")
+                    .required(BOOLEAN, "allowed")
+                    .required(REASON, "reason")
+                    .required(STRING, "message")
+                    .required(STRING.list(), "roles")
+                    .required(GRANT.list(), "grants");
+
+    List<ManagementProcedure> procedures() {
+        Parameter usernames = required("usernames", NAMES);
+        Parameter cidr = required("cidr", STRING);
+        Parameter grant = required("data", GRANT);
+        Parameter authid = required("authid", STRING);
+        Parameter permission = required("permission", STRING);
+        Parameter resource = required("resource", STRING).withHttpNames("uri");
+        return List.of(
+                inRealm("source.add", "Add a source for each named user", required("data", SOURCE))
+                        .returns(anyOf(SOURCE, SOURCE.list()))
+                        .route("POST /realms/{realm}/sources", 201)
+                        .runs(this::addSource),
+                inRealm("source.get", "Get the sources for an address range", usernames, cidr)
+                        .returns(SOURCE.list())
+                        .readOnly()
+                        .answers(this::getSources),
+                inRealm("source.list", "List the sources")
+                        .returns(SOURCE.list())
+                        .route("GET /realms/{realm}/sources")
+                        .answers(call -> sources.list(call.realm())),
+                inRealm(
+                                "source.match",
+                                "List the sources of a user, smallest range first",
+                                required("username", STRING),
+                                optional("ip", STRING))
+                        .returns(SOURCE.list())
+                        .route("GET /realms/{realm}/users/{user}/sources")
+                        .answers(this::matchSources),
+                inRealm("source.delete", "Delete the sources for an address range", usernames, cidr)
+                        .mayReturn(OUTCOME)
+                        .route("DELETE /realms/{realm}/users/{user}/sources")
+                        .handledBy(reporting(this::removeSources)),
+                inRealm("grant.create", "Grant permissions", grant)
+                        .mayReturn(OUTCOME)
+                        .route("POST /realms/{realm}/grants", 201)
+                        .handledBy(reporting(this::createGrant)),
+                inRealm("grant.revoke", "Revoke a grant, given as it was created", grant)
+                        .mayReturn(OUTCOME)
+                        .route("PUT /realms/{realm}/grants")
+                        .handledBy(reporting(this::revokeGrant)),
+                inRealm(
+                                "rbac.authorize",
+                                "Check a permission",
+                                authid,
+                                permission,
+                                resource,
+                                optional("context", OBJECT))
+                        .returns(BOOLEAN)
+                        .readOnly()
+                        .handledBy(call -> authorization(call).execute()),
+                inRealm(
+                                "rbac.explain",
+                                "Explain a permission",
+                                authid,
+                                permission,
+                                resource,
+                                keyword("match", MATCH),
+                                keyword("authrole", STRING),
+                                keyword("x_authroles", STRING.list()))
+                        .returns(PERMISSION_CHECK)
+                        .route("GET /realms/{realm}/permission_check")
+                        .handledBy(call -> authorization(call).explain()));
+    }
+
+    private Object getSources(ManagementCall call) {
+        return sources.get(call.realm(), usernames(call), call.stringArg("cidr"));
+    }
+
+    private CompletionStage<Outcome> removeSources(ManagementCall call) {
+        return sources.remove(call.realm(), usernames(call), call.stringArg("cidr"));
+    }
+
+    private CompletionStage<Outcome> revokeGrant(ManagementCall call) {
+        return grants.revoke(call.realm(), call.dictArg("data"));
     }
 
     private static List<String> usernames(ManagementCall call) {

@@ -1,9 +1,23 @@
 package io.patchbay.security.procedure;
 
+import static io.patchbay.api.management.ManagementProcedure.inRealm;
+import static io.patchbay.api.management.ManagementProcedure.ofSession;
+import static io.patchbay.api.management.Parameter.keyword;
+import static io.patchbay.api.management.Parameter.required;
+import static io.patchbay.api.management.Schema.BOOLEAN;
+import static io.patchbay.api.management.Schema.INTEGER;
+import static io.patchbay.api.management.Schema.OBJECT;
+import static io.patchbay.api.management.Schema.STRING;
+import static io.patchbay.api.management.Schema.object;
 import static io.patchbay.security.operation.OperationRejectedException.BAD_SIGNATURE;
+import static io.patchbay.security.procedure.SecurityProcedures.reporting;
+import static io.patchbay.security.procedure.SecuritySchemas.OUTCOME;
 
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
+import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.management.Parameter;
+import io.patchbay.api.management.Schema;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
@@ -23,6 +37,7 @@ import io.patchbay.wamp.WampError;
 import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
@@ -30,11 +45,34 @@ import java.util.concurrent.CompletionStage;
 record TicketProcedures(TicketIssuer tickets) {
     private static final int MAX_ID_LENGTH = 200;
 
-    void addTo(ProcedureTable table) {
-        table.ofSession("ticket.issue").handledBy(this::issue);
-        table.inRealm("ticket.verify", "ticket").returns(call -> requireValidTicket(call).claims());
-        table.inRealm("ticket.revoke", "ticket").reports(this::revoke);
-        table.inRealm("ticket.revoke_all", "authid").reports(this::revokeAll);
+    private static final Schema ISSUED =
+            object().required(STRING, "ticket", "id")
+                    .required(INTEGER, "issued_at", "expires_at")
+                    .required(OBJECT, "scope");
+
+    List<ManagementProcedure> procedures() {
+        Parameter ticket = required("ticket", STRING);
+        return List.of(
+                ofSession(
+                                "ticket.issue",
+                                "Issue a ticket to the caller",
+                                keyword("expiry_time_secs", INTEGER),
+                                keyword("allow_sso", BOOLEAN),
+                                keyword("client_id", STRING),
+                                keyword("device_id", STRING),
+                                keyword("client_ticket", STRING))
+                        .returns(ISSUED)
+                        .handledBy(this::issue),
+                inRealm("ticket.verify", "Get the claims of a valid ticket", ticket)
+                        .returns(OBJECT)
+                        .readOnly()
+                        .answers(call -> requireValidTicket(call).claims()),
+                inRealm("ticket.revoke", "Revoke a ticket", ticket)
+                        .mayReturn(OUTCOME)
+                        .handledBy(reporting(this::revoke)),
+                inRealm("ticket.revoke_all", "Revoke a user's tickets", required("authid", STRING))
+                        .mayReturn(OUTCOME)
+                        .handledBy(reporting(this::revokeAll)));
     }
 
     private CompletionStage<Payload> issue(ManagementCall call) {

@@ -1,7 +1,24 @@
 package io.patchbay.security.procedure;
 
+import static io.patchbay.api.management.ManagementProcedure.inRealm;
+import static io.patchbay.api.management.Parameter.LIMIT;
+import static io.patchbay.api.management.Parameter.SEARCH;
+import static io.patchbay.api.management.Parameter.keyword;
+import static io.patchbay.api.management.Parameter.optional;
+import static io.patchbay.api.management.Parameter.required;
+import static io.patchbay.api.management.Schema.BOOLEAN;
+import static io.patchbay.api.management.Schema.STRING;
+import static io.patchbay.security.procedure.SecurityProcedures.reporting;
+import static io.patchbay.security.procedure.SecuritySchemas.GRANT;
+import static io.patchbay.security.procedure.SecuritySchemas.NAMES;
+import static io.patchbay.security.procedure.SecuritySchemas.OUTCOME;
+import static io.patchbay.security.procedure.SecuritySchemas.USER;
+import static io.patchbay.security.procedure.SecuritySchemas.USER_DETAILS;
+
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
+import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.management.Parameter;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.session.WampException;
@@ -32,32 +49,89 @@ record UserProcedures(
         UserOperations users, GrantOperations grants, Supplier<LoginThrottle> throttle) {
     private static final Uri UPDATE = Uri.of("bondy.user.update");
 
-    void addTo(ProcedureTable table) {
-        table.inRealm("user.add", "data")
-                .returnsAsync(call -> forCaller(call).add(call.realm(), call.dictArg("data")));
-        table.inRealm("user.get", "username").returns(call -> users.get(call.realm(), name(call)));
-        table.inRealm("user.list").handledBy(this::list);
-        table.inRealm("user.update", "username", "data").returnsAsync(this::update);
-        table.inRealm("user.delete", "username")
-                .runs(call -> forCaller(call).remove(call.realm(), name(call)));
-        table.inRealm("user.enable", "username")
-                .runs(call -> users.enable(call.realm(), name(call)));
-        table.inRealm("user.disable", "username")
-                .reports(call -> forCaller(call).disable(call.realm(), name(call)));
-        table.inRealm("user.is_enabled", "username")
-                .returns(call -> users.isEnabled(call.realm(), name(call)));
-        table.inRealm("user.change_password", "username", "password")
-                .optional("old_password")
-                .runs(this::changePassword);
-        table.inRealm("user.add_alias", "username", "alias")
-                .returnsAsync(call -> users.addAlias(call.realm(), name(call), alias(call)));
-        table.inRealm("user.remove_alias", "username", "alias")
-                .reports(call -> users.removeAlias(call.realm(), name(call), alias(call)));
-        table.inRealm("user.add_group", "username", "groups").returnsAsync(this::addGroups);
-        table.inRealm("user.add_groups", "username", "groups").returnsAsync(this::addGroups);
-        table.inRealm("user.remove_group", "username", "groups").reports(this::removeGroups);
-        table.inRealm("user.remove_groups", "username", "groups").reports(this::removeGroups);
-        table.inRealm("user.grants", "username").returns(this::listGrants);
+    List<ManagementProcedure> procedures() {
+        Parameter name = required("username", STRING);
+        Parameter data = required("data", USER);
+        Parameter alias = required("alias", STRING);
+        Parameter groups = required("groups", NAMES);
+        Parameter after = keyword("after", STRING);
+        Parameter password = required("password", STRING).withHttpNames("password", "new_password");
+        String user = " /realms/{realm}/users/{user}";
+        return List.of(
+                inRealm("user.add", "Add a user", data)
+                        .returns(USER_DETAILS)
+                        .route("POST /realms/{realm}/users", 201)
+                        .runs(call -> forCaller(call).add(call.realm(), call.dictArg("data"))),
+                inRealm("user.get", "Get a user by name or alias", name)
+                        .returns(USER_DETAILS)
+                        .route("GET" + user)
+                        .answers(call -> users.get(call.realm(), name(call))),
+                inRealm("user.list", "List the users, sorted by name", LIMIT, after, SEARCH)
+                        .returns(USER_DETAILS.list())
+                        .route("GET /realms/{realm}/users")
+                        .handledBy(this::list),
+                inRealm("user.update", "Change fields of a user", name, data)
+                        .returns(USER_DETAILS)
+                        .route("PUT" + user)
+                        .runs(this::update),
+                inRealm("user.delete", "Delete a user", name)
+                        .route("DELETE" + user)
+                        .runs(call -> forCaller(call).remove(call.realm(), name(call))),
+                inRealm("user.enable", "Enable a user", name)
+                        .route("PUT" + user + "/enabled")
+                        .runs(call -> users.enable(call.realm(), name(call))),
+                inRealm("user.disable", "Disable a user", name)
+                        .mayReturn(OUTCOME)
+                        .route("DELETE" + user + "/enabled")
+                        .handledBy(reporting(this::disable)),
+                inRealm("user.is_enabled", "Check whether a user is enabled", name)
+                        .returns(BOOLEAN)
+                        .route("GET" + user + "/enabled")
+                        .answers(call -> users.isEnabled(call.realm(), name(call))),
+                inRealm(
+                                "user.change_password",
+                                "Change the password of a user",
+                                name,
+                                password,
+                                optional("old_password", STRING))
+                        .route("POST" + user + "/change_password")
+                        .route("POST /realms/{realm}/services/change_password")
+                        .runs(this::changePassword),
+                inRealm("user.add_alias", "Add an alias of a user", name, alias)
+                        .returns(USER_DETAILS)
+                        .route("POST" + user + "/aliases")
+                        .route("PUT" + user + "/aliases/{alias}")
+                        .runs(call -> users.addAlias(call.realm(), name(call), alias(call))),
+                inRealm("user.remove_alias", "Remove an alias of a user", name, alias)
+                        .returns(USER_DETAILS)
+                        .route("DELETE" + user + "/aliases/{alias}")
+                        .handledBy(reporting(this::removeAlias)),
+                inRealm("user.add_group", "Add a user to a group", name, groups)
+                        .returns(USER_DETAILS)
+                        .route("PUT" + user + "/groups/{group}")
+                        .runs(this::addGroups),
+                inRealm("user.add_groups", "Add a user to groups", name, groups)
+                        .returns(USER_DETAILS)
+                        .runs(this::addGroups),
+                inRealm("user.remove_group", "Remove a user from a group", name, groups)
+                        .returns(USER_DETAILS)
+                        .route("DELETE" + user + "/groups/{group}")
+                        .handledBy(reporting(this::removeGroups)),
+                inRealm("user.remove_groups", "Remove a user from groups", name, groups)
+                        .returns(USER_DETAILS)
+                        .handledBy(reporting(this::removeGroups)),
+                inRealm("user.grants", "List the direct grants of a user", name)
+                        .returns(GRANT.list())
+                        .route("GET" + user + "/grants")
+                        .answers(this::listGrants));
+    }
+
+    private CompletionStage<Outcome> disable(ManagementCall call) {
+        return forCaller(call).disable(call.realm(), name(call));
+    }
+
+    private CompletionStage<Outcome> removeAlias(ManagementCall call) {
+        return users.removeAlias(call.realm(), name(call), alias(call));
     }
 
     private static String name(ManagementCall call) {

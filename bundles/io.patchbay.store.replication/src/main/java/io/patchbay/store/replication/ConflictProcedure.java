@@ -1,6 +1,12 @@
 package io.patchbay.store.replication;
 
+import static io.patchbay.api.management.ManagementProcedure.onMaster;
+import static io.patchbay.api.management.Schema.BOOLEAN;
+import static io.patchbay.api.management.Schema.STRING;
+import static io.patchbay.api.management.Schema.object;
+
 import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.management.Schema;
 import io.patchbay.store.replication.replica.RecordConflict;
 import io.patchbay.wamp.Payload;
 
@@ -12,13 +18,21 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Implements {@code bondy.cluster.conflicts}. */
-final class ConflictProcedure {
+record ConflictProcedure(Supplier<Optional<ReplicationLifecycle>> replication) {
     private static final int MAX_CONFLICTS = 1000;
+    private static final Schema VERSION =
+            object("ConflictVersion")
+                    .required(STRING, "node", "time")
+                    .required(BOOLEAN, "deleted", "winner");
+    private static final Schema CONFLICT =
+            object("Conflict").required(STRING, "map", "key").required(VERSION.list(), "versions");
 
-    private ConflictProcedure() {}
-
-    static ManagementProcedure of(Supplier<Optional<ReplicationLifecycle>> replication) {
-        return ManagementProcedure.onMaster("cluster.conflicts", call -> list(replication.get()));
+    List<ManagementProcedure> procedures() {
+        return List.of(
+                onMaster("cluster.conflicts", "List up to 1,000 records with concurrent versions")
+                        .returns(CONFLICT.list())
+                        .route("GET /cluster/conflicts")
+                        .handledBy(call -> list(replication.get())));
     }
 
     static CompletionStage<Payload> list(Optional<ReplicationLifecycle> replication) {

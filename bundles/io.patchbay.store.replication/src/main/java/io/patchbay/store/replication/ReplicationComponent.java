@@ -213,7 +213,7 @@ public final class ReplicationComponent
 
     @Override
     public Collection<ManagementProcedure> procedures() {
-        return List.of(ConflictProcedure.of(this::currentReplication));
+        return new ConflictProcedure(this::currentReplication).procedures();
     }
 
     @Override

@@ -4,12 +4,14 @@ import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.http.RequestHandling;
+import io.patchbay.api.management.ManagementOperation;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.WampException;
 import io.patchbay.http.spi.HttpCredentials;
 import io.patchbay.management.rest.JsonResponse;
+import io.patchbay.spi.management.ManagementCatalog;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.support.http.PathTrie.Match;
 import io.patchbay.support.http.PercentEncoding;
@@ -24,11 +26,15 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -62,6 +68,15 @@ public final class AdminApi implements HttpRoute {
 
     @Reference private @Nullable LocalLogin localLogin;
 
+    /** Optional, so that requests get 503 instead of 404 while the management bundle restarts. */
+    @Reference(
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    volatile @Nullable ManagementCatalog catalog;
+
+    private volatile AdminRoutes cachedRoutes = new AdminRoutes(List.of());
+
     @Activate
     public AdminApi(@Reference LocalSessions sessions) {
         this.sessions = sessions;
@@ -75,13 +90,24 @@ public final class AdminApi implements HttpRoute {
     /** Reads the large body of an upload only after the client has authenticated. */
     @Override
     public RequestHandling handling(HttpRequest head) {
-        Match<AdminOperation> match = AdminOperations.find(pathOf(head)).get(head.method());
-        if (match != null && match.endpoint().takesDocument()) {
-            return RequestHandling.streamed(this).withBodyLimit(AdminOperation.DOCUMENT_MAX_BYTES);
-        }
-        return match != null && match.endpoint().takesJar()
-                ? RequestHandling.streamed(this).withBodyLimit(ArgumentSource.Jar.MAX_BYTES)
+        Match<AdminRoute> match = routes().find(pathOf(head)).get(head.method());
+        int limit = match == null ? 0 : match.endpoint().operation().maxBodyBytes();
+        return limit > 0
+                ? RequestHandling.streamed(this).withBodyLimit(limit)
                 : RequestHandling.aggregated(this);
+    }
+
+    /** Returns the routes of the installed operations, and rebuilds them after a change. */
+    @SuppressWarnings("ReferenceEquality") // the catalog replaces its snapshot on every change
+    private AdminRoutes routes() {
+        ManagementCatalog current = catalog;
+        List<ManagementOperation> operations = current == null ? List.of() : current.operations();
+        AdminRoutes routes = cachedRoutes;
+        if (routes.operations() != operations) {
+            routes = new AdminRoutes(operations);
+            cachedRoutes = routes;
+        }
+        return routes;
     }
 
     @Override
@@ -97,7 +123,8 @@ public final class AdminApi implements HttpRoute {
         CsrfCheck.verify(request);
         String path = pathOf(request);
         if (path.equals(AdminOpenApi.PATH) && request.method().equals("GET")) {
-            return CompletableFuture.completedStage(JsonResponse.of(200, AdminOpenApi.document()));
+            return CompletableFuture.completedStage(
+                    JsonResponse.of(200, AdminOpenApi.document(routes())));
         }
         if (path.equals(GenericCallRequest.PATH) && request.method().equals("POST")) {
             return runInSession(
@@ -109,8 +136,8 @@ public final class AdminApi implements HttpRoute {
         if (path.equals(BrowserLogin.PATH) && request.method().equals("DELETE")) {
             return runInSession(request, session -> BrowserLogin.logOut(session, request));
         }
-        Map<String, Match<AdminOperation>> matches = AdminOperations.find(path);
-        Match<AdminOperation> match = matches.get(request.method());
+        Map<String, Match<AdminRoute>> matches = routes().find(path);
+        Match<AdminRoute> match = matches.get(request.method());
         return match != null
                 ? serve(match, request)
                 : CompletableFuture.completedStage(
@@ -128,7 +155,7 @@ public final class AdminApi implements HttpRoute {
                 : path;
     }
 
-    private static HttpResponse handleUnmatched(
+    private HttpResponse handleUnmatched(
             HttpRequest request, String path, Set<String> operationMethods) {
         Set<String> methods =
                 switch (path) {
@@ -139,9 +166,9 @@ public final class AdminApi implements HttpRoute {
                 };
         var allowed = new TreeSet<>(methods);
         if (allowed.isEmpty()) {
-            return request.exchange().isDuringDeployment()
+            return catalog == null || request.exchange().isDuringDeployment()
                     ? unavailable()
-                    : error(404, "not_found", "no resource found at this path");
+                    : unknownPath();
         }
         allowed.add("OPTIONS");
         HttpResponse response =
@@ -151,29 +178,28 @@ public final class AdminApi implements HttpRoute {
         return response.withHeader("allow", String.join(", ", allowed));
     }
 
-    private CompletionStage<HttpResponse> serve(Match<AdminOperation> match, HttpRequest request) {
-        AdminOperation operation = match.endpoint();
+    private CompletionStage<HttpResponse> serve(Match<AdminRoute> match, HttpRequest request) {
+        AdminRoute route = match.endpoint();
         var bindings = new HashMap<>(match.bindings());
         bindings.replaceAll((name, value) -> PercentEncoding.decode(value));
         return runInSession(
                 request,
                 session ->
-                        readBody(operation, request)
-                                .thenApply(whole -> new ArgumentBinder(operation, bindings, whole))
-                                .thenCompose(binder -> call(session, operation, binder.payload()))
-                                .thenApply(result -> response(operation, request, result)));
+                        readBody(route, request)
+                                .thenApply(whole -> new ArgumentBinder(route, bindings, whole))
+                                .thenCompose(binder -> call(session, route, binder.payload()))
+                                .thenApply(result -> response(route, request, result)));
     }
 
-    private static CompletionStage<HttpRequest> readBody(
-            AdminOperation operation, HttpRequest request) {
-        return operation.takesJar() || (operation.takesDocument() && request.body().length == 0)
+    private static CompletionStage<HttpRequest> readBody(AdminRoute route, HttpRequest request) {
+        return route.operation().maxBodyBytes() > 0 && request.body().length == 0
                 ? request.exchange().readBody().thenApply(request::withBody)
                 : CompletableFuture.completedStage(request);
     }
 
     private static CompletionStage<Payload> call(
-            LocalSession session, AdminOperation operation, Payload arguments) {
-        return session.call(Uri.of(operation.procedure()), DEFAULT_CALL_OPTIONS, arguments);
+            LocalSession session, AdminRoute route, Payload arguments) {
+        return session.call(Uri.of(route.operation().uri()), DEFAULT_CALL_OPTIONS, arguments);
     }
 
     private AdminApiException authenticationRequired(HttpRequest request) {
@@ -224,7 +250,7 @@ public final class AdminApi implements HttpRoute {
                 request.exchange().loop());
     }
 
-    static HttpResponse response(AdminOperation operation, HttpRequest request, Payload result) {
+    static HttpResponse response(AdminRoute route, HttpRequest request, Payload result) {
         Object value = result.args().isEmpty() ? null : result.args().get(0);
         if (result.kwargs().containsKey("changed")) {
             var withOutcome = new LinkedHashMap<Object, Object>();
@@ -232,11 +258,11 @@ public final class AdminApi implements HttpRoute {
             withOutcome.putAll(result.kwargs());
             value = withOutcome;
         }
-        if (value == null || operation.status() == 204) {
+        if (value == null || route.status() == 204) {
             return HttpResponse.of(204);
         }
-        HttpResponse response = JsonResponse.of(operation.status(), value);
-        Optional<String> id = operation.status() == 201 ? resourceId(value) : Optional.empty();
+        HttpResponse response = JsonResponse.of(route.status(), value);
+        Optional<String> id = route.status() == 201 ? resourceId(value) : Optional.empty();
         return id.map(name -> response.withHeader("location", request.target().path() + "/" + name))
                 .orElse(response);
     }
@@ -253,6 +279,15 @@ public final class AdminApi implements HttpRoute {
                         .map(name -> PercentEncoding.encode((String) name))
                         .findFirst()
                 : Optional.empty();
+    }
+
+    /** Has its own code, so that clients can tell a missing feature from a missing object. */
+    private static HttpResponse unknownPath() {
+        return new AdminApiException(
+                        404,
+                        WampError.NO_SUCH_PROCEDURE.toString(),
+                        "no installed operation has this path")
+                .toResponse();
     }
 
     private static HttpResponse unavailable() {

@@ -1,42 +1,56 @@
 package io.patchbay.management.rest.api;
 
-import io.patchbay.json.InvalidJsonException;
-import io.patchbay.json.Json;
+import static io.patchbay.api.management.Schema.INTEGER;
+import static io.patchbay.api.management.Schema.OBJECT;
+import static io.patchbay.api.management.Schema.STRING;
+
+import io.patchbay.api.management.ManagementOperation;
+import io.patchbay.api.management.Schema;
+import io.patchbay.management.rest.api.AdminRoute.Input;
+import io.patchbay.management.rest.api.AdminRoute.Source;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
+import java.util.TreeMap;
 
-/**
- * Generates the OpenAPI 3.1 document of the admin API from the operation table that also routes its
- * requests.
- */
+/** Generates the OpenAPI 3.1 document of the admin API from the declared operations. */
 final class AdminOpenApi {
     static final String PATH = "/openapi.json";
 
     private static final String DESCRIPTION =
-            "Management of realms, users, groups, grants and sources. Each path is also available"
-                    + " under /v1.0.";
+            "The management operations that are installed on this node. Each path is also"
+                    + " available under /v1.0.";
+    private static final Schema PROBLEM =
+            Schema.object("Problem")
+                    .required(STRING.describedAs("Error URI"), "code")
+                    .required(STRING, "message");
+    private static final Schema LOGIN =
+            Schema.object("Login")
+                    .required(STRING, "authid", "csrf_token")
+                    .required(INTEGER, "expires_at");
+    private static final Schema CALL =
+            Schema.object("Call")
+                    .required(STRING, "procedure")
+                    .optional(Schema.ANY.list(), "args")
+                    .optional(OBJECT, "kwargs", "options");
+    private static final Schema RESULT =
+            Schema.object("Result").optional(Schema.ANY.list(), "args").optional(OBJECT, "kwargs");
+
+    /** The named schemas that have been referenced. */
+    private final Map<String, Object> schemas = new TreeMap<>();
 
     private AdminOpenApi() {}
 
-    static Map<String, Object> document() {
+    static Map<String, Object> document(AdminRoutes routes) {
+        var generator = new AdminOpenApi();
         Object info =
                 object("title", "Patchbay admin API", "version", "1.0", "description", DESCRIPTION);
-        Object problem = json("Error details", reference("schemas", "Problem"));
-        Object components =
-                object(
-                        "securitySchemes", securitySchemes(),
-                        "schemas", resource("schemas.json"),
-                        "responses", object("Problem", problem));
+        Object problem = generator.response("Error details", PROBLEM);
         return object(
                 "openapi",
                 "3.1.0",
@@ -47,9 +61,12 @@ final class AdminOpenApi {
                 "security",
                 List.of(object("basic", List.of()), object("bearer", List.of())),
                 "paths",
-                paths(),
+                generator.paths(routes),
                 "components",
-                components);
+                object(
+                        "securitySchemes", securitySchemes(),
+                        "schemas", generator.schemas,
+                        "responses", object("Problem", problem)));
     }
 
     private static Map<String, Object> securitySchemes() {
@@ -59,68 +76,37 @@ final class AdminOpenApi {
                 "certificate", object("type", "mutualTLS"));
     }
 
-    /**
-     * Returns the result type of each procedure: the name of a schema in {@code schemas.json}, that
-     * name followed by {@code []} for a list, a JSON Schema, or null if there is no result.
-     */
-    static Map<?, ?> results() {
-        return resource("results.json");
-    }
-
-    private static @Nullable Object resultSchema(@Nullable Object type) {
-        if (!(type instanceof String name)) {
-            return type;
-        }
-        Object schema = reference("schemas", name.replace("[]", "").replace("?", ""));
-        return name.endsWith("[]") ? object("type", "array", "items", schema) : schema;
-    }
-
-    private static Map<?, ?> resource(String name) {
-        try (InputStream file = AdminOpenApi.class.getResourceAsStream(name)) {
-            Object content = Json.read(Objects.requireNonNull(file).readAllBytes());
-            return (Map<?, ?>) Objects.requireNonNull(content);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (InvalidJsonException e) {
-            throw new IllegalStateException(e); // the resource is packaged in this bundle
-        }
-    }
-
-    private static Map<String, ?> paths() {
-        var paths = new LinkedHashMap<String, Map<String, Object>>();
-        paths.put("/ping", object("get", publicOperation("Check liveness")));
-        paths.put("/ready", object("get", publicOperation("Check readiness")));
-        paths.put("/metrics", object("get", publicOperation("Get metrics in Prometheus format")));
-        paths.put(PATH, object("get", publicOperation("Get this OpenAPI document")));
+    private Map<String, ?> paths(AdminRoutes routes) {
+        var paths = new TreeMap<String, Map<String, Object>>();
+        paths.put("/ping", publicPath("Check liveness"));
+        paths.put("/ready", publicPath("Check readiness"));
+        paths.put("/metrics", publicPath("Get metrics in Prometheus format"));
+        paths.put(PATH, publicPath("Get this OpenAPI document"));
         paths.put(GenericCallRequest.PATH, object("post", genericCall()));
         paths.put(BrowserLogin.PATH, browserLogin());
-        Map<?, ?> results = results();
-        for (AdminOperation operation : AdminOperations.ALL) {
-            paths.computeIfAbsent(operation.path().toOpenApiPath(), path -> object())
-                    .put(
-                            operation.method().toLowerCase(Locale.ROOT),
-                            describe(operation, results.get(operation.procedure())));
+        for (AdminRoute route : routes.all()) {
+            paths.computeIfAbsent(route.path(), path -> object())
+                    .putIfAbsent(route.method().toLowerCase(Locale.ROOT), describe(route));
         }
         return paths;
     }
 
-    /** Describes an operation that requires no authentication. */
-    private static Map<String, Object> publicOperation(String summary) {
+    /** Describes a path that requires no authentication. */
+    private static Map<String, Object> publicPath(String summary) {
         Object responses =
                 object("default", object("description", "The status code indicates the result"));
-        return object("summary", summary, "security", List.of(), "responses", responses);
+        return object(
+                "get", object("summary", summary, "security", List.of(), "responses", responses));
     }
 
-    private static Map<String, Object> browserLogin() {
+    private Map<String, Object> browserLogin() {
         Object logIn =
                 object(
                         "summary", "Exchange credentials for a cookie and a CSRF token",
                         "operationId", "post_login",
-                        "responses", operationResponses("200", reference("schemas", "Login")));
-        Object loggedOut =
-                object(
-                        "204", object("description", "Success with no content"),
-                        "default", reference("responses", "Problem"));
+                        "responses", responses(200, LOGIN));
+        Object token =
+                object("name", BrowserLogin.TOKEN_HEADER, "in", "header", "schema", toJson(STRING));
         Object logOut =
                 object(
                         "summary",
@@ -128,109 +114,96 @@ final class AdminOpenApi {
                         "operationId",
                         "delete_login",
                         "parameters",
-                        List.of(parameter(BrowserLogin.TOKEN_HEADER, "header", "string")),
+                        List.of(token),
                         "responses",
-                        loggedOut);
+                        responses(204, null));
         return object("post", logIn, "delete", logOut);
     }
 
-    private static Map<String, Object> genericCall() {
+    private Map<String, Object> genericCall() {
         return object(
                 "summary", "Call any procedure of the master realm",
-                "requestBody", body("Call"),
-                "responses", operationResponses("200", reference("schemas", "Result")));
+                "requestBody", body(Map.of(AdminRoute.JSON, CALL)),
+                "responses", responses(200, RESULT));
     }
 
-    /**
-     * @param result the procedure's entry in {@code results.json}, or null if it has no response
-     *     body
-     */
-    private static Map<String, Object> describe(AdminOperation operation, @Nullable Object result) {
-        var definition =
-                object("summary", operation.summary(), "operationId", operationId(operation));
-        List<Object> parameters = parameters(operation);
+    private Map<String, Object> describe(AdminRoute route) {
+        ManagementOperation operation = route.operation();
+        var definition = object("summary", operation.summary(), "operationId", operationId(route));
+        var parameters = new ArrayList<Object>();
+        route.inputs(Source.PATH).forEach(input -> parameters.add(parameter(input, "path")));
+        route.queryParameters().forEach(input -> parameters.add(parameter(input, "query")));
         if (!parameters.isEmpty()) {
             definition.put("parameters", parameters);
         }
-        if (operation.takesDocument()) {
-            List<Object> kinds =
-                    List.of(
-                            reference("schemas", "ApiSpec"),
-                            reference("schemas", "OpenApiDocument"));
-            Object content =
-                    object(
-                            "application/json",
-                            object("schema", object("anyOf", kinds)),
-                            "application/yaml",
-                            object("schema", object("type", "string")));
-            definition.put("requestBody", object("required", true, "content", content));
-        } else if (operation.schema() != null) {
-            definition.put("requestBody", body(operation.schema()));
-        } else if (operation.takesJar()) {
-            Object content = object(ArgumentSource.Jar.MEDIA_TYPE, object());
-            definition.put("requestBody", object("required", true, "content", content));
+        if (!route.bodyTypes().isEmpty()) {
+            definition.put("requestBody", body(route.bodyTypes()));
         }
-        definition.put("x-wamp-procedure", operation.procedure());
-        Map<String, Object> responses =
-                operationResponses(String.valueOf(operation.status()), resultSchema(result));
-        if (result instanceof String name && name.endsWith("?")) {
-            responses.putAll(operationResponses("204", null));
+        definition.put("x-wamp-procedure", operation.uri());
+        Map<String, Object> responses = responses(route.status(), operation.result());
+        if (operation.isResultOptional()) {
+            responses.putAll(responses(204, null));
         }
         definition.put("responses", responses);
         return definition;
     }
 
-    /**
-     * Derives the ID from the method and path, because several operations may call the same
-     * procedure.
-     */
-    private static String operationId(AdminOperation operation) {
-        return operation.method().toLowerCase(Locale.ROOT)
-                + operation.path().toOpenApiPath().replaceAll("[{}]", "").replace('/', '_');
+    /** Derives the ID from the method and path, because an operation may have several routes. */
+    private static String operationId(AdminRoute route) {
+        return route.method().toLowerCase(Locale.ROOT)
+                + route.path().replaceAll("[{}]", "").replace('/', '_');
     }
 
-    private static List<Object> parameters(AdminOperation operation) {
-        var parameters = new ArrayList<Object>();
-        for (String name : operation.path().parameterNames()) {
-            String type = operation.isId(name) ? "integer" : "string";
-            parameters.add(parameter(name, "path", type));
-        }
-        for (String name : operation.queryParameters()) {
-            String type = operation.keywords().getOrDefault(name, "string");
-            parameters.add(parameter(name, "query", type));
-        }
-        return parameters;
+    private Object parameter(Input input, String location) {
+        Object schema = toJson(input.type().alternatives().getFirst());
+        return object(
+                "name",
+                input.name(),
+                "in",
+                location,
+                "required",
+                input.isRequired(),
+                "schema",
+                schema);
     }
 
-    private static Object parameter(String name, String location, String type) {
-        boolean isRequired = location.equals("path");
-        Object schema = object("type", type);
-        return object("name", name, "in", location, "required", isRequired, "schema", schema);
+    private Object body(Map<String, Schema> byMediaType) {
+        Map<String, Object> content = object();
+        byMediaType.forEach(
+                (mediaType, type) -> content.put(mediaType, object("schema", toJson(type))));
+        return object("required", true, "content", content);
     }
 
-    private static Object body(String schema) {
-        return object("required", true, "content", jsonContent(reference("schemas", schema)));
-    }
-
-    private static Map<String, Object> operationResponses(String status, @Nullable Object schema) {
+    private Map<String, Object> responses(int status, @Nullable Schema result) {
         Map<String, Object> responses =
-                schema == null
+                result == null || status == 204
                         ? object("204", object("description", "Success with no content"))
-                        : object(status, json("Success", schema));
-        responses.put("default", reference("responses", "Problem"));
+                        : object(String.valueOf(status), response("Success", result));
+        responses.put("default", object("$ref", "#/components/responses/Problem"));
         return responses;
     }
 
-    private static Map<String, Object> json(String description, Object schema) {
-        return object("description", description, "content", jsonContent(schema));
+    private Object response(String description, Schema type) {
+        Object content = object(AdminRoute.JSON, object("schema", toJson(type)));
+        return object("description", description, "content", content);
     }
 
-    private static Object jsonContent(Object schema) {
-        return object("application/json", object("schema", schema));
-    }
-
-    private static Map<String, Object> reference(String kind, String name) {
-        return object("$ref", "#/components/" + kind + "/" + name);
+    /** Converts the schemas within a value to JSON, and replaces named ones with references. */
+    private Object toJson(Object value) {
+        return switch (value) {
+            case Schema(String name, var keywords) when name != null -> {
+                schemas.put(name, toJson(keywords));
+                yield object("$ref", "#/components/schemas/" + name);
+            }
+            case Schema inline -> toJson(inline.keywords());
+            case List<?> list -> list.stream().map(this::toJson).toList();
+            case Map<?, ?> map -> {
+                Map<String, Object> json = object();
+                map.forEach((key, member) -> json.put(key.toString(), toJson(member)));
+                yield json;
+            }
+            default -> value;
+        };
     }
 
     private static Map<String, Object> object(Object... keysAndValues) {

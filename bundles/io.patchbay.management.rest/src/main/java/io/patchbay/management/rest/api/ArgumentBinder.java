@@ -3,9 +3,14 @@ package io.patchbay.management.rest.api;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.http.HttpRequest;
+import io.patchbay.api.management.Parameter;
+import io.patchbay.api.management.Schema;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
+import io.patchbay.management.rest.api.AdminRoute.Input;
+import io.patchbay.management.rest.api.AdminRoute.Source;
 import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.format.LetterCase;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,54 +18,68 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 
 /** Binds the path, query and body of an HTTP request to procedure arguments. */
 final class ArgumentBinder {
-    private final AdminOperation operation;
+    private static final String YAML = "application/yaml";
+
+    /** The size up to which a document is parsed on the event loop. */
+    private static final int MAX_PARSED_DOCUMENT_BYTES = 1 << 20;
+
+    private final AdminRoute route;
     private final Map<String, String> bindings;
     private final HttpRequest request;
-    private final Map<?, ?> body;
+
+    /** The parsed body, or {@code null} if the procedure receives the bytes. */
+    private final @Nullable Map<?, ?> body;
 
     /**
+     * @param bindings the decoded path parameters
      * @throws AdminApiException if the body is invalid or a query parameter is unknown
      */
-    ArgumentBinder(AdminOperation operation, Map<String, String> bindings, HttpRequest request) {
-        this.operation = operation;
+    ArgumentBinder(AdminRoute route, Map<String, String> bindings, HttpRequest request) {
+        this.route = route;
         this.bindings = bindings;
         this.request = request;
-        if (operation.takesJar()) {
-            requireContentType(request, ArgumentSource.Jar.MEDIA_TYPE);
-        } else if (operation.schema() == null && request.body().length > 0) {
-            throw AdminApiException.invalid("this operation does not accept a request body");
+        this.body = readBody(route.bodyTypes().keySet(), request);
+        if (body != null) {
+            checkBodyKeys(body);
         }
-        this.body =
-                operation.schema() == null || isParsedByProcedure() ? Map.of() : parseBody(request);
-        checkBodyKeys();
         checkQuery();
     }
 
-    /** Returns whether the body is YAML, or JSON that is too large to parse on the event loop. */
-    private boolean isParsedByProcedure() {
-        String type = String.join(",", request.header("content-type")).split(";", -1)[0].strip();
-        return operation.takesDocument()
-                && (type.matches("(?i)(application|text)/(x-|openapi\\+)?yaml")
-                        || (type.equalsIgnoreCase("application/json")
-                                && request.body().length > 1 << 20));
+    private static @Nullable Map<?, ?> readBody(Set<String> mediaTypes, HttpRequest request) {
+        if (mediaTypes.isEmpty()) {
+            if (request.body().length > 0) {
+                throw AdminApiException.invalid("this operation does not accept a request body");
+            }
+            return Map.of();
+        }
+        boolean isJson = requireMediaType(request, mediaTypes).equals(AdminRoute.JSON);
+        // A procedure that parses YAML also parses JSON.
+        boolean isLargeDocument =
+                mediaTypes.contains(YAML) && request.body().length > MAX_PARSED_DOCUMENT_BYTES;
+        return isJson && !isLargeDocument ? parseBody(request) : null;
     }
 
     /** Requiring a type that forms cannot send forces a preflight for cross-origin requests. */
-    private static void requireContentType(HttpRequest request, String expected) {
-        String type = String.join(",", request.headers().getOrDefault("content-type", List.of()));
-        if (!type.split(";")[0].strip().equalsIgnoreCase(expected)) {
-            String message = "content-type is '" + type + "', expected " + expected;
+    private static String requireMediaType(HttpRequest request, Set<String> expected) {
+        String header = String.join(",", request.header("content-type"));
+        String type = LetterCase.lower(header.split(";", -1)[0].strip());
+        String canonical = type.matches("(application|text)/(x-|openapi\\+)?yaml") ? YAML : type;
+        if (!expected.contains(canonical)) {
+            String message =
+                    "content-type is '" + header + "', expected " + String.join(" or ", expected);
             throw new AdminApiException(415, "bondy.error.invalid_data", message);
         }
+        return canonical;
     }
 
     /** Parses the body as a JSON object. */
     static Map<?, ?> parseBody(HttpRequest request) {
-        requireContentType(request, "application/json");
+        requireMediaType(request, Set.of(AdminRoute.JSON));
         try {
             if (Json.readUntrusted(request.body()) instanceof Map<?, ?> object) {
                 return object;
@@ -72,26 +91,24 @@ final class ArgumentBinder {
     }
 
     /** Rejects unknown keys, unless the procedure receives and validates the entire body. */
-    private void checkBodyKeys() {
+    private void checkBodyKeys(Map<?, ?> fields) {
         var known = new ArrayList<String>();
-        for (ArgumentSource input : operation.inputs()) {
-            if (input instanceof ArgumentSource.Body) {
+        for (Input whole : route.inputs(Source.BODY)) {
+            if (!Boolean.FALSE.equals(whole.type().keywords().get("additionalProperties"))) {
                 return;
-            } else if (input instanceof ArgumentSource.BodyField field) {
-                known.addAll(field.names());
-            } else if (input instanceof ArgumentSource.BodyWithKeys keys) {
-                known.addAll(keys.names());
             }
+            known.addAll(whole.type().members().keySet());
         }
+        route.inputs(Source.BODY_FIELD).forEach(it -> known.addAll(it.parameter().httpNames()));
         try {
-            ConfigReader.of("request body", body).rejectUnknownKeys(known);
+            ConfigReader.of("request body", fields).rejectUnknownKeys(known);
         } catch (ConfigException e) {
             throw AdminApiException.invalid(e.getMessage());
         }
     }
 
     private void checkQuery() {
-        var allowed = new TreeSet<>(operation.queryParameters());
+        var allowed = new TreeSet<>(route.queryParameters().stream().map(Input::name).toList());
         var unknown = new TreeSet<>(request.query().keySet());
         unknown.removeAll(allowed);
         if (!unknown.isEmpty()) {
@@ -103,114 +120,105 @@ final class ArgumentBinder {
 
     Payload payload() {
         var args = new ArrayList<@Nullable Object>();
-        for (ArgumentSource input : operation.inputs()) {
-            args.add(value(input));
+        var keywords = new ArrayList<Input>();
+        for (Input input : route.inputs()) {
+            if (input.parameter().kind() == Parameter.Kind.KEYWORD) {
+                keywords.add(input);
+            } else {
+                args.add(value(input));
+            }
         }
         while (!args.isEmpty() && args.getLast() == null) {
             args.removeLast();
         }
         @SuppressWarnings({"unchecked", "NullAway"}) // JSON values may be null
         List<Object> values = (List<Object>) (List<?>) args;
-        return Payload.of(values, keywords());
+        return Payload.of(values, valuesByName(keywords));
     }
 
-    private @Nullable Object value(ArgumentSource input) {
-        return switch (input) {
-            case ArgumentSource.PathParam path -> bindings.get(path.name());
-            case ArgumentSource.PathParamAsList path ->
-                    List.of(String.valueOf(bindings.get(path.name())));
-            case ArgumentSource.PathParamAsId path -> parseId(path.name());
-            case ArgumentSource.QueryParam query -> requiredParameter(query.name());
-            case ArgumentSource.QueryObject query -> queryObject(query.name());
-            case ArgumentSource.Jar jar -> request.body();
-            case ArgumentSource.Body entireBody -> isParsedByProcedure() ? request.body() : body;
-            case ArgumentSource.BodyWithKeys checkedBody -> body;
-            case ArgumentSource.BodyField field -> bodyField(field);
+    private Map<String, Object> valuesByName(List<Input> inputs) {
+        var values = new HashMap<String, Object>();
+        for (Input input : inputs) {
+            Object value = value(input);
+            if (value != null) {
+                values.put(input.parameter().name(), value);
+            }
+        }
+        return values;
+    }
+
+    private @Nullable Object value(Input input) {
+        return switch (input.source()) {
+            case PATH -> convert("path", input, String.valueOf(bindings.get(input.name())));
+            case QUERY -> queryParameter(input);
+            case QUERY_OBJECT -> valuesByName(AdminRoute.members(input));
+            case BODY -> body == null ? request.body() : body;
+            case BODY_FIELD -> bodyField(input);
         };
     }
 
-    private long parseId(String name) {
-        String text = String.valueOf(bindings.get(name));
-        try {
-            return Long.parseLong(text);
-        } catch (NumberFormatException e) {
-            throw AdminApiException.invalid(
-                    "path parameter '" + text + "' is not a valid " + name + " ID");
-        }
-    }
-
-    private String requiredParameter(String name) {
-        String value = parameter(name);
-        if (value == null) {
-            throw AdminApiException.missing("query parameter '" + name + "'");
-        }
-        return value;
-    }
-
-    private @Nullable Object bodyField(ArgumentSource.BodyField field) {
-        for (String name : field.names()) {
-            if (body.get(name) != null) {
+    private @Nullable Object bodyField(Input field) {
+        for (String name : field.parameter().httpNames()) {
+            if (body != null && body.get(name) != null) {
                 return body.get(name);
             }
         }
         if (field.isRequired()) {
-            throw AdminApiException.missing("body field '" + field.names().getFirst() + "'");
+            throw AdminApiException.missing("body field '" + field.name() + "'");
         }
         return null;
     }
 
-    private Map<String, Object> queryObject(String name) {
-        String value = parameter(name);
-        return value == null ? Map.of() : Map.of(name, value);
-    }
-
-    private @Nullable String parameter(String name) {
-        List<String> values = request.query().getOrDefault(name, List.of());
+    private @Nullable Object queryParameter(Input input) {
+        List<String> values = request.query().getOrDefault(input.name(), List.of());
         if (values.size() > 1) {
             throw AdminApiException.invalid(
-                    "query parameter '" + name + "' is specified more than once");
+                    "query parameter '" + input.name() + "' is specified more than once");
         }
-        return values.isEmpty() ? null : values.getFirst();
+        if (values.isEmpty() && input.isRequired()) {
+            throw AdminApiException.missing("query parameter '" + input.name() + "'");
+        }
+        return values.isEmpty() ? null : convert("query", input, values.getFirst());
     }
 
-    private Map<String, Object> keywords() {
-        var keywords = new HashMap<String, Object>();
-        for (var keyword : operation.keywords().entrySet()) {
-            String name = keyword.getKey();
-            String value = parameter(name);
-            if (value != null) {
-                keywords.put(name, convert(name, keyword.getValue(), value));
-            }
+    private static Object convert(String location, Input input, String text) {
+        try {
+            return convert(input.type(), text);
+        } catch (IllegalArgumentException e) {
+            throw AdminApiException.invalid(
+                    "%s parameter '%s' is '%s', expected %s"
+                            .formatted(location, input.name(), text, e.getMessage()));
         }
-        return keywords;
     }
 
-    private static Object convert(String name, String type, String value) {
-        return switch (type) {
-            case "boolean" -> parseBoolean(name, value);
-            case "integer" -> parseLong(name, value);
-            default -> value;
+    /**
+     * @throws IllegalArgumentException with a description of the expected value
+     */
+    private static Object convert(Schema type, String text) {
+        Map<String, Object> keywords = type.alternatives().getFirst().keywords();
+        if (keywords.get("items") instanceof Schema item) {
+            return List.of(convert(item, text));
+        }
+        return switch (String.valueOf(keywords.get("type"))) {
+            case "boolean" -> parseBoolean(text);
+            case "integer" -> parseLong(text);
+            default -> text;
         };
     }
 
-    private static boolean parseBoolean(String name, String value) {
-        return switch (value) {
+    private static boolean parseBoolean(String text) {
+        return switch (text) {
             case "true", "" -> true;
             case "false" -> false;
-            default -> throw invalidParameter(name, value, "true or false");
+            default -> throw new IllegalArgumentException("true or false");
         };
     }
 
-    private static long parseLong(String name, String value) {
+    private static long parseLong(String text) {
         try {
-            return Long.parseLong(value);
+            return Long.parseLong(text);
         } catch (NumberFormatException e) {
-            throw invalidParameter(name, value, "an integer");
+            throw new IllegalArgumentException("an integer", e);
         }
-    }
-
-    private static AdminApiException invalidParameter(String name, String value, String expected) {
-        return AdminApiException.invalid(
-                "query parameter '%s' is '%s', expected %s".formatted(name, value, expected));
     }
 }

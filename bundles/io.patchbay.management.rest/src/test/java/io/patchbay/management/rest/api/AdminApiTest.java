@@ -1,14 +1,14 @@
 package io.patchbay.management.rest.api;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static io.patchbay.management.rest.api.RouteMatchingTest.operation;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.http.HttpExchange;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.TargetUri;
+import io.patchbay.api.management.ManagementOperation;
 import io.patchbay.api.session.WampException;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Payload;
@@ -22,8 +22,15 @@ import java.util.List;
 import java.util.Map;
 
 class AdminApiTest {
+    private static final List<ManagementOperation> OPERATIONS =
+            List.of(operation("GET /realms", 200), operation("POST /services/leave_cluster", 200));
+
     /** No test request has credentials, so no session service is needed. */
     private final AdminApi api = new AdminApi(null);
+
+    AdminApiTest() {
+        api.catalog = () -> OPERATIONS;
+    }
 
     private static HttpRequest request(
             String method, String path, Map<String, List<String>> headers) {
@@ -74,11 +81,10 @@ class AdminApiTest {
 
     @Test
     void returnsEncodedLocationOfCreatedResource() {
-        AdminOperation add =
-                AdminOperations.ALL.stream()
-                        .filter(operation -> operation.procedure().equals("bondy.user.add"))
-                        .findFirst()
-                        .orElseThrow();
+        AdminRoute add =
+                new AdminRoutes(List.of(operation("POST /realms/{realm}/users", 201)))
+                        .all()
+                        .getFirst();
         HttpRequest request = request("POST", "/realms/a%2Fb/users", Map.of());
 
         HttpResponse response =
@@ -110,30 +116,15 @@ class AdminApiTest {
                 .contains("\"code\":\"" + error + "\",\"message\":\"text\"");
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "Password, old_pasword, old_password",
-        "Backup, pth, path",
-        "MappingCheck, smaple, sample"
-    })
-    void rejectsUnknownBodyKey(String schema, String key, String closest) {
-        AdminOperation operation =
-                AdminOperations.ALL.stream()
-                        .filter(each -> schema.equals(each.schema()))
-                        .findFirst()
-                        .orElseThrow();
-        var request =
-                request("POST", "/", Map.of("content-type", List.of("application/json")))
-                        .withBody(("{\"" + key + "\": 1}").getBytes(UTF_8));
+    @Test
+    void servesRoutesOfInstalledOperations() {
+        api.catalog = () -> List.of();
+        assertThat(status("GET", Map.of())).isEqualTo(404);
 
-        assertThatThrownBy(() -> new ArgumentBinder(operation, Map.of(), request))
-                .isInstanceOfSatisfying(
-                        AdminApiException.class,
-                        e -> {
-                            assertThat(e.toResponse().status()).isEqualTo(400);
-                            assertThat(e.toResponse().body())
-                                    .asString()
-                                    .contains(key, "closest valid key", closest);
-                        });
+        api.catalog = () -> OPERATIONS;
+        assertThat(status("GET", Map.of())).isEqualTo(401);
+
+        api.catalog = null;
+        assertThat(status("GET", Map.of())).isEqualTo(503);
     }
 }
