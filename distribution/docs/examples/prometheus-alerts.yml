@@ -9,12 +9,19 @@ groups:
         annotations:
           summary: 'Prometheus cannot scrape {{ $labels.instance }}'
 
-      - alert: PatchbayClusterLinkDown
-        expr: patchbay_cluster_link_up == 0
+      - alert: PatchbayNodeError
+        expr: patchbay_problem_info{severity!="warning"} == 1
         for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.instance }} reports {{ $labels.kind }} for {{ $labels.subject }}; run "patchbay status" there'
+
+      - alert: PatchbayNodeWarning
+        expr: patchbay_problem_info{severity="warning"} == 1
+        for: 5m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.instance }} cannot reach node {{ $labels.node }}'
+          summary: '{{ $labels.instance }} reports {{ $labels.kind }} for {{ $labels.subject }}; run "patchbay status" there'
 
       - alert: PatchbayClusterPartitioned
         expr: patchbay_cluster_partitioned == 1 or patchbay_cluster_isolated == 1
@@ -22,27 +29,6 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: '{{ $labels.instance }} is cut off from most of the cluster'
-
-      - alert: PatchbayStoreNotWritable
-        expr: patchbay_store_writable == 0
-        for: 1m
-        labels: {severity: critical}
-        annotations:
-          summary: '{{ $labels.instance }} cannot write its store; check the disk'
-
-      - alert: PatchbayAuthorizerMissing
-        expr: patchbay_authorizer_missing == 1
-        for: 1m
-        labels: {severity: critical}
-        annotations:
-          summary: '{{ $labels.instance }} refuses all requests, because an authorizer is missing; see /ready'
-
-      - alert: PatchbayBundleNotRunning
-        expr: patchbay_bundle_info{state=~"rejected|failed|blocked"} == 1
-        for: 2m
-        labels: {severity: warning}
-        annotations:
-          summary: 'Bundle {{ $labels.name }} is {{ $labels.state }} on {{ $labels.instance }}: {{ $labels.reason }}'
 
       - alert: PatchbayMemoryBudgetHigh
         expr: patchbay_memory_bytes / patchbay_memory_limit_bytes > 0.8
@@ -69,15 +55,6 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} closed sessions after internal errors; see the log'
-
-      - alert: PatchbayCertificateExpiring
-        expr: |
-          patchbay_http_certificate_expiry_seconds - time() < 14 * 86400
-          or patchbay_cluster_certificate_expiry_seconds - time() < 14 * 86400
-        for: 1h
-        labels: {severity: warning}
-        annotations:
-          summary: 'A certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}'
 
       - alert: PatchbayCallErrorsHigh
         expr: |
@@ -117,27 +94,6 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $value | humanizePercentage }} of the requests for API {{ $labels.api }} fail; search the log for "Upstream request failed"'
-
-      - alert: PatchbayRecordsQuarantined
-        expr: patchbay_quarantined_records > 0
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: '{{ $labels.instance }} cannot load {{ $value }} stored records of kind {{ $labels.kind }}; search the log for "Quarantined stored"'
-
-      - alert: PatchbayApiNotDeployed
-        expr: patchbay_gateway_apis_failed > 0
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: '{{ $labels.instance }} cannot serve {{ $value }} stored APIs'
-
-      - alert: PatchbayBridgeLinkDown
-        expr: patchbay_bridge_link_up == 0
-        for: 5m
-        labels: {severity: critical}
-        annotations:
-          summary: 'Link {{ $labels.link }} on {{ $labels.instance }} cannot reach its broker'
 
       - alert: PatchbayBridgeBacklog
         expr: patchbay_bridge_oldest_event_age_seconds > 300

@@ -38,15 +38,16 @@ function record(point) {
 
 /** Its data has the latest scrape, the one before it and the alarms. */
 export const monitor = new Resource(async () => {
-  const [metrics, ready] = await Promise.all([getPublic('/metrics'), getPublic('/ready')]);
+  const [metrics, ready, listed] = await Promise.all(['/metrics', '/ready', '/problems'].map(getPublic));
   if (metrics.status !== 200) {
     throw new ApiError(metrics.status, 'Metrics are unavailable. Is the feature "metrics" installed?');
   }
   const scrape = new Scrape(metrics.text);
   const earlier = monitor.data?.scrape;
   const waitingFor = ready.status === 503 ? JSON.parse(ready.text).waitingFor ?? [] : [];
+  const problems = listed.status === 200 ? JSON.parse(listed.text) : [];
   record(toPoint(scrape, earlier));
-  return { scrape, earlier, alarms: evaluateAlarms(scrape, earlier, waitingFor) };
+  return { scrape, earlier, alarms: evaluateAlarms(scrape, earlier, problems, waitingFor) };
 });
 
 /** Returns the current value of a metric for one label value, or undefined. */

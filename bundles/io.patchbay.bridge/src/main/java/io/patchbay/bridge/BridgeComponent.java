@@ -393,6 +393,7 @@ public final class BridgeComponent
                 specs.compareFiles();
             }
             bridges.retryFailedStarts();
+            bridges.reportFailingLinks();
             replicator.tick();
             stateEvents.publishChanges(bridges, events);
             for (RunningMapping mapping : bridges.mappings()) {
@@ -407,6 +408,7 @@ public final class BridgeComponent
     @Deactivate
     void deactivate() {
         worker.shutdown();
+        specs.close();
         try (directoryLock) {
             bridges.close();
             replicator.close();

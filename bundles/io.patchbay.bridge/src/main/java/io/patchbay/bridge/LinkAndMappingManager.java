@@ -15,6 +15,8 @@ import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.bridge.support.SecretFilter;
+import io.patchbay.support.health.ProblemKind;
+import io.patchbay.support.health.ProblemReporter;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.support.plugin.Providers;
 
@@ -60,6 +62,7 @@ final class LinkAndMappingManager implements AutoCloseable {
 
     private static final long RETRY_START_NANOS = 10_000_000_000L;
 
+    private final ProblemReporter problems = new ProblemReporter();
     private final BridgeContext context;
     private final UnaryOperator<Map<String, Object>> secretResolver;
     private final Supplier<Duration> connectorTimeout;
@@ -444,8 +447,17 @@ final class LinkAndMappingManager implements AutoCloseable {
         return supervisor == null ? null : supervisor.currentError();
     }
 
+    /** Updates the node's problems. Must be called periodically, because connectors are polled. */
+    void reportFailingLinks() {
+        var errors = new HashMap<String, String>();
+        links().forEach((name, link) -> errors.put(name, link.currentError()));
+        errors.values().removeIf(String::isEmpty);
+        problems.replaceAll(ProblemKind.BRIDGE_LINK_DOWN, errors);
+    }
+
     @Override
     public synchronized void close() {
+        problems.close();
         stopSources();
         rejecting.forEach(MappingSubscription::suspend);
         for (RunningMapping mapping : mappings.values()) {

@@ -7,6 +7,8 @@ import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
 import io.patchbay.spi.deploy.RequiredAuthorizer;
 import io.patchbay.spi.realm.RealmDirectory;
+import io.patchbay.support.health.ProblemKind;
+import io.patchbay.support.health.ProblemReporter;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
@@ -16,6 +18,7 @@ import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +38,7 @@ final class AuthorizerRegistry {
     private final BooleanSupplier isStopping;
     private final Map<Authorizer, String> bundles = new LinkedHashMap<>();
     private final List<RequiredAuthorizer> required = new ArrayList<>();
+    private final ProblemReporter problems = new ProblemReporter();
     private volatile List<Authorizer> active = List.of();
     private volatile List<RequiredAuthorizer> missing = List.of();
     private volatile CompletableFuture<Void> available = CompletableFuture.allOf();
@@ -85,12 +89,22 @@ final class AuthorizerRegistry {
         if (after.isEmpty() && available.complete(null) && !isStopping.getAsBoolean()) {
             LOG.info("No authorizer is missing; serving requests");
         }
+        var faults = new HashMap<String, String>();
         for (RequiredAuthorizer requirement : after) {
             boolean isFault = !requirement.problem().isEmpty() && !isStopping.getAsBoolean();
+            if (isFault) {
+                faults.put(requirement.bundle(), describe(requirement));
+            }
             if (isFault && !before.contains(requirement)) {
                 LOG.error("Refusing all requests, because {}", describe(requirement));
             }
         }
+        problems.replaceAll(ProblemKind.AUTHORIZER_MISSING, faults);
+    }
+
+    /** Stops reporting problems. */
+    void close() {
+        problems.close();
     }
 
     private boolean isMissing(RequiredAuthorizer requirement) {

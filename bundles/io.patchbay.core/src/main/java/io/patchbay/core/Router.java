@@ -211,6 +211,7 @@ public final class Router {
 
     @Deactivate
     void deactivate() {
+        context.authorizerRegistry().close();
         directory.close();
         connections.closeAll(STOP_GOODBYE_TIMEOUT);
         realms.close();

@@ -32,11 +32,6 @@ record RouterMetrics(
                 realms.taps().rejectedEvents());
         sink.gauge(
                 "patchbay_connections_active", "Open WAMP client connections", connections.count());
-        sink.gauge(
-                "patchbay_authorizer_missing",
-                "1 while the node refuses requests because a deployed or required authorizer is"
-                        + " missing",
-                context.authorizersAvailable().isDone() ? 0 : 1);
         LatencyHistogramFamily callDurations = context.counters().callDurations;
         for (Realm realm : realms.all()) {
             realm.quotas().collect(sink);

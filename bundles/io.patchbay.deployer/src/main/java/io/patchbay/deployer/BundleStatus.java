@@ -1,11 +1,14 @@
 package io.patchbay.deployer;
 
 import io.patchbay.deployer.framework.ComponentInspector.Component;
+import io.patchbay.support.health.ProblemKind;
+import io.patchbay.support.health.ProblemReporter;
 
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The state of a bundle or jar. Text that does not apply is empty.
@@ -43,6 +46,24 @@ record BundleStatus(
 
     boolean isRunning() {
         return state == State.ACTIVE || state == State.WAITING || state == State.FAILED;
+    }
+
+    /** Replaces the reported problems with those of the given bundles. */
+    static void report(List<BundleStatus> bundles, ProblemReporter problems) {
+        problems.replaceAll(
+                ProblemKind.BUNDLE_FAILED, reasons(bundles, Set.of(State.FAILED, State.REJECTED)));
+        problems.replaceAll(ProblemKind.RESTART_REQUIRED, reasons(bundles, Set.of(State.BLOCKED)));
+    }
+
+    private static Map<String, String> reasons(List<BundleStatus> bundles, Set<State> states) {
+        var reasons = new LinkedHashMap<String, String>();
+        for (BundleStatus bundle : bundles) {
+            if (states.contains(bundle.state)) {
+                String version = bundle.version.isEmpty() ? "" : "version " + bundle.version + ": ";
+                reasons.merge(bundle.name, version + bundle.reason, (a, b) -> a + "; " + b);
+            }
+        }
+        return reasons;
     }
 
     static String label(Enum<?> state) {

@@ -16,6 +16,9 @@ import io.patchbay.deployer.repository.BundleRepository;
 import io.patchbay.deployer.repository.InvalidBundleException;
 import io.patchbay.spi.deploy.Deployment;
 import io.patchbay.spi.deploy.RequiredAuthorizer;
+import io.patchbay.support.health.NodeHealth;
+import io.patchbay.support.health.ProblemKind;
+import io.patchbay.support.health.ProblemReporter;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
@@ -39,6 +42,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -72,6 +76,7 @@ final class Deployer {
     private final DeploymentLog log;
     private final Supplier<Duration> timeout;
     private final AuthorizerRequirements authorizers;
+    private final ProblemReporter problems = new ProblemReporter();
     private final Semaphore wakeUp = new Semaphore(0);
 
     private final Map<String, InstalledBundle> running = new TreeMap<>();
@@ -116,13 +121,19 @@ final class Deployer {
     }
 
     /**
-     * @param onChange called on the coordinator thread when the running bundles may have changed
+     * @param onChange receives the status on the coordinator thread whenever it may have changed
      */
-    void start(Runnable onChange) {
+    void start(Consumer<List<BundleStatus>> onChange) {
         context.addBundleListener(
                 event -> {
                     if (event.getType() == BundleEvent.UNINSTALLED) {
                         wakeUp.release(); // a blocked bundle may have finished
+                    }
+                });
+        context.addServiceListener(
+                event -> {
+                    if (ComponentInspector.isStateChange(event)) {
+                        wakeUp.release(); // a component may have failed or recovered
                     }
                 });
         wakeUp.release();
@@ -134,7 +145,9 @@ final class Deployer {
         if (file.equals(FeatureSelection.FILE_NAME)) {
             try {
                 loadFeatures();
+                problems.clear(ProblemKind.CONFIG_REJECTED, file);
             } catch (ConfigException e) {
+                problems.raise(ProblemKind.CONFIG_REJECTED, file, String.valueOf(e.getMessage()));
                 LOG.error("{}; the installed features are unchanged", e.getMessage());
             }
         } else {
@@ -201,12 +214,14 @@ final class Deployer {
         featureBundles = new TreeSet<>(jars.stream().map(BundleJar::name).toList());
     }
 
-    private void coordinate(Runnable onChange) {
+    private void coordinate(Consumer<List<BundleStatus>> onChange) {
         for (wakeUp.acquireUninterruptibly(); !isStopping; wakeUp.acquireUninterruptibly()) {
             wakeUp.drainPermits();
             try {
                 reconcile();
-                onChange.run();
+                List<BundleStatus> status = status();
+                BundleStatus.report(status, problems);
+                onChange.accept(status);
             } catch (InterruptedException | RuntimeException e) {
                 if (!isStopping) {
                     LOG.error("Failed to deploy bundles; retrying after the next change", e);
@@ -464,9 +479,18 @@ final class Deployer {
         return unmetCondition;
     }
 
+    /**
+     * Returns the problems that make the start fail. There are none while a bundle is being
+     * deployed, because it may provide what a configuration file refers to.
+     */
+    synchronized Optional<String> startupFailure() {
+        return isStarting || !pending.isEmpty() ? Optional.empty() : NodeHealth.fatalProblems();
+    }
+
     /** Stops the bundles in reverse start order. The framework stops those that take too long. */
     void stop() throws InterruptedException {
         isStopping = true;
+        problems.close();
         wakeUp.release();
         List<InstalledBundle> bundles;
         synchronized (this) {

@@ -11,6 +11,7 @@ import io.patchbay.deployer.feature.FeatureSelection;
 import io.patchbay.deployer.framework.ComponentInspector;
 import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.cluster.ClusterProtocol;
+import io.patchbay.support.health.NodeHealth;
 
 import org.apache.felix.fileinstall.ArtifactInstaller;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Connects the {@link Deployer} to the framework. FileInstall watches {@code deploy/} and {@code
@@ -127,8 +129,15 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
         ConfigurationListener listener = event -> deployer.configurationChanged();
         context.registerService(ConfigurationListener.class, listener, null);
         context.registerService(ArtifactInstaller.class, this, null);
+        context.registerService(ReadyCheck.class, NodeHealth::fatalProblems, null);
+        // A JDK type, because the launcher cannot load those of bundles.
+        Supplier<Optional<String>> startupFailure = deployer::startupFailure;
+        context.registerService(
+                Supplier.class,
+                startupFailure,
+                FrameworkUtil.asDictionary(Map.of("patchbay.startup", "failure")));
         watchJars(context, configurations, base.resolve("deploy"));
-        deployer.start(() -> inventory.update(deployer.status()));
+        deployer.start(inventory::update);
     }
 
     private static Path directory(BundleContext context, String property) {

@@ -161,6 +161,7 @@ final class EmbeddedFramework {
         long start = System.nanoTime();
         List<String> lastLogged = List.of();
         var readiness = new ReadyCheckEvaluator(context());
+        var failureCheck = StartupFailureCheck.of(context());
         for (List<String> pending = readiness.unmetCondition();
                 !pending.isEmpty();
                 pending = readiness.unmetCondition()) {
@@ -170,6 +171,7 @@ final class EmbeddedFramework {
                     throw new StartupException(condition);
                 }
             }
+            failureCheck.run();
             if (late) {
                 checkActivation();
             }

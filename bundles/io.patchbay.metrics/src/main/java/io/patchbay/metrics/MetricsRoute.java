@@ -34,6 +34,7 @@ public final class MetricsRoute implements HttpRoute {
 
     public MetricsRoute() {
         bind(new JvmMetrics());
+        bind(new ProblemMetrics());
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)

@@ -130,6 +130,7 @@ public final class RelayComponent implements ManagementProcedures, MetricSource,
         storeRegistration.close();
         worker.shutdown();
         relays.close();
+        specs.quarantine().close();
     }
 
     private @Nullable Serializer preferredSerializer() {
@@ -180,7 +181,6 @@ public final class RelayComponent implements ManagementProcedures, MetricSource,
     @Override
     public void collect(Sink sink) {
         relays.links().forEach(link -> collect(sink, link));
-        specs.quarantine().collect(sink);
     }
 
     private static void collect(Sink target, RealmLink link) {

@@ -554,7 +554,6 @@ public final class SecurityComponent
     @Override
     public void collect(Sink sink) {
         watcher.collect(sink);
-        directory.collect(sink);
         loginService.collect(sink);
         procedureClient.collect(sink);
         tokenSessionCloser.collect(sink);

@@ -149,10 +149,11 @@ class AdminPathsIT {
     }
 
     @Test
-    @Exercises({"GET /ping", "GET /ready", "GET /metrics", "GET /openapi.json"})
+    @Exercises({"GET /ping", "GET /ready", "GET /problems", "GET /metrics", "GET /openapi.json"})
     void servesHealthMetricsAndOpenApiWithoutAuthentication() throws Exception {
         expect(204, admin.send("GET", "/ping", "", null));
         expect(204, admin.send("GET", "/ready", "", null));
+        assertThat(expect(200, admin.send("GET", "/problems", "", null))).isInstanceOf(List.class);
         var metrics = admin.send("GET", "/metrics", "", null);
         assertThat(metrics.statusCode()).isEqualTo(200);
         assertThat(metrics.body()).contains("patchbay_sessions");

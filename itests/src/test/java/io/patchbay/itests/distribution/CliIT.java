@@ -354,6 +354,6 @@ class CliIT {
         assertThat(new String(process.getInputStream().readAllBytes(), UTF_8)).isEqualTo("42\n");
         assertThat(process.waitFor()).isZero();
         assertThat(cli.run("status")).contains("websocket", "ws://127.0.0.1:");
-        cli.start("doctor").awaitText("the router is running as process").close();
+        cli.start("doctor").awaitText("running as process").close();
     }
 }

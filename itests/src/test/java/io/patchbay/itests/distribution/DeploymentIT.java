@@ -152,8 +152,16 @@ class DeploymentIT {
         router.awaitLog("ERROR", name, reason);
         awaitRunning("1.0.0");
         assertThat(admin.result("bondy.bundle.list").toString()).contains(reason);
+        eventually().until(() -> hasFailedBundle(reason));
         write(name, jar("2", "work"));
         awaitRunning("2.0.0");
+        eventually().until(() -> !hasFailedBundle(reason));
+    }
+
+    private boolean hasFailedBundle(String reason) throws Exception {
+        return router.problems("bundle_failed").entrySet().stream()
+                .anyMatch(
+                        each -> each.getKey().startsWith(name) && each.getValue().contains(reason));
     }
 
     @ParameterizedTest
@@ -300,7 +308,7 @@ class DeploymentIT {
             eventually().until(() -> router.get("/ready").body().contains(reason));
             router.awaitLog("Refusing all requests, because the authorizer of bundle " + name);
             assertThat(client.call("allowed").error()).isEqualTo("wamp.error.authorization_failed");
-            assertThat(router.metric("patchbay_authorizer_missing")).isOne();
+            awaitProblem("authorizer_missing");
             assertThat(Caller.list(admin.result("bondy.bundle.list"))).isNotEmpty();
 
             write(name, working);
@@ -316,6 +324,10 @@ class DeploymentIT {
 
     private static byte[] authorizer(byte[] jar) throws IOException {
         return PluginJar.withHeader(jar, "Import-Package", IMPORTS + "," + ACCESS);
+    }
+
+    private void awaitProblem(String kind) {
+        eventually().untilAsserted(() -> assertThat(router.problems(kind)).containsKey(name));
     }
 
     private static void awaitReady() {

@@ -266,9 +266,8 @@ class ObservabilityIT {
                             .matcher(rule.get("query").toString());
             while (selectors.find()) {
                 String selector = selectors.group();
-                // These nodes use no certificates and have no rejected bundle.
-                if (!selector.endsWith("_certificate_expiry_seconds")
-                        && !selector.startsWith("patchbay_bundle_info{")) {
+                // This series exists only during a problem.
+                if (!selector.startsWith("patchbay_problem_info{")) {
                     eventually()
                             .untilAsserted(
                                     () ->

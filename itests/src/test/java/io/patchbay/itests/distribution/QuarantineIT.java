@@ -132,7 +132,7 @@ class QuarantineIT {
             router.start();
 
             // Users are not decoded at startup, so only the oversized one is counted.
-            double reported = cases.size() - 3;
+            int reported = cases.size() - 3;
             assertThat(countReported(router)).as(router.log()).isEqualTo(reported);
             String token = Files.readString(router.base().resolve("data/admin-token")).strip();
             AdminClient admin = AdminClient.of(router);
@@ -160,8 +160,10 @@ class QuarantineIT {
         }
     }
 
-    private static double countReported(RouterProcess router) throws Exception {
-        return router.metric("patchbay_quarantined_records")
-                + router.metric("patchbay_gateway_apis_failed");
+    private static int countReported(RouterProcess router) throws Exception {
+        return router.problems("api_failed").size()
+                + router.problems("record_quarantined").values().stream()
+                        .mapToInt(message -> Integer.parseInt(message.split(" ")[0]))
+                        .sum();
     }
 }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.patchbay.itests.client.PluginJar;
+import io.patchbay.json.Json;
 
 import org.awaitility.core.ConditionFactory;
 import org.awaitility.core.ConditionTimeoutException;
@@ -16,6 +17,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -261,6 +263,18 @@ public final class RouterProcess implements AutoCloseable {
                 .filter(line -> line.matches(name + "(\\{.*})? .*"))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
                 .sum();
+    }
+
+    /** Returns the messages of the node's problems of one kind, by subject. */
+    public Map<String, String> problems(String kind) throws Exception {
+        var messages = new HashMap<String, String>();
+        for (Object each :
+                (List<?>) Json.read(get("/problems").body().getBytes(StandardCharsets.UTF_8))) {
+            if (each instanceof Map<?, ?> problem && kind.equals(problem.get("kind"))) {
+                messages.put((String) problem.get("subject"), (String) problem.get("message"));
+            }
+        }
+        return messages;
     }
 
     public ProcessHandle handle() {

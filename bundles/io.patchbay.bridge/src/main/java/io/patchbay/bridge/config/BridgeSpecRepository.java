@@ -134,7 +134,11 @@ public final class BridgeSpecRepository {
 
     public void collect(Sink sink) {
         Optional.ofNullable(manifests).ifPresent(current -> current.collect(sink));
-        repositories.values().forEach(specs -> specs.quarantine().collect(sink));
+    }
+
+    /** Stops reporting problems. */
+    public void close() {
+        repositories.values().forEach(specs -> specs.quarantine().close());
     }
 
     /** Loads all stored specifications and updates the cache file. */

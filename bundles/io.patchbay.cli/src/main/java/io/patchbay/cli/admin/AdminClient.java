@@ -22,6 +22,7 @@ import java.net.Proxy;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +36,10 @@ import javax.net.ssl.SSLSession;
  * Sends requests to the admin API. Uses {@link HttpURLConnection}, which starts several times
  * faster than the JDK's newer client.
  */
-final class AdminClient {
+public final class AdminClient {
     private static final int CONNECT_TIMEOUT_MS = 10_000;
+
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
 
     private final Connection connection;
     private final URI url;
@@ -47,16 +50,30 @@ final class AdminClient {
     /** A request body that the router parses as YAML. */
     record Yaml(String text) {}
 
+    private record Response(int status, @Nullable Object body) {}
+
     AdminClient(Invocation invocation, Connection connection) throws IOException {
+        this(connection, invocation.getDuration(Connection.TIMEOUT), true);
+    }
+
+    private AdminClient(Connection connection, Duration timeout, boolean logsIn)
+            throws IOException {
         this.connection = connection;
         this.url = connection.url(Connection.ADMIN_URL, "admin");
         this.tls = connection.tls(url);
-        this.authorization = authorization();
-        this.timeoutMs =
-                (int)
-                        Math.min(
-                                invocation.getDuration(Connection.TIMEOUT).toMillis(),
-                                Integer.MAX_VALUE);
+        this.authorization = logsIn ? authorization() : Optional.empty();
+        this.timeoutMs = (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE);
+    }
+
+    /**
+     * Requests a path of the local router that needs no login, and returns the parsed response
+     * whatever its status.
+     *
+     * @throws CommandException if the router is unreachable
+     */
+    public static @Nullable Object probe(Invocation invocation, String path) throws IOException {
+        var client = new AdminClient(Connection.local(invocation), PROBE_TIMEOUT, false);
+        return client.request("GET", path, null).body();
     }
 
     /** Sends the local token only to the URL that the local router has recorded. */
@@ -102,6 +119,14 @@ final class AdminClient {
      * @throws CommandException if the router is unreachable or responds with an error
      */
     @Nullable Object send(String method, String path, @Nullable Object body) throws IOException {
+        Response response = request(method, path, body);
+        if (response.status() >= 300) {
+            throw error(response.status(), response.body());
+        }
+        return response.body();
+    }
+
+    private Response request(String method, String path, @Nullable Object body) throws IOException {
         URI target = URI.create(url.toString().replaceFirst("/$", "") + path);
         var http = (HttpURLConnection) target.toURL().openConnection(Proxy.NO_PROXY);
         if (http instanceof HttpsURLConnection https) {
@@ -163,7 +188,7 @@ final class AdminClient {
         }
     }
 
-    private @Nullable Object exchange(HttpURLConnection http, byte[] content) throws IOException {
+    private Response exchange(HttpURLConnection http, byte[] content) throws IOException {
         if (http.getDoOutput()) {
             try (OutputStream out = http.getOutputStream()) {
                 out.write(content);
@@ -175,11 +200,7 @@ final class AdminClient {
             response = in == null ? new byte[0] : in.readAllBytes();
         }
         try {
-            Object value = response.length == 0 ? null : Json.read(response);
-            if (status >= 300) {
-                throw error(status, value);
-            }
-            return value;
+            return new Response(status, response.length == 0 ? null : Json.read(response));
         } catch (InvalidJsonException e) {
             throw CommandException.failure(
                     "%s responded with status %d and no JSON; is it the admin listener?"

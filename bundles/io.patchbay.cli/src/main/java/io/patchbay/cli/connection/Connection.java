@@ -124,21 +124,24 @@ public final class Connection {
      * context's credentials.
      */
     public Connection(Invocation invocation) throws IOException {
+        this(invocation, Stream.of(URL, ADMIN_URL, LocalInstance.NODE).anyMatch(invocation::has));
+    }
+
+    private Connection(Invocation invocation, boolean ignoresDefaultContext) throws IOException {
         this.invocation = invocation;
         var contexts = new Contexts(invocation.environment());
-        boolean namesRouter =
-                Stream.of(URL, ADMIN_URL, LocalInstance.NODE).anyMatch(invocation::has);
+        String defaultContext =
+                invocation.environment().variable("PATCHBAY_CONTEXT").orElse(contexts.selected());
         this.contextName =
                 invocation
                         .find(CONTEXT)
-                        .orElse(
-                                namesRouter
-                                        ? Contexts.LOCAL
-                                        : invocation
-                                                .environment()
-                                                .variable("PATCHBAY_CONTEXT")
-                                                .orElse(contexts.selected()));
+                        .orElse(ignoresDefaultContext ? Contexts.LOCAL : defaultContext);
         this.context = contexts.get(contextName);
+    }
+
+    /** Returns the connection of a command that always concerns the local router. */
+    public static Connection local(Invocation invocation) throws IOException {
+        return new Connection(invocation, true);
     }
 
     static String key(Option option) {

@@ -12,12 +12,8 @@ import io.patchbay.support.crypto.Pem;
 
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
 import java.net.InetAddress;
-import java.net.Proxy;
 import java.net.ServerSocket;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -28,7 +24,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -44,7 +39,6 @@ public final class Doctor {
     private static final Option PORT_OFFSET =
             Option.of("--port-offset", "N", "The offset with which the router will be started.");
     private static final Duration CERTIFICATE_WARNING_PERIOD = Duration.ofDays(30);
-    private static final Duration READY_TIMEOUT = Duration.ofSeconds(5);
     private static final String CLUSTER = "io.patchbay.cluster";
     private static final Set<String> LISTENERS =
             Set.of("io.patchbay.http", "io.patchbay.transport.rawsocket", CLUSTER);
@@ -66,7 +60,7 @@ public final class Doctor {
     public static Command command() {
         return Command.of(
                         "doctor",
-                        "Check the configuration, ports, permissions, limits, certificates and store.")
+                        "Check the configuration, host and store, and list the problems of a running router.")
                 .details(
                         "Run it as the account that runs the router. Exits with 1 if there is an error.")
                 .example("doctor")
@@ -100,7 +94,7 @@ public final class Doctor {
             components = List.of(); // already reported
         }
         if (process.isPresent()) {
-            checkReadiness(process.get());
+            checkHealth(process.get());
         } else {
             checkPorts(components);
         }
@@ -109,50 +103,23 @@ public final class Doctor {
         findings.addAll(
                 List.of(host.fileLimit(), host.heap(), HostChecks.diskSpace(instance.base())));
         checkCertificates(components);
-        checkStore(components);
+        if (process.isEmpty()) {
+            checkStore(components); // a running router locks it, and reports its problems itself
+        }
         return findings;
     }
 
-    private void checkReadiness(ProcessHandle router) throws IOException {
-        String running = "the router is running as process " + router.pid();
-        Optional<String> admin =
-                instance.endpoints().entrySet().stream()
-                        .filter(
-                                entry ->
-                                        entry.getValue().equals("admin")
-                                                && entry.getKey().startsWith("http:"))
-                        .map(Map.Entry::getKey)
-                        .findFirst();
-        String problem =
-                admin.isPresent()
-                        ? queryReadiness(URI.create(admin.get() + "ready"))
-                        : instance.isReady() ? "" : "it has not finished starting";
+    private void checkHealth(ProcessHandle router) throws IOException {
+        RouterHealth health = RouterHealth.query(invocation, instance);
+        String running = "running as process " + router.pid();
         findings.add(
-                problem.isEmpty()
-                        ? Finding.ok("ports", running + " and is ready")
+                health.isReady()
+                        ? Finding.ok("router", running + " and ready")
                         : Finding.error(
-                                "ports",
-                                running + ", but is not ready: " + problem,
+                                "router",
+                                running + ", but not ready",
                                 "see " + instance.base().resolve("log/patchbay.log")));
-    }
-
-    /** Returns why the router is not ready, or an empty string. */
-    private static String queryReadiness(URI url) {
-        try {
-            var http = (HttpURLConnection) url.toURL().openConnection(Proxy.NO_PROXY);
-            http.setConnectTimeout((int) READY_TIMEOUT.toMillis());
-            http.setReadTimeout((int) READY_TIMEOUT.toMillis());
-            int status = http.getResponseCode();
-            try (InputStream error = http.getErrorStream()) {
-                return status < 400
-                        ? ""
-                        : error == null
-                                ? "status " + status
-                                : new String(error.readAllBytes(), UTF_8);
-            }
-        } catch (IOException e) {
-            return url + " does not respond: " + e.getMessage();
-        }
+        findings.addAll(health.findings());
     }
 
     /**
@@ -327,9 +294,7 @@ public final class Doctor {
                         .flatMap(each -> paths(each, "data.dir").stream())
                         .findFirst()
                         .orElse(instance.base().resolve("data/store"));
-        if (process.isPresent()) {
-            findings.add(Finding.ok("store", "in use by the router, which verified it at startup"));
-        } else if (Files.notExists(store)) {
+        if (Files.notExists(store)) {
             findings.add(Finding.ok("store", store + " will be created at the first start"));
         } else if (!Files.getOwner(store).getName().equals(System.getProperty("user.name"))) {
             // Recovery writes files, which the router's account could not open afterwards.

@@ -41,24 +41,24 @@ record Finding(Status status, String subject, String message, String fix) {
         if (invocation.has(Option.JSON)) {
             terminal.println(Values.prettyJson(findings.stream().map(Finding::toJson).toList()));
         } else {
-            for (Finding finding : findings) {
-                terminal.println(
-                        "%-8s %-14s %s"
-                                .formatted(finding.label(), finding.subject, finding.message));
-                if (!finding.fix.isEmpty()) {
-                    terminal.println("%-8s %-14s Fix: %s".formatted("", "", finding.fix));
-                }
-            }
+            findings.forEach(finding -> finding.print(terminal));
         }
         boolean hasFailed = findings.stream().anyMatch(finding -> finding.status == Status.ERROR);
         invocation.setExitCode((hasFailed ? ExitCode.FAILURE : ExitCode.SUCCESS).value());
+    }
+
+    void print(Terminal terminal) {
+        terminal.println("%-8s %-14s %s".formatted(label(), subject, message));
+        if (!fix.isEmpty()) {
+            terminal.println("%-8s %-14s Fix: %s".formatted("", "", fix));
+        }
     }
 
     private String label() {
         return status.name().toLowerCase(Locale.ROOT);
     }
 
-    private Map<String, String> toJson() {
+    Map<String, String> toJson() {
         return new TreeMap<>(
                 Map.of("status", label(), "check", subject, "message", message, "fix", fix));
     }

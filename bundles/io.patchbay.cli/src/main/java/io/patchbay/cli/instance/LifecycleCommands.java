@@ -82,7 +82,8 @@ public final class LifecycleCommands {
     }
 
     public static Command status() {
-        return Command.of("status", "Print whether the router is running, and its URLs.")
+        return Command.of(
+                        "status", "Print whether the router is running, its URLs and its problems.")
                 .details(
                         "Exits with 0 if it is running, 3 if it is stopped, and 1 if it did not shut down cleanly.")
                 .example("status")
@@ -151,38 +152,59 @@ public final class LifecycleCommands {
 
     private static void status(Invocation invocation) throws IOException {
         LocalInstance instance = LocalInstance.of(invocation);
-        boolean isRunning = instance.process().isPresent();
-        Optional<Long> pid = instance.recordedPid();
-        invocation.setExitCode(
-                (isRunning
-                                ? ExitCode.SUCCESS
-                                : pid.isPresent() ? ExitCode.FAILURE : ExitCode.UNREACHABLE)
-                        .value());
+        Optional<ProcessHandle> process = instance.process();
+        if (process.isPresent()) {
+            printRunning(invocation, instance, process.get().pid());
+        } else {
+            printStopped(invocation, instance.recordedPid());
+        }
+    }
+
+    private static void printRunning(Invocation invocation, LocalInstance instance, long pid)
+            throws IOException {
         Terminal terminal = invocation.terminal();
+        boolean hasStarted = instance.isReady();
+        RouterHealth health = RouterHealth.query(invocation, instance);
+        if (invocation.has(Option.JSON)) {
+            Map<String, Object> status =
+                    Map.of(
+                            "running",
+                            true,
+                            "ready",
+                            hasStarted && health.isReady(),
+                            "pid",
+                            pid,
+                            "endpoints",
+                            instance.endpoints(),
+                            "problems",
+                            health.findings().stream().map(Finding::toJson).toList());
+            terminal.println(Values.prettyJson(new TreeMap<>(status)));
+            return;
+        }
+        String state = hasStarted ? "running" : "starting or stopping";
+        String readiness = hasStarted && !health.isReady() ? ", but is not ready" : "";
+        terminal.println("Patchbay is %s as process %d%s".formatted(state, pid, readiness));
+        printEndpoints(terminal, instance);
+        health.findings().forEach(finding -> finding.print(terminal));
+    }
+
+    /**
+     * @param crashed the ID of the last process, if it did not shut down cleanly
+     */
+    private static void printStopped(Invocation invocation, Optional<Long> crashed) {
+        invocation.setExitCode(
+                (crashed.isPresent() ? ExitCode.FAILURE : ExitCode.UNREACHABLE).value());
         if (invocation.has(Option.JSON)) {
             var status =
                     new TreeMap<String, Object>(
-                            Map.of(
-                                    "running",
-                                    isRunning,
-                                    "ready",
-                                    isRunning && instance.isReady(),
-                                    "endpoints",
-                                    isRunning ? instance.endpoints() : Map.of()));
-            pid.ifPresent(value -> status.put("pid", value));
-            terminal.println(Values.prettyJson(status));
-        } else if (isRunning && pid.isPresent()) {
-            terminal.println(
-                    "Patchbay is %s as process %d"
-                            .formatted(
-                                    instance.isReady() ? "running" : "starting or stopping",
-                                    pid.get()));
-            printEndpoints(terminal, instance);
+                            Map.of("running", false, "ready", false, "endpoints", Map.of()));
+            crashed.ifPresent(pid -> status.put("pid", pid));
+            invocation.terminal().println(Values.prettyJson(status));
         } else {
-            terminal.println(
-                    "Patchbay is not running"
-                            + pid.map(value -> "; process " + value + " did not shut down cleanly")
-                                    .orElse(""));
+            String cause =
+                    crashed.map(pid -> "; process " + pid + " did not shut down cleanly")
+                            .orElse("");
+            invocation.terminal().println("Patchbay is not running" + cause);
         }
     }
 }

@@ -22,6 +22,8 @@ import io.patchbay.spi.cluster.ClusterIdentity.Claim;
 import io.patchbay.spi.cluster.ClusterIdentity.State;
 import io.patchbay.spi.cluster.ClusterProtocol;
 import io.patchbay.spi.cluster.Node;
+import io.patchbay.support.health.ProblemKind;
+import io.patchbay.support.health.ProblemReporter;
 import io.patchbay.support.memory.NodeMemory;
 
 import org.jspecify.annotations.Nullable;
@@ -90,6 +92,7 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
     private boolean hasJoined;
     private boolean hasConnected;
     private boolean persistenceDisabled;
+    private final ProblemReporter problems = new ProblemReporter();
     private boolean closed;
 
     public ClusterLinkManager(
@@ -410,6 +413,7 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
     public void close() {
         synchronized (this) {
             closed = true;
+            problems.close();
             dialer.close();
             reachability.stop(self.node());
         }
@@ -633,8 +637,19 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
         known.stream().map(NodeLink::node).filter(Objects::nonNull).forEach(reachable::add);
         idleHeartbeatFactor = Math.ceilDiv(reachable.size(), IDLE_HEARTBEATS);
         reachability.onMembershipChanged(Set.copyOf(reachable), known.size() + 1, isJoining());
+        reportUnreachable(known);
         saveKnownNodes();
         announceBootstrapState();
+    }
+
+    private void reportUnreachable(List<NodeLink> known) {
+        var messages = new TreeMap<String, String>();
+        for (NodeLink link : known) {
+            if (link.node() == null) {
+                messages.put(link.name(), "it does not respond at " + link.address());
+            }
+        }
+        problems.replaceAll(ProblemKind.NODE_UNREACHABLE, messages);
     }
 
     private void saveKnownNodes() {

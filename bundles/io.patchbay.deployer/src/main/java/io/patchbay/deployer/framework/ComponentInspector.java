@@ -9,6 +9,8 @@ import static java.util.stream.Collectors.joining;
 import io.patchbay.api.config.ConfigException;
 
 import org.osgi.framework.Bundle;
+import org.osgi.framework.Constants;
+import org.osgi.framework.ServiceEvent;
 import org.osgi.service.component.ComponentConstants;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
@@ -134,5 +136,12 @@ public record ComponentInspector(ServiceComponentRuntime runtime) {
         return cause.startsWith(CONFIG_ERROR)
                 ? new Component(name, State.MISCONFIGURED, cause.substring(CONFIG_ERROR.length()))
                 : new Component(name, State.FAILED, cause);
+    }
+
+    /** Returns whether an event is the notice of Declarative Services that a component changed. */
+    public static boolean isStateChange(ServiceEvent event) {
+        var types = (String[]) event.getServiceReference().getProperty(Constants.OBJECTCLASS);
+        return event.getType() == ServiceEvent.MODIFIED
+                && List.of(types).contains(ServiceComponentRuntime.class.getName());
     }
 }

@@ -17,7 +17,6 @@ import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.management.Parameter;
-import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.spi.store.Store;
 import io.patchbay.support.concurrent.InFlightCounter;
@@ -60,8 +59,8 @@ import java.util.concurrent.TimeUnit;
         name = RpcGateway.PID,
         configurationPid = RpcGateway.PID,
         immediate = true,
-        service = {ManagementProcedures.class, MetricSource.class, ReadyCheck.class})
-public final class RpcGateway implements ManagementProcedures, MetricSource, ReadyCheck {
+        service = {ManagementProcedures.class, ReadyCheck.class})
+public final class RpcGateway implements ManagementProcedures, ReadyCheck {
     static final String PID = "io.patchbay.gateway.outbound";
 
     private static final Logger LOG = LoggerFactory.getLogger(RpcGateway.class);
@@ -122,6 +121,7 @@ public final class RpcGateway implements ManagementProcedures, MetricSource, Rea
 
     @Deactivate
     synchronized void close() {
+        specs.quarantine().close();
         storeRegistration.close();
         running.values().forEach(entry -> entry.registrations.unregister());
         int remaining = inFlight.await(DRAIN_TIMEOUT);
@@ -141,11 +141,6 @@ public final class RpcGateway implements ManagementProcedures, MetricSource, Rea
     @Override
     public Optional<String> unmetCondition() {
         return specs.unmetCondition();
-    }
-
-    @Override
-    public void collect(Sink sink) {
-        specs.quarantine().collect(sink);
     }
 
     /** Starts and stops services to match their specifications. Unchanged services keep running. */

@@ -248,10 +248,6 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
     public void collect(Sink sink) {
         metrics.collect(sink, registry.ids());
         fileOwnership.collect(sink);
-        sink.gauge(
-                "patchbay_gateway_apis_failed",
-                "Stored APIs that failed to deploy, fully or partially",
-                registry.errors().size());
     }
 
     @Override
@@ -273,6 +269,7 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
             deactivated = true;
         }
         setRouteEnabled(false);
+        registry.close();
         realmTracker.close();
         sessionPool.close();
         // Requests can outlive this component, but not the classes of its bundle.

@@ -8,6 +8,8 @@ import io.patchbay.gateway.rest.ApiSpecRepository.SpecRevision;
 import io.patchbay.gateway.rest.route.ApiRouteTable;
 import io.patchbay.gateway.rest.spec.ApiCompiler;
 import io.patchbay.gateway.rest.spec.CompiledApi;
+import io.patchbay.support.health.ProblemKind;
+import io.patchbay.support.health.ProblemReporter;
 import io.patchbay.support.spec.Quarantine;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 
@@ -41,6 +43,7 @@ final class ApiRegistry {
     private final GatewayExchange.Services services;
     private final IntSupplier nodeCount;
     private final Consumer<Boolean> setRouteEnabled;
+    private final ProblemReporter problems = new ProblemReporter();
     private volatile Map<String, CompileResult> compiled = Map.of();
     private volatile ApiRouteTable routeTable = new ApiRouteTable();
     private volatile Map<String, String> errors = Map.of();
@@ -114,7 +117,13 @@ final class ApiRegistry {
         }
         compiled = results;
         errors = newErrors;
+        problems.replaceAll(ProblemKind.API_FAILED, newErrors);
         setRouteEnabled.accept(results.values().stream().anyMatch(result -> result.api != null));
+    }
+
+    /** Stops reporting problems. */
+    void close() {
+        problems.close();
     }
 
     private CompileResult compileStored(byte[] source) {

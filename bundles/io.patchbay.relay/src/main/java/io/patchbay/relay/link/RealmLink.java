@@ -13,6 +13,8 @@ import io.patchbay.api.transport.EventLoopExecutor.Timer;
 import io.patchbay.relay.spec.CryptosignKeySpec;
 import io.patchbay.relay.spec.RealmSpec;
 import io.patchbay.relay.spec.RelaySpec;
+import io.patchbay.support.health.ProblemKind;
+import io.patchbay.support.health.ProblemReporter;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.Message;
@@ -49,6 +51,7 @@ public final class RealmLink {
     private final EventLoopExecutor loop;
     private final String name;
     private final RelayCounters counters = new RelayCounters();
+    private final ProblemReporter problems = new ProblemReporter();
     private final RejectionLog rejectionLog;
     private final RelayClient localClient = new RelayClient();
     private final RelayClient remoteClient = new RelayClient();
@@ -130,6 +133,7 @@ public final class RealmLink {
      * @param onStopped runs after both sessions are closed
      */
     public void stop(Runnable onStopped) {
+        problems.close();
         loop.execute(
                 () -> {
                     isStopped = true;
@@ -160,6 +164,7 @@ public final class RealmLink {
             LOG.info("Relay {} is waiting: {}", name, NO_SERIALIZER);
         }
         currentError = NO_SERIALIZER;
+        problems.raise(ProblemKind.RELAY_DOWN, name, NO_SERIALIZER);
         retryTimer = loop.schedule(this::connect, SERIALIZER_POLL_INTERVAL);
     }
 
@@ -291,6 +296,7 @@ public final class RealmLink {
             restart(reason);
         } else if (state != State.STANDBY) {
             state = State.STANDBY;
+            problems.clear(ProblemKind.RELAY_DOWN, name);
             currentError = reason;
             LOG.info("Relay {} is on standby: {}", name, reason);
         }
@@ -303,6 +309,7 @@ public final class RealmLink {
         boolean isResumed = isForwarding;
         isForwarding = true;
         state = State.CONNECTED;
+        problems.clear(ProblemKind.RELAY_DOWN, name);
         currentError = "";
         LOG.info("Relay {} is connected to {}", name, relay.connectOptions());
         mirrors.open(isResumed);
@@ -355,7 +362,7 @@ public final class RealmLink {
         if (isStopped) {
             return;
         }
-        if (!reason.equals(currentError)) {
+        if (problems.raise(ProblemKind.RELAY_DOWN, name, reason)) {
             LOG.warn("Relay {}: no connection to {}: {}", name, relay.connectOptions(), reason);
         }
         currentError = reason;

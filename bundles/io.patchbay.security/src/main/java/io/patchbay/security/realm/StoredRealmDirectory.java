@@ -1,7 +1,6 @@
 package io.patchbay.security.realm;
 
 import io.patchbay.api.listener.ListenerRegistration;
-import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
@@ -167,10 +166,6 @@ public final class StoredRealmDirectory implements RealmDirectory, AutoCloseable
         }
     }
 
-    public void collect(Sink sink) {
-        quarantine.collect(sink);
-    }
-
     private RealmRecordCache contents(Uri realm) {
         return contents.computeIfAbsent(realm, key -> new RealmRecordCache(quarantine));
     }
@@ -316,6 +311,7 @@ public final class StoredRealmDirectory implements RealmDirectory, AutoCloseable
     @Override
     public void close() {
         storeRegistration.close();
+        quarantine.close();
     }
 
     /** Returns the account with exactly this username, ignoring aliases. */

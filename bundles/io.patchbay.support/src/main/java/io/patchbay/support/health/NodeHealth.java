@@ -2,6 +2,7 @@ package io.patchbay.support.health;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -26,5 +27,13 @@ public final class NodeHealth {
                 .flatMap(reporter -> reporter.problems().stream())
                 .sorted(MOST_SEVERE_FIRST)
                 .toList();
+    }
+
+    /** Returns the messages of the problems that keep the node from becoming ready, if any. */
+    public static Optional<String> fatalProblems() {
+        return problems().stream()
+                .filter(problem -> problem.kind().severity() == ProblemKind.Severity.FATAL)
+                .map(Problem::message)
+                .reduce((first, second) -> first + "; " + second);
     }
 }

@@ -25,13 +25,16 @@ public enum ProblemKind {
     /** The store cannot commit, for example because its disk is full. Subject: {@code store}. */
     STORE_UNWRITABLE(Severity.ERROR, "free disk space or repair the disk"),
 
-    /** A stored record cannot be loaded. Subject: its kind and name. */
-    RECORD_QUARANTINED(Severity.WARNING, "delete or replace the record"),
+    /** Stored records cannot be loaded. Subject: their kind, such as {@code relay}. */
+    RECORD_QUARANTINED(Severity.WARNING, "delete or replace the records; the log has the reasons"),
+
+    /** A stored gateway API is not served, or only in part. Subject: its ID. */
+    API_FAILED(Severity.WARNING, "correct the API, or install the plug-in that it needs"),
 
     /** A bundle was rejected, has failed or cannot start. Subject: its symbolic name. */
     BUNDLE_FAILED(Severity.WARNING, "replace or remove the jar; see 'patchbay bundle list'"),
 
-    /** A bundle did not stop, so its code may still run. Subject: its symbolic name. */
+    /** A bundle hangs, so its services may still be in use. Subject: its symbolic name. */
     RESTART_REQUIRED(Severity.ERROR, "restart the node"),
 
     /** The node refuses requests for lack of an authorizer. Subject: its bundle. */

@@ -1,34 +1,39 @@
 package io.patchbay.support.spec;
 
 import io.patchbay.api.config.ConfigException;
-import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.spi.store.CorruptRecordException;
 import io.patchbay.spi.store.RecordMap;
+import io.patchbay.support.health.ProblemKind;
+import io.patchbay.support.health.ProblemReporter;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The stored records of one kind that cannot be loaded. They stay in the store, where the
  * management API can delete or replace them, and never prevent other records from loading.
  * Thread-safe.
  */
-public final class Quarantine {
+public final class Quarantine implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Quarantine.class);
 
+    private static final int MAX_REPORTED_NAMES = 5;
+
     private final String kind;
-    private final Map<String, String> reasons = new ConcurrentHashMap<>();
+    private final Map<String, String> reasons = new TreeMap<>();
+    private final ProblemReporter problems = new ProblemReporter();
 
     /**
      * Creates an empty quarantine.
      *
-     * @param kind the term for a record in the log and the metric, such as {@code relay}
+     * @param kind the term for a record in messages, such as {@code relay}
      */
     public Quarantine(String kind) {
         this.kind = kind;
@@ -68,33 +73,47 @@ public final class Quarantine {
     }
 
     /** Adds a record, and logs it unless it is already present for the same reason. */
-    public void add(String name, String reason) {
+    public synchronized void add(String name, String reason) {
         if (!reason.equals(reasons.put(name, reason))) {
             LOG.error("Quarantined stored {} {}: {}; delete or replace it", kind, name, reason);
+            report();
         }
     }
 
-    public void remove(String name) {
-        reasons.remove(name);
+    public synchronized void remove(String name) {
+        if (reasons.remove(name) != null) {
+            report();
+        }
     }
 
     /** Replaces the records with the given ones, which map names to reasons. */
-    public void replaceAll(Map<String, String> current) {
+    public synchronized void replaceAll(Map<String, String> current) {
         reasons.keySet().retainAll(current.keySet());
         current.forEach(this::add);
+        report();
     }
 
     /** Returns a snapshot of the names of the records. */
-    public Set<String> names() {
+    public synchronized Set<String> names() {
         return new TreeSet<>(reasons.keySet());
     }
 
-    public void collect(Sink sink) {
-        sink.gauge(
-                "patchbay_quarantined_records",
-                "Stored records that cannot be loaded. The log names them",
-                reasons.size(),
-                "kind",
-                kind);
+    /** Raises one problem for all records, because clients choose their number and names. */
+    private void report() {
+        if (reasons.isEmpty()) {
+            problems.clear(ProblemKind.RECORD_QUARANTINED, kind);
+        } else {
+            List<String> names = reasons.keySet().stream().limit(MAX_REPORTED_NAMES).toList();
+            String message =
+                    "%d stored records cannot be loaded, including %s"
+                            .formatted(reasons.size(), names);
+            problems.raise(ProblemKind.RECORD_QUARANTINED, kind, message);
+        }
+    }
+
+    /** Stops reporting the records as a problem of the node. */
+    @Override
+    public void close() {
+        problems.close();
     }
 }

@@ -126,6 +126,9 @@ public final class AdminApi implements HttpRoute {
             return CompletableFuture.completedStage(
                     JsonResponse.of(200, AdminOpenApi.document(routes())));
         }
+        if (path.equals(ProblemList.PATH) && request.method().equals("GET")) {
+            return CompletableFuture.completedStage(ProblemList.respond(request));
+        }
         if (path.equals(GenericCallRequest.PATH) && request.method().equals("POST")) {
             return runInSession(
                     request, session -> GenericCallRequest.of(request).execute(session));
@@ -160,7 +163,7 @@ public final class AdminApi implements HttpRoute {
         Set<String> methods =
                 switch (path) {
                     case GenericCallRequest.PATH -> Set.of("POST");
-                    case AdminOpenApi.PATH -> Set.of("GET");
+                    case AdminOpenApi.PATH, ProblemList.PATH -> Set.of("GET");
                     case BrowserLogin.PATH -> Set.of("POST", "DELETE");
                     default -> operationMethods;
                 };

@@ -78,8 +78,12 @@ public final class LocalLogin {
         boolean isOwner =
                 headers.size() == 1
                         && MessageDigest.isEqual(authorization, headers.getFirst().getBytes(UTF_8))
-                        && request.connection().address().map(LocalLogin::isLocal).orElse(true);
+                        && isFromThisHost(request);
         return isOwner ? Optional.of(identity) : Optional.empty();
+    }
+
+    static boolean isFromThisHost(HttpRequest request) {
+        return request.connection().address().map(LocalLogin::isLocal).orElse(true);
     }
 
     private static boolean isLocal(InetAddress address) {

@@ -1,0 +1,53 @@
+package io.patchbay.cli.instance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Map;
+
+class RouterHealthTest {
+    private static Map<String, String> problem(String severity, String subject, String message) {
+        return Map.of(
+                "kind",
+                "kind",
+                "severity",
+                severity,
+                "subject",
+                subject,
+                "message",
+                message,
+                "fix",
+                "fix");
+    }
+
+    @Test
+    void staysReadyWithProblemsAndNamesEachSubjectOnce() {
+        var problems =
+                List.of(
+                        problem("error", "a.cfg", "a.cfg: bad key"),
+                        problem("warning", "n2", "no reply"));
+
+        RouterHealth health = RouterHealth.of(problems, null);
+
+        assertThat(health.isReady()).isTrue();
+        assertThat(health.findings())
+                .containsExactly(
+                        Finding.error("kind", "a.cfg: bad key", "fix"),
+                        Finding.warning("kind", "n2: no reply", "fix"));
+    }
+
+    @Test
+    void addsOnlyReadinessConditionsThatNoProblemExplains() {
+        var problems = List.of(problem("fatal", "store", "the store is full"));
+        var readiness = Map.of("waitingFor", List.of("the store is full", "waiting for nodes"));
+
+        RouterHealth health = RouterHealth.of(problems, readiness);
+
+        assertThat(health.isReady()).isFalse();
+        assertThat(health.findings())
+                .extracting(Finding::message)
+                .containsExactly("the store is full", "waiting for nodes");
+    }
+}

@@ -1,0 +1,42 @@
+package io.patchbay.management.rest.api;
+
+import io.patchbay.api.http.HttpRequest;
+import io.patchbay.api.http.HttpResponse;
+import io.patchbay.management.rest.JsonResponse;
+import io.patchbay.support.health.NodeHealth;
+import io.patchbay.support.health.Problem;
+
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Lists the node's problems. It needs no login, because the problem may be that logins fail. Only
+ * clients on this host get the messages, which can quote configuration files.
+ */
+final class ProblemList {
+    static final String PATH = "/problems";
+
+    private ProblemList() {}
+
+    static HttpResponse respond(HttpRequest request) {
+        boolean hasMessages = LocalLogin.isFromThisHost(request);
+        List<Map<String, String>> problems =
+                NodeHealth.problems().stream().map(each -> toJson(each, hasMessages)).toList();
+        return JsonResponse.of(200, problems).withHeader("cache-control", "no-store");
+    }
+
+    private static Map<String, String> toJson(Problem problem, boolean hasMessage) {
+        var json = new LinkedHashMap<String, String>();
+        json.put("kind", problem.kind().label());
+        json.put("severity", problem.kind().severity().label());
+        json.put("subject", problem.subject());
+        if (hasMessage) {
+            json.put("message", problem.message());
+        }
+        json.put("fix", problem.kind().fix());
+        json.put("since", problem.since().truncatedTo(ChronoUnit.SECONDS).toString());
+        return json;
+    }
+}
