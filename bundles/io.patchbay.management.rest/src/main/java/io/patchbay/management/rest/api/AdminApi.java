@@ -64,6 +64,7 @@ public final class AdminApi implements HttpRoute {
                     WampError.CANCELED);
 
     private final LocalSessions sessions;
+    private final BrowserLogin browserLogin = new BrowserLogin();
     private final SecurityEventLog securityLog = new SecurityEventLog();
 
     @Reference private @Nullable LocalLogin localLogin;
@@ -134,10 +135,10 @@ public final class AdminApi implements HttpRoute {
                     request, session -> GenericCallRequest.of(request).execute(session));
         }
         if (path.equals(BrowserLogin.PATH) && request.method().equals("POST")) {
-            return runInSession(request, session -> BrowserLogin.logIn(session, request));
+            return runInSession(request, session -> browserLogin.logIn(session, request));
         }
         if (path.equals(BrowserLogin.PATH) && request.method().equals("DELETE")) {
-            return runInSession(request, session -> BrowserLogin.logOut(session, request));
+            return runInSession(request, session -> browserLogin.logOut(session, request));
         }
         Map<String, Match<AdminRoute>> matches = routes().find(path);
         Match<AdminRoute> match = matches.get(request.method());
@@ -242,7 +243,8 @@ public final class AdminApi implements HttpRoute {
                                                     "the master realm is not available yet")));
         }
         HttpCredentials credentials =
-                BrowserLogin.credentials(request)
+                browserLogin
+                        .credentials(request)
                         .or(() -> HttpCredentials.of(request))
                         .orElseThrow(() -> authenticationRequired(request));
         return sessions.join(

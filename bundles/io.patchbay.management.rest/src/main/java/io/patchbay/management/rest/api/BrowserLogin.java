@@ -3,14 +3,17 @@ package io.patchbay.management.rest.api;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.LocalSession;
+import io.patchbay.api.session.WampException;
 import io.patchbay.http.spi.HttpCredentials;
 import io.patchbay.management.rest.JsonResponse;
 import io.patchbay.support.crypto.RandomSecrets;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
 
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +26,9 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>Neither part authenticates alone. Scripts cannot read the cookie, and other sites cannot send
  * the token. This also makes it harmless that browsers send the cookie to all ports of the host.
+ *
+ * <p>A ticket must be stored. If the store is unavailable, for example because the disk is full,
+ * the browser gets a {@linkplain TemporaryLogins temporary login} instead. Thread-safe.
  */
 final class BrowserLogin {
     static final String PATH = "/login";
@@ -31,16 +37,18 @@ final class BrowserLogin {
     private static final Duration LIFETIME = Duration.ofHours(8);
     private static final int DEVICE_ID_BYTES = 12;
 
-    private BrowserLogin() {}
+    private final TemporaryLogins temporaryLogins = new TemporaryLogins(InstantSource.system());
 
     /** Returns whether a page sent the request and prompts for credentials itself. */
     static boolean isFromPage(HttpRequest request) {
         return request.headers().containsKey(TOKEN_HEADER);
     }
 
-    /** Returns the credentials of the ticket, or empty unless the request has both parts. */
-    static Optional<HttpCredentials> credentials(HttpRequest request) {
-        return ticket(request).flatMap(HttpCredentials::token);
+    /** Returns the credentials of the login, or empty unless the request has both parts. */
+    Optional<HttpCredentials> credentials(HttpRequest request) {
+        Optional<String> ticket = ticket(request);
+        return ticket.flatMap(temporaryLogins::find)
+                .or(() -> ticket.flatMap(HttpCredentials::token));
     }
 
     private static Optional<String> ticket(HttpRequest request) {
@@ -52,7 +60,7 @@ final class BrowserLogin {
     }
 
     /** Issues a ticket for a new device, so that the user's other logins stay valid. */
-    static CompletionStage<HttpResponse> logIn(LocalSession session, HttpRequest request) {
+    CompletionStage<HttpResponse> logIn(LocalSession session, HttpRequest request) {
         Map<String, Object> keywords =
                 Map.of(
                         "expiry_time_secs",
@@ -64,28 +72,60 @@ final class BrowserLogin {
         String authid = session.identity().authid();
         return call(session, "bondy.ticket.issue", Payload.of(List.of(), keywords))
                 .thenApply(result -> Dict.copyOf((Map<?, ?>) result.args().getFirst()))
-                .thenApply(issued -> loginResponse(request, authid, issued));
+                .thenApply(
+                        issued ->
+                                loginResponse(
+                                        request,
+                                        authid,
+                                        issued.string("ticket", ""),
+                                        issued.integer("expires_at", 0),
+                                        LIFETIME))
+                .exceptionallyCompose(failure -> logInTemporarily(request, authid, failure));
     }
 
-    private static HttpResponse loginResponse(HttpRequest request, String authid, Dict issued) {
-        String ticket = issued.string("ticket", "");
+    private CompletionStage<HttpResponse> logInTemporarily(
+            HttpRequest request, String authid, Throwable failure) {
+        boolean isUnavailable =
+                WampException.unwrap(failure) instanceof WampException e
+                        && e.error().equals(WampError.UNAVAILABLE);
+        // With a login cookie, the other credentials of the request have not been verified.
+        Optional<HttpCredentials> verified =
+                credentials(request).isEmpty() ? HttpCredentials.of(request) : Optional.empty();
+        if (!isUnavailable || verified.isEmpty()) {
+            return CompletableFuture.failedStage(failure);
+        }
+        TemporaryLogins.Login login = temporaryLogins.add(verified.get());
+        return CompletableFuture.completedStage(
+                loginResponse(
+                        request,
+                        authid,
+                        login.token(),
+                        login.expiry().getEpochSecond(),
+                        TemporaryLogins.LIFETIME));
+    }
+
+    private static HttpResponse loginResponse(
+            HttpRequest request, String authid, String ticket, long expiresAt, Duration lifetime) {
         int split = ticket.lastIndexOf('.');
         Map<String, Object> body =
                 Map.of(
                         "authid", authid,
                         "csrf_token", ticket.substring(0, split),
-                        "expires_at", issued.integer("expires_at", 0));
+                        "expires_at", expiresAt);
         return JsonResponse.of(200, body)
                 .withHeader("cache-control", "no-store")
-                .withHeader("set-cookie", cookie(request, ticket.substring(split + 1), LIFETIME));
+                .withHeader("set-cookie", cookie(request, ticket.substring(split + 1), lifetime));
     }
 
     /** Revokes the ticket and deletes the cookie. */
-    static CompletionStage<HttpResponse> logOut(LocalSession session, HttpRequest request) {
+    CompletionStage<HttpResponse> logOut(LocalSession session, HttpRequest request) {
         String ticket =
                 ticket(request).orElseThrow(() -> AdminApiException.missing("the login cookie"));
         HttpResponse loggedOut =
                 HttpResponse.of(204).withHeader("set-cookie", cookie(request, "", Duration.ZERO));
+        if (temporaryLogins.remove(ticket)) {
+            return CompletableFuture.completedStage(loggedOut);
+        }
         return call(session, "bondy.ticket.revoke", Payload.of(ticket))
                 .thenApply(result -> loggedOut)
                 // The revocation kills this session, possibly before the result arrives.
