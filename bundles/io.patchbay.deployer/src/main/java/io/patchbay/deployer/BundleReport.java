@@ -116,7 +116,7 @@ final class BundleReport {
 
     void addAbandoned(Bundle bundle) {
         String reason =
-                "its activation or deactivation has not returned; a restart frees its thread";
+                "its activation or deactivation has not returned, so its services may still be in use";
         add(
                 bundle.getSymbolicName(),
                 bundle.getVersion().toString(),

@@ -234,6 +234,7 @@ class DeploymentIT {
         awaitRunning("2.0.0");
         router.awaitLog("Updated bundle " + name);
         assertThat(states()).containsExactly("2.0.0 active", "1.0.0 blocked");
+        awaitProblem("restart_required");
     }
 
     @Test

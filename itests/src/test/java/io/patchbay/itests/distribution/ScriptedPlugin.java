@@ -19,6 +19,11 @@ public final class ScriptedPlugin implements BundleActivator, MetricSource {
     private String version;
     private String behavior;
 
+    /**
+     * The service of a hanging bundle stays registered, but the bundle does not count as running.
+     */
+    private volatile boolean isHanging;
+
     @Override
     public void start(BundleContext context) {
         name = context.getBundle().getSymbolicName();
@@ -52,6 +57,7 @@ public final class ScriptedPlugin implements BundleActivator, MetricSource {
         if (behavior.equals("throw-in-" + phase)) {
             throw new AssertionError("scripted failure");
         } else if (behavior.equals("hang-in-" + phase)) {
+            isHanging = true;
             System.out.println("scripted hang");
             new CompletableFuture<Void>().join(); // ignores interrupts
         }
@@ -59,7 +65,7 @@ public final class ScriptedPlugin implements BundleActivator, MetricSource {
 
     @Override
     public void collect(Sink sink) {
-        if (name != null) {
+        if (name != null && !isHanging) {
             sink.gauge("scripted", "Running scripted bundles", 1, "id", name + ":" + version);
         }
     }

@@ -8,14 +8,12 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.ServiceEvent;
 import org.osgi.framework.ServiceReference;
-import org.osgi.framework.ServiceRegistration;
 import org.osgi.framework.hooks.service.EventListenerHook;
 import org.osgi.framework.hooks.service.FindHook;
 import org.osgi.framework.wiring.BundleWiring;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -24,14 +22,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 
 /**
  * Starts and stops bundles on separate threads, because their code may never return. Thread-safe.
  *
  * <p>A thread that is blocked in an activator holds the framework's lock on that bundle, so no
- * other thread can uninstall it. After a timeout, the bundle is therefore abandoned: its services
- * are unregistered, its thread is interrupted, and that thread uninstalls it if it ever continues.
+ * other thread can uninstall it. After a timeout, the bundle is therefore abandoned: its thread is
+ * interrupted, and uninstalls it if it ever continues. OSGi lets only a bundle itself unregister
+ * its services, so those that it has registered remain until then, or until the router is
+ * restarted.
  */
 public final class BundleRunner {
     private static final Logger LOG = LoggerFactory.getLogger(BundleRunner.class);
@@ -178,13 +177,13 @@ public final class BundleRunner {
             boolean isRunning = result.cancel(false);
             thread.interrupt();
             Thread.startVirtualThread(() -> interruptRetries(thread));
-            Thread.ofPlatform()
-                    .daemon()
-                    .name("patchbay-deployer-cleanup")
-                    .start(
-                            isRunning
-                                    ? () -> unregisterServices(bundle)
-                                    : () -> uninstallNow(bundle));
+            if (!isRunning) {
+                // It finished just after the timeout. Uninstalling it runs its code again.
+                Thread.ofPlatform()
+                        .daemon()
+                        .name("patchbay-deployer-cleanup")
+                        .start(() -> uninstallNow(bundle));
+            }
             throw blocked;
         }
     }
@@ -231,27 +230,6 @@ public final class BundleRunner {
         if (result.isCancelled()) {
             Thread.interrupted();
             uninstallNow(bundle);
-        }
-    }
-
-    /** OSGi lets only the owner unregister a service, so this uses Felix's implementation class. */
-    private static void unregisterServices(Bundle bundle) {
-        try {
-            for (var service :
-                    Stream.ofNullable(bundle.getRegisteredServices())
-                            .flatMap(Stream::of)
-                            .toList()) {
-                Method registration = service.getClass().getDeclaredMethod("getRegistration");
-                registration.setAccessible(true);
-                ((ServiceRegistration<?>) registration.invoke(service)).unregister();
-            }
-        } catch (IllegalStateException e) {
-            LOG.debug("Bundle {} stopped after it was abandoned", bundle.getSymbolicName(), e);
-        } catch (ReflectiveOperationException e) {
-            LOG.error(
-                    "Failed to unregister the services of blocked bundle {}",
-                    bundle.getSymbolicName(),
-                    e);
         }
     }
 }
