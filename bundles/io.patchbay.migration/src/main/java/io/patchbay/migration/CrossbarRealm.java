@@ -76,13 +76,23 @@ final class CrossbarRealm {
         role.findString("authorizer").ifPresent(procedure -> authorizers.put(name, procedure));
         roles.put(
                 name,
-                !role.has("permissions")
-                                && (role.has("authorizer")
-                                        || role.getBoolean("allow-by-default", false))
+                allowsEverything(role)
                         ? List.of(PermissionRule.allowAll(false))
-                        : Documents.items(role, "permissions").stream()
-                                .map(rule -> PermissionRule.read(rule, result))
-                                .toList());
+                        : readPermissions(role));
+    }
+
+    /** An authorizer can only restrict grants, so a role that relies on one needs them all. */
+    private static boolean allowsEverything(ConfigReader role) {
+        if (role.has("permissions")) {
+            return false;
+        }
+        return role.has("authorizer") || role.getBoolean("allow-by-default", false);
+    }
+
+    private List<PermissionRule> readPermissions(ConfigReader role) {
+        return Documents.items(role, "permissions").stream()
+                .map(rule -> PermissionRule.read(rule, result))
+                .toList();
     }
 
     /** Returns whether Patchbay accepts the name for a user or group. */

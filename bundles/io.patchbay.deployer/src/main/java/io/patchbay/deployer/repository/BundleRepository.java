@@ -163,13 +163,16 @@ public final class BundleRepository {
                 jars.add(jar);
             }
             BundleJar lastGood = file.lastGood();
-            if (lastGood != null
-                    && (jar == null
-                            || (rejection(jar).isPresent() && !jar.hasContentOf(lastGood)))) {
+            if (lastGood != null && needsStandIn(jar, lastGood)) {
                 jars.add(lastGood);
             }
         }
         return jars;
+    }
+
+    private boolean needsStandIn(@Nullable BundleJar current, BundleJar lastGood) {
+        return current == null
+                || (rejection(current).isPresent() && !current.hasContentOf(lastGood));
     }
 
     /** Returns the jar that should run for each symbolic name. */
@@ -291,24 +294,29 @@ public final class BundleRepository {
     public Optional<BundleJar> rollBack(String name) throws IOException {
         List<BundleJar> jars = jars().stream().filter(jar -> jar.name().equals(name)).toList();
         BundleJar previous = previous(name, jars);
-        if (previous == null
-                || jars.stream()
-                        .anyMatch(
-                                jar ->
-                                        jar.isShipped()
-                                                && jar.version().compareTo(previous.version())
-                                                        > 0)) {
+        if (previous == null || isSupersededByFeature(previous, jars)) {
             return Optional.empty();
         }
         BundleJar restored = jars.contains(previous) ? previous : write(previous);
         for (BundleJar jar : jars) {
-            if (!jar.isShipped()
-                    && !jar.file().equals(restored.file())
-                    && jar.version().compareTo(restored.version()) >= 0) {
+            if (couldSupersede(jar, restored)) {
                 Files.deleteIfExists(deploy.resolve(jar.file()));
             }
         }
         return Optional.of(restored);
+    }
+
+    /** The jar of a feature cannot be deleted, so an older version could never run beside it. */
+    private static boolean isSupersededByFeature(BundleJar previous, List<BundleJar> jars) {
+        return jars.stream()
+                .filter(BundleJar::isShipped)
+                .anyMatch(jar -> jar.version().compareTo(previous.version()) > 0);
+    }
+
+    /** Includes an equal version, because the modification time would decide between the two. */
+    private static boolean couldSupersede(BundleJar jar, BundleJar restored) {
+        boolean isOtherFile = !jar.isShipped() && !jar.file().equals(restored.file());
+        return isOtherFile && jar.version().compareTo(restored.version()) >= 0;
     }
 
     private @Nullable BundleJar previous(String name, List<BundleJar> jars) {

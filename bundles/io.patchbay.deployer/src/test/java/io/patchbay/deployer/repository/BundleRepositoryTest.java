@@ -1,0 +1,254 @@
+package io.patchbay.deployer.repository;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+
+/** Tests which jar runs, and what a rollback and a restart restore. */
+class BundleRepositoryTest {
+    private static final String NAME = "acme.plugin";
+    private static final byte[] GARBAGE = {1, 2, 3};
+
+    @TempDir Path base;
+    private final List<String> invalidFiles = new ArrayList<>();
+    private BundleRepository repository;
+    private BundleJar running;
+    private int builds;
+    private long clockMillis;
+
+    @BeforeEach
+    void createRepository() throws IOException {
+        Files.createDirectories(base.resolve("deploy"));
+        repository = new BundleRepository(base);
+    }
+
+    /** Returns a jar whose content differs from that of all others. */
+    private byte[] jar(String version) throws IOException {
+        var manifest = new Manifest();
+        manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
+        manifest.getMainAttributes().putValue("Bundle-SymbolicName", NAME);
+        manifest.getMainAttributes().putValue("Bundle-Version", version);
+        manifest.getMainAttributes().putValue("Build", Integer.toString(++builds));
+        var bytes = new ByteArrayOutputStream();
+        new JarOutputStream(bytes, manifest).close();
+        return bytes.toByteArray();
+    }
+
+    private void write(String file, byte[] content) throws IOException {
+        Path path = Files.write(base.resolve("deploy").resolve(file), content);
+        clockMillis += 10_000;
+        Files.setLastModifiedTime(path, FileTime.fromMillis(clockMillis));
+    }
+
+    private void scan() throws IOException {
+        repository.scan(null, (file, reason) -> invalidFiles.add(file));
+    }
+
+    private void deploy(String file, byte[] content) throws IOException {
+        write(file, content);
+        scan();
+    }
+
+    private void ship(String version) throws Exception {
+        Path path = Files.write(base.resolve("shipped.jar"), jar(version));
+        repository.setShipped(List.of(BundleJar.shipped(path)));
+    }
+
+    /** Does what the deployer does after the selected jar has started. */
+    private void start() {
+        repository.started(selected(), running);
+        running = selected();
+        repository.save(List.of(running));
+    }
+
+    private void run(String file, String version) throws IOException {
+        deploy(file, jar(version));
+        start();
+    }
+
+    private void restart() throws IOException {
+        repository.save(List.of());
+        repository = new BundleRepository(base);
+        scan();
+    }
+
+    private BundleJar selected() {
+        return repository.selected().get(NAME);
+    }
+
+    private void assertSelected(String version, String source) {
+        assertThat(selected()).hasToString("%s %s (%s)".formatted(NAME, version, source));
+    }
+
+    private String[] deployedFiles() {
+        return base.resolve("deploy").toFile().list();
+    }
+
+    @Test
+    void selectsHighestVersionAndThenNewestFile() throws Exception {
+        deploy("b.jar", jar("1.10"));
+        deploy("c.jar", jar("1.9"));
+        assertSelected("1.10.0", "deploy/b.jar");
+
+        deploy("a.jar", jar("1.10"));
+        assertSelected("1.10.0", "deploy/a.jar");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 2.0.0, feature", "2, 2.0.0, deploy/a.jar", "3, 3.0.0, deploy/a.jar"})
+    void deployedJarReplacesFeatureUnlessOlder(String deployed, String version, String source)
+            throws Exception {
+        ship("2");
+        deploy("a.jar", jar(deployed));
+
+        assertSelected(version, source);
+    }
+
+    @Test
+    void ignoresHiddenFilesAndInvalidFilesThatAreStillBeingWritten() throws Exception {
+        write(".hidden.jar", jar("1"));
+        write("a.jar", GARBAGE);
+        write("b.jar", GARBAGE);
+
+        repository.scan(Set.of("b.jar"), (file, reason) -> invalidFiles.add(file));
+
+        assertThat(repository.jars()).isEmpty();
+        assertThat(invalidFiles).containsExactly("b.jar");
+    }
+
+    @Test
+    void lastGoodContentStandsInForInvalidFileAcrossRestart() throws Exception {
+        run("a.jar", "1");
+
+        deploy("a.jar", GARBAGE);
+        assertSelected("1.0.0", "deploy/a.jar");
+        assertThat(repository.invalidFiles()).containsOnlyKeys("a.jar");
+
+        restart();
+        assertSelected("1.0.0", "deploy/a.jar");
+    }
+
+    @Test
+    void jarThatNeverStartedDoesNotStandIn() throws Exception {
+        deploy("a.jar", jar("1"));
+        deploy("a.jar", GARBAGE);
+
+        assertThat(selected()).isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 2.0.0", "false, 1.0.0"})
+    void retriesOnlyRetryableRejectionBeforeRestart(boolean isRetryable, String version)
+            throws Exception {
+        run("a.jar", "1");
+        deploy("a.jar", jar("2"));
+        repository.reject(selected(), "it failed", isRetryable);
+        assertSelected("1.0.0", "deploy/a.jar");
+
+        repository.retryRejected();
+        assertSelected(version, "deploy/a.jar");
+
+        restart();
+        assertSelected("2.0.0", "deploy/a.jar");
+    }
+
+    @Test
+    void quarantineSurvivesRestartUntilFileIsCopiedAgain() throws Exception {
+        byte[] update = jar("2");
+        run("a.jar", "1");
+        deploy("a.jar", update);
+        repository.quarantine(selected(), "it hangs");
+
+        restart();
+        assertSelected("1.0.0", "deploy/a.jar");
+
+        deploy("a.jar", update);
+        assertSelected("2.0.0", "deploy/a.jar");
+    }
+
+    @Test
+    void rollbackRestoresOverwrittenFileAfterRestart() throws Exception {
+        run("a.jar", "1");
+        run("a.jar", "2");
+        restart();
+
+        assertThat(repository.rollBack(NAME)).isPresent();
+
+        scan();
+        assertThat(deployedFiles()).containsExactly(NAME + "-1.0.0.jar");
+        assertSelected("1.0.0", "deploy/" + NAME + "-1.0.0.jar");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2", "3"})
+    void rollbackDeletesOnlyJarsThatCouldSupersedePreviousVersion(String update) throws Exception {
+        run("oldest.jar", "1");
+        run("previous.jar", "2");
+        run("update.jar", update);
+
+        repository.rollBack(NAME);
+
+        assertThat(deployedFiles()).containsExactlyInAnyOrder("oldest.jar", "previous.jar");
+    }
+
+    @Test
+    void rollbackReturnsToJarOfFeature() throws Exception {
+        ship("1");
+        start();
+        run("a.jar", "2");
+
+        repository.rollBack(NAME);
+
+        scan();
+        assertSelected("1.0.0", "feature");
+    }
+
+    @Test
+    void refusesRollbackWithoutPreviousVersionOrBelowFeature() throws Exception {
+        run("a.jar", "1");
+        assertThat(repository.rollBack(NAME)).isEmpty();
+
+        run("b.jar", "3");
+        ship("2");
+        assertThat(repository.rollBack(NAME)).isEmpty();
+        assertThat(deployedFiles()).containsExactlyInAnyOrder("a.jar", "b.jar");
+    }
+
+    @Test
+    void keepsCopiesOfOnlyRunningAndPreviousVersion() throws Exception {
+        for (String version : List.of("1", "2", "3")) {
+            run("a.jar", version);
+        }
+
+        assertThat(BundleRepository.list(base.resolve("data/bundles"))).hasSize(2);
+    }
+
+    @Test
+    void addsOnlyValidJarsAndRemovesAllJarsOfBundle() throws Exception {
+        assertThatThrownBy(() -> repository.add(GARBAGE))
+                .isInstanceOf(InvalidBundleException.class);
+        repository.add(jar("1"));
+        deploy("a.jar", jar("2"));
+        assertThat(deployedFiles()).containsExactlyInAnyOrder(NAME + "-1.0.0.jar", "a.jar");
+
+        assertThat(repository.remove("../deploy/a.jar")).isFalse();
+        assertThat(repository.remove(NAME)).isTrue();
+        assertThat(deployedFiles()).isEmpty();
+    }
+}
