@@ -4,7 +4,15 @@ package io.patchbay.json;
 public final class InvalidJsonException extends Exception {
     private static final long serialVersionUID = 1;
 
-    InvalidJsonException(String message) {
+    private final boolean exceedsHeap;
+
+    InvalidJsonException(String message, boolean exceedsHeap) {
         super(message);
+        this.exceedsHeap = exceedsHeap;
+    }
+
+    /** Returns whether the document has more values than {@link Json#readUntrusted} allows. */
+    public boolean exceedsHeap() {
+        return exceedsHeap;
     }
 }

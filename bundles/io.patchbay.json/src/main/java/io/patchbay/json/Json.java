@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 
 import io.patchbay.wamp.format.DecodeBudget;
 
@@ -88,7 +89,7 @@ public final class Json {
             if (parser.nextToken() == null) {
                 throw invalid(parser.currentTokenLocation(), "the document is empty");
             }
-            Object root = readValue(parser);
+            Object root = readRoot(parser);
             if (parser.nextToken() != null) {
                 throw invalid(parser.currentTokenLocation(), "nothing may follow the document");
             }
@@ -100,15 +101,29 @@ public final class Json {
         }
     }
 
+    private static @Nullable Object readRoot(JsonParser parser)
+            throws IOException, InvalidJsonException {
+        try {
+            return readValue(parser);
+        } catch (StreamConstraintsException e) {
+            // Jackson throws the same type for its limits on nesting and length.
+            if (parser.currentTokenCount() > maxTokens()) {
+                throw new InvalidJsonException(
+                        "expected JSON with at most " + maxTokens() + " tokens", true);
+            }
+            throw e;
+        }
+    }
+
     private static InvalidJsonException invalid(@Nullable JsonLocation location, String message) {
         String problem =
                 "expected JSON, "
                         + SOURCE_LOCATION.matcher(message).replaceAll("line $1, column $2");
         if (location == null) {
-            return new InvalidJsonException(problem);
+            return new InvalidJsonException(problem, false);
         }
         String position = "line " + location.getLineNr() + ", column " + location.getColumnNr();
-        return new InvalidJsonException(position + ": " + problem);
+        return new InvalidJsonException(position + ": " + problem, false);
     }
 
     private static @Nullable Object readValue(JsonParser parser) throws IOException {

@@ -90,7 +90,9 @@ class JsonTest {
     void limitsTheValuesOfUntrustedDocumentsOnly() throws InvalidJsonException {
         int count = (int) (Runtime.getRuntime().maxMemory() / 512);
         byte[] json = ("[" + "0,".repeat(count) + "0]").getBytes(StandardCharsets.UTF_8);
-        assertThatThrownBy(() -> Json.readUntrusted(json)).isInstanceOf(InvalidJsonException.class);
+        assertThatThrownBy(() -> Json.readUntrusted(json))
+                .isInstanceOfSatisfying(
+                        InvalidJsonException.class, e -> assertThat(e.exceedsHeap()).isTrue());
         assertThat(((List<?>) Json.read(json)).size()).isEqualTo(count + 1);
     }
 }

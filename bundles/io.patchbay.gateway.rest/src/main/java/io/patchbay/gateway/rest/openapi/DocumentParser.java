@@ -48,12 +48,11 @@ public final class DocumentParser {
                             ? Json.readUntrusted(content)
                             : new DocumentParser().toJson(YamlLoader.load(content, MAX_VALUES), 0);
             return ConfigReader.of("", document).asMap();
-        } catch (InvalidJsonException | IllegalArgumentException e) {
-            String advice =
-                    String.valueOf(e.getMessage()).contains("Token count")
-                            ? "; it needs a larger heap (-Xmx)"
-                            : "";
+        } catch (InvalidJsonException e) {
+            String advice = e.exceedsHeap() ? "; it needs a larger heap (-Xmx)" : "";
             throw new ConfigException("cannot parse the document: " + e.getMessage() + advice);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException("cannot parse the document: " + e.getMessage());
         }
     }
 
