@@ -54,14 +54,15 @@ final class DeploymentLog {
     }
 
     void replaced(BundleJar previous, BundleJar jar, boolean isRollback) {
-        LOG.info(
-                "{} bundle {} from {} ({}) to {} ({})",
-                isRollback ? "Rolled back" : "Updated",
-                jar.name(),
-                previous.version(),
-                previous.source(),
-                jar.version(),
-                jar.source());
+        String change =
+                "%s from %s (%s) to %s (%s)"
+                        .formatted(
+                                jar.name(),
+                                previous.version(),
+                                previous.source(),
+                                jar.version(),
+                                jar.source());
+        LOG.info(isRollback ? "Rolled back bundle {}" : "Updated bundle {}", change);
         Map<String, Object> details = describe(jar);
         details.put("previous_version", previous.version().toString());
         record(isRollback ? Outcome.ROLLED_BACK : Outcome.UPDATED, details);

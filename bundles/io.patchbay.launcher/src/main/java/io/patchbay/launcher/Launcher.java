@@ -108,11 +108,11 @@ final class Launcher {
     private void shutdown() {
         stopping = true;
         try {
-            LOG.info("stopping");
+            LOG.info("Patchbay is stopping");
             kernel.drain(drainTimeout);
             kernel.stop();
             dataLock.close();
-            LOG.info("stopped");
+            LOG.info("Patchbay has stopped");
         } catch (IOException | RuntimeException e) {
             LOG.error("Graceful shutdown failed", e);
             exitCode = 1;

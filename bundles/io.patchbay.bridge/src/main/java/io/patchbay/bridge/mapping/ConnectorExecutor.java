@@ -42,6 +42,7 @@ public final class ConnectorExecutor {
     /** The limit for quick methods and while stopping, and the time until a call is reported. */
     final Duration grace;
 
+    private final String name;
     private final ThreadPoolExecutor executor;
     private volatile @Nullable Call running;
     private volatile SecretFilter secrets = SecretFilter.NONE;
@@ -50,6 +51,7 @@ public final class ConnectorExecutor {
             String method, Thread thread, long startNanos, CompletableFuture<?> result) {}
 
     public ConnectorExecutor(String name, Object connector, Duration timeout) {
+        this.name = name;
         this.connector = connector;
         this.timeout = timeout;
         this.grace = timeout.compareTo(MAX_GRACE) < 0 ? timeout : MAX_GRACE;
@@ -77,7 +79,10 @@ public final class ConnectorExecutor {
         try {
             return Optional.of(query("secretSettings", () -> Set.copyOf(names.get())));
         } catch (RuntimeException e) {
-            LOG.warn("{}; treating all its settings as secret", ErrorMessages.describe(e));
+            LOG.warn(
+                    "Failed to get the secret settings of {}: {}; treating all as secret",
+                    name,
+                    ErrorMessages.describe(e));
             return Optional.empty();
         }
     }
@@ -135,7 +140,10 @@ public final class ConnectorExecutor {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (Exception e) {
-            LOG.warn("Failed to close a connector resource: {}", ErrorMessages.describe(e));
+            LOG.warn(
+                    "Failed to close the connector resource of {}: {}",
+                    name,
+                    ErrorMessages.describe(e));
         }
     }
 

@@ -63,7 +63,7 @@ final class HistoryWriter {
             committed = current.commit(List.of(Change.put(MAP, key, value)));
         } catch (IllegalArgumentException e) {
             if (!hasLoggedRejection.getAndSet(true)) {
-                LOG.warn("The store rejected a durable event: {}", e.getMessage());
+                LOG.warn("The store rejected event history record {}: {}", key, e.getMessage());
             }
             return CompletableFuture.failedFuture(e);
         }
