@@ -147,11 +147,32 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Only for the unpacked directory, which runs on the build machine; the archives must be portable. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
+            <!-- In a phase before every assembly, including the staging of the release. -->
+            <id>configuration-files</id>
+            <phase>process-test-classes</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <!-- The distribution does not start without them, so -Dexec.skip must not apply. -->
+              <skip>false</skip>
+              <executable>${java.executable}</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-classpath</argument>
+                <classpath/>
+                <argument>src/release/ConfigurationFiles.java</argument>
+                <argument>src/main/etc</argument>
+                <argument>${project.build.directory}/etc</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Only for the unpacked directory, which runs on the build machine; the archives must be portable. -->
             <id>prepare</id>
             <phase>package</phase>
             <goals>

@@ -8,7 +8,7 @@
       <lineEnding>unix</lineEnding>
     </fileSet>
     <fileSet>
-      <directory>src/main/etc</directory>
+      <directory>${project.build.directory}/etc</directory>
       <outputDirectory>etc</outputDirectory>
     </fileSet>
     <fileSet>

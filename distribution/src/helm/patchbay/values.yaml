@@ -67,7 +67,7 @@ probeScheme: HTTP
 
 # The time for which a terminating pod keeps serving while load balancers remove it.
 preStopDelaySeconds: 5
-# Must exceed preStopDelaySeconds plus drain.timeout.s.
+# Must exceed preStopDelaySeconds plus drain.timeout.
 terminationGracePeriodSeconds: 60
 
 podAnnotations:

@@ -8,9 +8,8 @@ import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.AuthRequest;
 import io.patchbay.api.auth.PlainSecretExchange;
 import io.patchbay.api.auth.WampAuthMethod;
-import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigException;
-import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.config.SettingsBinder;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.wamp.Uri;
 
@@ -41,7 +40,6 @@ public final class PluginNameAuth implements AuthMethod {
     static final String PID = "plugin_package";
 
     private static final Logger LOG = LoggerFactory.getLogger(PluginNameAuth.class);
-    private static final String KEY_PREFIX = "key.";
     private static final byte[] DUMMY_DIGEST = new byte[32];
 
     /** Replaced on the configuration thread and read on all event loops. */
@@ -62,19 +60,10 @@ public final class PluginNameAuth implements AuthMethod {
     }
 
     private static Map<String, byte[]> readDigests(Map<String, Object> properties) {
-        // The properties include the method name, which the annotation sets.
-        ConfigReader config =
-                ComponentConfig.read(PID, Map.of(NAME, METHOD), properties, KEY_PREFIX);
         var digests = new HashMap<String, byte[]>();
-        for (String key : config.asMap().keySet()) {
-            if (key.startsWith(KEY_PREFIX)) {
-                String digest = config.getString(key);
-                if (!digest.matches("\\p{XDigit}{64}")) {
-                    throw config.get(key).invalidSecret("a SHA-256 digest in hexadecimal");
-                }
-                digests.put(key, HexFormat.of().parseHex(digest));
-            }
-        }
+        SettingsBinder.bind(PluginNameSettings.class, properties)
+                .digests()
+                .forEach((user, digest) -> digests.put(user, HexFormat.of().parseHex(digest)));
         return Map.copyOf(digests);
     }
 
@@ -96,7 +85,7 @@ public final class PluginNameAuth implements AuthMethod {
     /** Does the same work for unknown users, so that clients cannot enumerate usernames. */
     private AuthOutcome verify(AuthRequest request, String key) {
         String user = request.principal().username() + "@" + request.realm();
-        byte[] expected = digests.getOrDefault(KEY_PREFIX + user, DUMMY_DIGEST);
+        byte[] expected = digests.getOrDefault(user, DUMMY_DIGEST);
         return MessageDigest.isEqual(sha256(key), expected)
                 ? new AuthOutcome.Accepted(request.principal().identity(METHOD))
                 : new AuthOutcome.Rejected();

@@ -47,6 +47,7 @@ import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.support.plugin.Providers;
 import io.patchbay.support.reload.FileReloader;
+import io.patchbay.support.reload.LiveSettings;
 import io.patchbay.support.secret.SecretReferences;
 
 import org.jspecify.annotations.Nullable;
@@ -61,7 +62,6 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
-import org.osgi.service.metatype.annotations.Designate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -96,7 +96,6 @@ import java.util.stream.Stream;
             Runnable.class
         },
         property = "patchbay.shutdown=sources")
-@Designate(ocd = BridgeSettings.Config.class)
 public final class BridgeComponent
         implements ManagementProcedures,
                 MetricSource,
@@ -129,6 +128,7 @@ public final class BridgeComponent
     private final LinkAndMappingManager bridges;
     private final BridgeProcedures procedures;
     private final SpecValidator validator;
+    private final LiveSettings<BridgeSettings> liveSettings;
     private volatile BridgeSettings settings;
     private volatile FileReloader reloader;
     private volatile BridgeSpecFile file = BridgeSpecFile.EMPTY;
@@ -159,8 +159,9 @@ public final class BridgeComponent
             @Reference LocalSessions sessions,
             @Reference EventTaps taps) {
         this.bundle = bundle;
-        this.base = Path.of(Optional.ofNullable(bundle.getProperty("patchbay.base")).orElse("."));
-        this.settings = BridgeSettings.of(properties, base);
+        this.base = LiveSettings.baseDirectory(bundle);
+        this.liveSettings = new LiveSettings<>(BridgeSettings.class, base);
+        this.settings = liveSettings.load(properties);
         this.reloader = new FileReloader(settings.file(), this::loadFile);
         this.directoryLock = new QueueDirectoryLock(settings.directory());
         this.specs = new BridgeSpecRepository(settings.directory());
@@ -272,35 +273,13 @@ public final class BridgeComponent
      */
     @Modified
     void modified(Map<String, Object> properties) {
-        try {
-            BridgeSettings changed = BridgeSettings.of(properties, base);
-            worker.execute(() -> applySettings(changed));
-        } catch (ConfigException e) {
-            LOG.error("{}; keeping the previous configuration", e.getMessage());
-        }
+        worker.execute(() -> liveSettings.update(properties, this::applySettings));
     }
 
     private void applySettings(BridgeSettings changed) {
-        try {
-            changed.links().forEach(validator::validateLink);
-            if (!changed.file().equals(settings.file())) {
-                changed.requireFile(base);
-            }
-        } catch (ConfigException e) {
-            LOG.error(
-                    "{}.cfg: {}; keeping the previous configuration",
-                    BridgeSettings.PID,
-                    e.getMessage());
-            return;
-        }
-        if (!changed.directory().equals(settings.directory())
-                || !changed.failoverTimeout().equals(settings.failoverTimeout())) {
-            LOG.warn(
-                    "{}: changes to the queue directory or failover timeout take"
-                            + " effect after a restart",
-                    BridgeSettings.PID);
-        }
+        changed.links().forEach(validator::validateLink);
         if (!changed.file().equals(settings.file())) {
+            changed.requireFile(base);
             reloader = new FileReloader(changed.file(), this::loadFile);
         }
         settings = changed;
@@ -407,6 +386,7 @@ public final class BridgeComponent
 
     @Deactivate
     void deactivate() {
+        liveSettings.close();
         worker.shutdown();
         specs.close();
         try (directoryLock) {
@@ -625,13 +605,5 @@ public final class BridgeComponent
                 .filter(mapping -> !mapping.currentError().isEmpty())
                 .map(mapping -> "mapping " + mapping.spec().name() + ": " + mapping.currentError())
                 .findFirst();
-    }
-
-    /** Validates a configuration and the bridge file for {@code patchbay config check}. */
-    static void checkConfiguration(Map<String, Object> properties, Path base) {
-        BridgeSettings settings = BridgeSettings.of(properties, base);
-        settings.requireFile(base);
-        FileReloader.validate(
-                settings.file(), file -> BridgeSpecFile.read(Files.readAllBytes(file)));
     }
 }

@@ -240,7 +240,7 @@ class BridgeComponentTest {
         try {
             RunningMapping before = component.bridges().mapping("orders").orElseThrow();
 
-            component.modified(Map.of("broker_bridge.erp.url", "http://localhost"));
+            component.modified(Map.of("link.erp.url", "http://localhost"));
             component.reconcile().toCompletableFuture().join();
 
             assertThat(component.specs().links()).hasSize(1);

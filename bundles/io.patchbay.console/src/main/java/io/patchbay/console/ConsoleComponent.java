@@ -1,11 +1,9 @@
 package io.patchbay.console;
 
-import io.patchbay.api.config.ComponentConfig;
-import io.patchbay.api.config.ConfigException;
-import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.http.TargetUri;
 import io.patchbay.api.transport.Transport;
+import io.patchbay.support.reload.LiveSettings;
 
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
@@ -16,15 +14,9 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
-import org.osgi.service.metatype.annotations.AttributeDefinition;
-import org.osgi.service.metatype.annotations.Designate;
-import org.osgi.service.metatype.annotations.ObjectClassDefinition;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -32,70 +24,28 @@ import java.util.Optional;
 
 /** Mounts the console on an HTTP listener. Thread-safe. */
 @Component(name = ConsoleComponent.PID, immediate = true)
-@Designate(ocd = ConsoleComponent.Config.class)
 public final class ConsoleComponent {
     static final String PID = "io.patchbay.console";
 
-    private static final Logger LOG = LoggerFactory.getLogger(ConsoleComponent.class);
-
-    @ObjectClassDefinition(name = "Web console")
-    @interface Config {
-        @AttributeDefinition(
-                description =
-                        "HTTP listener that serves the console. It must also serve the admin"
-                                + " API.")
-        String listener() default "admin";
-
-        @AttributeDefinition(
-                description =
-                        "URL to which the playground connects. If empty, it uses this router's"
-                                + " WebSocket endpoint on the host in the browser's address bar.")
-        String websocket_url() default "";
-    }
-
-    /** The validated configuration. */
-    record Settings(String listener, Optional<URI> webSocketUrl) {
-        static Settings of(Map<String, ?> properties) {
-            ConfigReader config = ComponentConfig.read(PID, Config.class, properties);
-            String listener = config.getString("listener");
-            if (listener.isEmpty()) {
-                throw config.invalid("listener", "the name of a listener");
-            }
-            String text = config.getString("websocket.url");
-            Optional<URI> url = parseWebSocketUrl(text);
-            if (url.isEmpty() && !text.isEmpty()) {
-                throw config.invalid("websocket.url", "a ws:// or wss:// URL with a host");
-            }
-            return new Settings(listener, url);
-        }
-    }
-
+    private final LiveSettings<ConsoleSettings> settings =
+            new LiveSettings<>(ConsoleSettings.class);
     private final BundleContext bundle;
     private List<ServiceRegistration<HttpRoute>> registrations = List.of();
 
     @Activate
     public ConsoleComponent(BundleContext bundle, Map<String, Object> properties) {
         this.bundle = bundle;
-        mount(Settings.of(properties));
-    }
-
-    /** Validates a configuration for {@code patchbay config check}. */
-    static void checkConfiguration(Map<String, Object> properties, Path base) {
-        Settings.of(properties);
+        mount(settings.load(properties));
     }
 
     @Modified
     void modified(Map<String, Object> properties) {
-        try {
-            mount(Settings.of(properties));
-        } catch (ConfigException e) {
-            LOG.error("{}; keeping the previous configuration", e.getMessage());
-        }
+        settings.update(properties, this::mount);
     }
 
-    private synchronized void mount(Settings settings) {
-        var console = new ConsoleRoute(page -> settings.webSocketUrl.or(() -> discoverUrl(page)));
-        String listener = settings.listener;
+    private synchronized void mount(ConsoleSettings changed) {
+        var console = new ConsoleRoute(page -> changed.webSocketUrl().or(() -> discoverUrl(page)));
+        String listener = changed.listener();
         unmount();
         registrations =
                 List.of(
@@ -116,7 +66,12 @@ public final class ConsoleComponent {
     }
 
     @Deactivate
-    synchronized void unmount() {
+    void deactivate() {
+        settings.close();
+        unmount();
+    }
+
+    private synchronized void unmount() {
         registrations.forEach(ServiceRegistration::unregister);
         registrations = List.of();
     }
@@ -157,13 +112,16 @@ public final class ConsoleComponent {
                 : Optional.of(url);
     }
 
-    /** Accepts only a well-formed host, because it becomes part of the Content-Security-Policy. */
     private static Optional<URI> parseWebSocketUrl(String text) {
         try {
-            return Optional.of(new URI(text))
-                    .filter(url -> text.matches("wss?://.+") && url.getHost() != null);
+            return Optional.of(new URI(text)).filter(ConsoleComponent::isWebSocketUrl);
         } catch (URISyntaxException e) {
             return Optional.empty();
         }
+    }
+
+    /** Accepts only a well-formed host, because it becomes part of the Content-Security-Policy. */
+    static boolean isWebSocketUrl(URI url) {
+        return url.toString().matches("wss?://.+") && url.getHost() != null;
     }
 }

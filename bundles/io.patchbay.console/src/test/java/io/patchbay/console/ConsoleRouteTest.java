@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.SettingsBinder;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.testkit.TestClient;
@@ -68,7 +69,10 @@ class ConsoleRouteTest {
 
     @Test
     void rejectsWebSocketUrlWithAnotherScheme() {
-        assertThatThrownBy(() -> ConsoleComponent.Settings.of(Map.of("websocket.url", "http://a")))
+        assertThatThrownBy(
+                        () ->
+                                SettingsBinder.bind(
+                                        ConsoleSettings.class, Map.of("websocket.url", "http://a")))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("websocket.url");
     }

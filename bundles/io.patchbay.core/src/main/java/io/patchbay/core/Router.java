@@ -2,7 +2,6 @@ package io.patchbay.core;
 
 import io.patchbay.api.access.Authorizer;
 import io.patchbay.api.auth.AuthMethod;
-import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.serializer.Serializer;
@@ -29,6 +28,7 @@ import io.patchbay.spi.store.Store;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.concurrent.LoopWatchdog;
 import io.patchbay.support.plugin.PluginGuard;
+import io.patchbay.support.reload.LiveSettings;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.WampError;
 
@@ -43,13 +43,9 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
-import org.osgi.service.metatype.annotations.AttributeDefinition;
-import org.osgi.service.metatype.annotations.Designate;
-import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -64,102 +60,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * {@link RouterServices} publishes the services that it provides.
  */
 @Component(name = Router.PID, immediate = true, service = Router.class)
-@Designate(ocd = Router.Config.class)
 public final class Router {
 
     static final String PID = "io.patchbay.core";
 
-    /** The settings in {@code etc/io.patchbay.core.cfg}. */
-    @ObjectClassDefinition(name = "Patchbay core")
-    @interface Config {
-        @AttributeDefinition(
-                description =
-                        "Handshake timeout, from the first byte to WELCOME, in milliseconds."
-                                + " Also the time for which sessions stay open after the security bundle"
-                                + " stops.")
-        int hello_timeout_ms() default 10_000;
-
-        @AttributeDefinition(
-                description = "Time to wait for the client's reply to GOODBYE, in milliseconds.")
-        int goodbye_timeout_ms() default 2_000;
-
-        @AttributeDefinition(
-                description = "Time to wait for in-flight calls during shutdown, in milliseconds.")
-        int shutdown_grace_ms() default 5_000;
-
-        @AttributeDefinition(
-                description =
-                        "Whether sessions get GOODBYE when the router, a listener or a bundle"
-                                + " stops. AutobahnJS and Wampy do not reconnect after it.")
-        boolean shutdown_goodbye() default false;
-
-        @AttributeDefinition(
-                description =
-                        "Outbound queue capacity per client, in bytes, excluding its largest"
-                                + " message. Applies while the memory budget has room.")
-        int outbound_limit_bytes() default 4 << 20;
-
-        @AttributeDefinition(
-                description =
-                        "Time after which a client that is above the outbound limit and reads"
-                                + " nothing is disconnected, in milliseconds.")
-        int slow_consumer_timeout_ms() default 10_000;
-
-        @AttributeDefinition(
-                description =
-                        "Maximum number of pending calls, and of pending invocations, per"
-                                + " session.")
-        int calls_pending_max() default 100_000;
-
-        @AttributeDefinition(
-                description =
-                        "Timeout for calls without a `timeout` option, in milliseconds. 0 means"
-                                + " no timeout.")
-        int call_timeout_ms() default 0;
-
-        @AttributeDefinition(
-                description =
-                        "Upper limit for the timeout of all calls, including those without one,"
-                                + " in milliseconds. 0 means no limit.")
-        int call_timeout_max_ms() default 0;
-
-        @AttributeDefinition(description = "Maximum number of subscriptions per session.")
-        int subscriptions_max() default 200_000;
-
-        @AttributeDefinition(description = "Maximum number of registrations per session.")
-        int registrations_max() default 200_000;
-
-        @AttributeDefinition(
-                description = "Maximum number of client connections over all transports.")
-        int connections_max() default 1_000_000;
-
-        @AttributeDefinition(
-                description = "Like `outbound.limit.bytes`, for each channel to another node.")
-        int peer_outbound_limit_bytes() default 16 << 20;
-
-        @AttributeDefinition(
-                description =
-                        "Callees among which shared registrations balance calls: all in the"
-                                + " `cluster`, or those on this `node` if there are any.")
-        String calls_balancing_scope() default "cluster";
-
-        @AttributeDefinition(
-                description =
-                        "`loose` accepts any valid request ID that is not in use. `strict`"
-                                + " requires sequential IDs, as the specification does.")
-        String request_ids() default "loose";
-
-        @AttributeDefinition(
-                description =
-                        "Realm of clients whose HELLO has a null realm; its dynamic"
-                                + " authenticator may choose another. If empty, such clients are rejected.",
-                required = false)
-        String default_realm() default "";
-    }
-
     private static final Logger LOG = LoggerFactory.getLogger(Router.class);
 
-    /** Limits {@code shutdown.grace.ms} when only this bundle stops, as deployments time out. */
+    /** Limits {@code shutdown.grace} when only this bundle stops, as deployments time out. */
     private static final Duration MAX_STOP_GRACE = Duration.ofSeconds(5);
 
     /** Short, because no client can rejoin until this bundle has stopped. */
@@ -168,6 +75,7 @@ public final class Router {
     /** The time in which a new cluster bundle must reach its peers before sessions are closed. */
     private static final Duration REJOIN_TIMEOUT = Duration.ofSeconds(10);
 
+    private final LiveSettings<CoreSettings> settings = new LiveSettings<>(CoreSettings.class);
     private final List<Transport> transports = new CopyOnWriteArrayList<>();
     private final RouterContext context = new RouterContext();
     private final EventHistoryStore historyStore = new EventHistoryStore(context::serializers);
@@ -190,23 +98,15 @@ public final class Router {
                 new HandshakeService(realms, "Patchbay-" + bundle.getBundle().getVersion());
         handshakeService.setAuthorizersDeployed(context.authorizerRegistry()::deployed);
         this.connections = new ClientConnections(context, handshakeService);
-        applySettings(CoreSettings.of(properties));
+        applySettings(settings.load(properties));
         this.localLoopWatch = LoopWatchdog.watch(localLoop);
         this.directory = new DirectoryBinding(realms, handshakeService, context, localLoop);
     }
 
-    /**
-     * Applies a configuration update without closing sessions. An invalid update is logged and
-     * ignored.
-     */
+    /** Applies a configuration update without closing sessions. */
     @Modified
     void modified(Map<String, Object> properties) {
-        try {
-            applySettings(CoreSettings.of(properties));
-            LOG.info("Applied the changed configuration of {}", PID);
-        } catch (ConfigException e) {
-            LOG.error("{}; keeping the previous configuration", e.getMessage());
-        }
+        settings.update(properties, this::applySettings);
     }
 
     @Deactivate
@@ -215,6 +115,7 @@ public final class Router {
         directory.close();
         connections.closeAll(STOP_GOODBYE_TIMEOUT);
         realms.close();
+        settings.close();
         localLoopWatch.close();
         localLoop.stopAndAwait();
         context.loops().all().forEach(LoopState::releaseMemory);
@@ -478,13 +379,8 @@ public final class Router {
         return new RouterMetrics(context, connections, realms, handshakeService);
     }
 
-    private void applySettings(CoreSettings settings) {
-        context.setSettings(settings);
-        handshakeService.setDefaultRealm(settings.defaultRealm());
-    }
-
-    /** Validates a configuration for {@code patchbay config check}. */
-    static void checkConfiguration(Map<String, Object> properties, Path base) {
-        CoreSettings.of(properties);
+    private void applySettings(CoreSettings changed) {
+        context.setSettings(changed);
+        handshakeService.setDefaultRealm(changed.defaultRealm().orElse(null));
     }
 }

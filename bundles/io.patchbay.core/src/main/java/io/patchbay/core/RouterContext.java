@@ -35,6 +35,9 @@ final class RouterContext implements RouterHost {
     private final LoopRegistry loops = new LoopRegistry();
     private final RouterCounters counters = new RouterCounters();
     private volatile CoreSettings settings = CoreSettings.DEFAULT;
+    private volatile SessionLimits limits = settings.limits();
+    private volatile SessionLimits channelLimits =
+            limits.withOutboundBytes(settings.peerOutboundBytes());
     private volatile boolean draining;
 
     CoreSettings settings() {
@@ -43,6 +46,8 @@ final class RouterContext implements RouterHost {
 
     void setSettings(CoreSettings newSettings) {
         settings = newSettings;
+        limits = newSettings.limits();
+        channelLimits = limits.withOutboundBytes(newSettings.peerOutboundBytes());
     }
 
     void startDraining() {
@@ -94,17 +99,17 @@ final class RouterContext implements RouterHost {
 
     @Override
     public SessionLimits limits() {
-        return settings.limits();
+        return limits;
     }
 
     @Override
     public SessionLimits channelLimits() {
-        return settings.channelLimits();
+        return channelLimits;
     }
 
     @Override
     public boolean prefersLocalCallees() {
-        return settings.prefersLocalCallees();
+        return settings.balancingScope() == CoreSettings.BalancingScope.NODE;
     }
 
     @Override

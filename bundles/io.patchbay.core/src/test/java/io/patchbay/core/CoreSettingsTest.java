@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.SettingsBinder;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,10 +26,11 @@ class CoreSettingsTest {
     @Test
     void acceptsStringAndTypedValues() {
         var config =
-                CoreSettings.of(
+                SettingsBinder.bind(
+                        CoreSettings.class,
                         Map.of(
-                                "hello.timeout.ms", " 250 ",
-                                "shutdown.grace.ms", 0,
+                                "hello.timeout", " 250ms ",
+                                "shutdown.grace", "0",
                                 "request.ids", "strict"));
 
         assertThat(config.limits().helloTimeout()).isEqualTo(Duration.ofMillis(250));
@@ -38,18 +40,19 @@ class CoreSettingsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "hello.timeout.ms,     soon,       an integer from 1",
-        "hello.timeout.ms,     0,          an integer from 1",
-        "call.timeout.ms,      -1,         an integer from 0",
-        "call.timeout.max.ms,  never,      an integer from 0",
+        "hello.timeout,        soon,       a duration from 1ms",
+        "hello.timeout,        0,          a duration from 1ms",
+        "hello.timeout,        30,         a duration from 1ms to 24d with a unit",
+        "call.timeout,         -1,         a duration from 0",
+        "call.timeout.max,     never,      a duration from 0",
         "registrations.max,    0,          an integer from 1",
-        "outbound.limit.bytes, 4095,       an integer from 4096",
+        "outbound.limit,       4095B,      a size from 4KiB",
         "connections.max,      2147483648, an integer from 1 to 2147483647",
         "request.ids,          random,     'one of strict, loose'"
     })
     void reportsFileKeyValueAndConstraintForInvalidValue(
             String key, String value, String expected) {
-        assertThatThrownBy(() -> CoreSettings.of(Map.of(key, value)))
+        assertThatThrownBy(() -> SettingsBinder.bind(CoreSettings.class, Map.of(key, value)))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageStartingWith("io.patchbay.core: " + key + " = " + value + ": ")
                 .hasMessageContaining("expected " + expected);

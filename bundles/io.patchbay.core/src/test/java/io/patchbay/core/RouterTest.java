@@ -190,7 +190,7 @@ class RouterTest {
     void closesSessionsIfNoDirectoryReturns() {
         TestClient client = hello(router, loop, RouterKit.REALM);
         client.next(Message.Welcome.class);
-        router.modified(Map.of("hello.timeout.ms", "1"));
+        router.modified(Map.of("hello.timeout", "1ms"));
 
         router.removeDirectory(directory);
 
@@ -402,11 +402,11 @@ class RouterTest {
 
         for (Map<String, Object> bad :
                 List.<Map<String, Object>>of(
-                        Map.of("hello.timeout.ms", 0),
-                        Map.of("goodbye.timeout.ms", -1),
-                        Map.of("shutdown.grace.ms", -1, "hello.timeout.ms", 77),
-                        Map.of("outbound.limit.bytes", 4095),
-                        Map.of("slow.consumer.timeout.ms", 0),
+                        Map.of("hello.timeout", "0"),
+                        Map.of("goodbye.timeout", -1),
+                        Map.of("shutdown.grace", -1, "hello.timeout", "77ms"),
+                        Map.of("outbound.limit", "4095B"),
+                        Map.of("slow.consumer.timeout", "0"),
                         Map.of("calls.pending.max", 0),
                         Map.of("connections.max", 0),
                         Map.of("request.ids", "lax"))) {
@@ -418,7 +418,7 @@ class RouterTest {
 
     @Test
     void appliesValidUpdateImmediately() {
-        router.modified(Map.of("hello.timeout.ms", "77", "request.ids", "strict"));
+        router.modified(Map.of("hello.timeout", "77ms", "request.ids", "strict"));
 
         assertThat(router.context().limits().helloTimeout()).isEqualTo(Duration.ofMillis(77));
         assertThat(router.context().limits().sequentialIds()).isTrue();

@@ -1,8 +1,5 @@
 package io.patchbay.deployer;
 
-import io.patchbay.api.config.ComponentConfig;
-import io.patchbay.api.config.ConfigException;
-import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.management.ManagementEvents;
 import io.patchbay.api.management.ManagementProcedures;
@@ -12,6 +9,7 @@ import io.patchbay.deployer.framework.ComponentInspector;
 import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.cluster.ClusterProtocol;
 import io.patchbay.support.health.NodeHealth;
+import io.patchbay.support.reload.LiveSettings;
 
 import org.apache.felix.fileinstall.ArtifactInstaller;
 import org.jspecify.annotations.Nullable;
@@ -26,18 +24,12 @@ import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
-import org.osgi.service.metatype.annotations.AttributeDefinition;
-import org.osgi.service.metatype.annotations.Designate;
-import org.osgi.service.metatype.annotations.ObjectClassDefinition;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -53,45 +45,10 @@ import java.util.function.Supplier;
         immediate = true,
         property = "patchbay.ready=bundles",
         service = {ReadyCheck.class, MetricSource.class})
-@Designate(ocd = DeployerComponent.Config.class)
 public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, MetricSource {
     static final String PID = "io.patchbay.deployer";
 
-    private static final Logger LOG = LoggerFactory.getLogger(DeployerComponent.class);
     private static final String FILE_INSTALL = "felix.fileinstall.";
-
-    @ObjectClassDefinition(name = "Deployer")
-    @interface Config {
-        @AttributeDefinition(
-                description =
-                        "Time allowed for a bundle to start or stop, in seconds. A new version"
-                                + " that takes longer is rolled back.")
-        int timeout_s() default 20;
-
-        @AttributeDefinition(
-                description =
-                        "Whether the management API may install, remove and roll back jars."
-                                + " Callers also need the permission `patchbay.deploy`.")
-        boolean api_enabled() default false;
-
-        @AttributeDefinition(
-                description =
-                        "Comma-separated symbolic names of the bundles without whose `Authorizer`"
-                                + " the node refuses requests, even if their jars are missing.",
-                required = false)
-        String authorizers_required() default "";
-    }
-
-    private record Settings(
-            Duration timeout, boolean isApiEnabled, List<String> requiredAuthorizers) {
-        static Settings read(Map<String, Object> properties) {
-            ConfigReader settings = ComponentConfig.read(PID, Config.class, properties);
-            return new Settings(
-                    Duration.ofSeconds(settings.getInt("timeout.s", 1, 3600)),
-                    settings.getBoolean("api.enabled"),
-                    settings.getStringList("authorizers.required"));
-        }
-    }
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL)
     private volatile @Nullable ManagementEvents events;
@@ -102,7 +59,8 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
     private final DeploymentLog log = new DeploymentLog(() -> events);
     private final ClusterInventory inventory = new ClusterInventory();
     private final Deployer deployer;
-    private volatile Settings settings;
+    private final LiveSettings<DeployerSettings> settings =
+            new LiveSettings<>(DeployerSettings.class);
 
     @Activate
     public DeployerComponent(
@@ -111,7 +69,7 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
             @Reference ServiceComponentRuntime components,
             @Reference ConfigurationAdmin configurations)
             throws IOException {
-        settings = Settings.read(properties);
+        settings.load(properties);
         Path home = directory(context, "patchbay.home");
         Path base = directory(context, "patchbay.base");
         deployer =
@@ -122,7 +80,7 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
                         new ComponentInspector(components),
                         log,
                         this::timeout);
-        deployer.setRequiredAuthorizers(settings.requiredAuthorizers());
+        deployer.setRequiredAuthorizers(settings.get().requiredAuthorizers());
         var procedures = new DeployerProcedures(deployer, this::compareNodes, this::isApiEnabled);
         context.registerService(ManagementProcedures.class, procedures, null);
         context.registerService(ClusterProtocol.class, inventory, null);
@@ -168,25 +126,23 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
 
     @Modified
     void modified(Map<String, Object> properties) {
-        try {
-            settings = Settings.read(properties);
-            deployer.setRequiredAuthorizers(settings.requiredAuthorizers());
-        } catch (ConfigException e) {
-            LOG.error("{}; keeping the previous configuration", e.getMessage());
-        }
+        settings.update(
+                properties,
+                changed -> deployer.setRequiredAuthorizers(changed.requiredAuthorizers()));
     }
 
     @Deactivate
     void deactivate() throws InterruptedException {
+        settings.close();
         deployer.stop();
     }
 
     private Duration timeout() {
-        return settings.timeout();
+        return settings.get().timeout();
     }
 
     private boolean isApiEnabled() {
-        return settings.isApiEnabled();
+        return settings.get().isApiEnabled();
     }
 
     private Map<String, Object> compareNodes() {
@@ -236,10 +192,5 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
                     1,
                     labels);
         }
-    }
-
-    /** Validates a configuration for {@code patchbay config check}. */
-    static void checkConfiguration(Map<String, Object> properties, Path base) {
-        Settings.read(properties);
     }
 }

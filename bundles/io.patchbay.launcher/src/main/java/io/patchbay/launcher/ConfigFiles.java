@@ -3,7 +3,9 @@ package io.patchbay.launcher;
 import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.api.http.HttpRoute;
+import io.patchbay.api.config.SettingsFile;
+import io.patchbay.deployer.feature.Feature;
+import io.patchbay.deployer.feature.FeatureCatalog;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,65 +26,49 @@ import java.util.stream.Stream;
 /**
  * Finds configuration files that no component would read, or that are ambiguous.
  *
- * <p>The PIDs are listed here, not taken from the installed bundles, because a file remains valid
- * while its bundle is absent. Files that do not resemble Patchbay's are left to plug-ins.
+ * <p>The PIDs are those of all features, installed or not, because a file remains valid while its
+ * feature is disabled. Files that do not resemble Patchbay's are left to plug-ins.
  */
 final class ConfigFiles {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigFiles.class);
     private static final String PREFIX = "io.patchbay.";
-    private static final Set<String> SINGLETONS =
-            Set.of(
-                    "bridge",
-                    "cluster",
-                    "console",
-                    "core",
-                    "deployer",
-                    "gateway.outbound",
-                    "gateway.rest",
-                    "net",
-                    "relay",
-                    "security",
-                    "store",
-                    "tracing");
 
-    /** Components that have either one unnamed file or any number of named files. */
-    private static final Set<String> FACTORIES =
-            Set.of(
-                    "auth.jwt",
-                    "http",
-                    "identity.endpoints",
-                    "staticfiles",
-                    "transport.longpoll",
-                    "transport.rawsocket",
-                    "transport.sse",
-                    "transport.websocket");
+    /** The only component that can be served by several listeners. */
+    private static final String GATEWAY = PREFIX + "gateway.rest";
 
-    /** Components whose only key is a service property, which they do not read themselves. */
-    private static final Set<String> ROUTES =
-            Set.of(
-                    "management.rest.PingRoute",
-                    "management.rest.ReadyRoute",
-                    "management.rest.api.AdminApi",
-                    "metrics.MetricsRoute");
-
-    /** Components that select their HTTP listener with the key {@code listener}. */
-    private static final Set<String> ENDPOINTS =
-            Set.of(
-                    "console",
-                    "identity.endpoints",
-                    "staticfiles",
-                    "transport.longpoll",
-                    "transport.sse",
-                    "transport.websocket");
-
-    private static final List<String> COMPONENTS =
-            Stream.of(SINGLETONS, FACTORIES, ROUTES).flatMap(Set::stream).toList();
-
+    private final Map<String, SettingsFile.Instances> components;
     private final List<Path> directories;
     private List<String> logged = List.of();
 
-    ConfigFiles(Path... directories) {
+    ConfigFiles(Map<String, SettingsFile.Instances> components, Path... directories) {
+        this.components = components;
         this.directories = List.of(directories);
+    }
+
+    /** Returns the files of an instance, with the components of its installation. */
+    static ConfigFiles of(DirectoryLayout layout) {
+        var catalog = new FeatureCatalog(layout.home());
+        var features = new ArrayList<>(catalog.selectable());
+        features.add(FeatureCatalog.PLATFORM);
+        var components = new HashMap<String, SettingsFile.Instances>();
+        for (Feature.Entry bundle : catalog.bundles(features)) {
+            if (bundle.artifact().startsWith(PREFIX)) {
+                // The PID of a bundle is its name, which keeps the files of a removed jar valid.
+                SettingsDeclaration.read(bundle.jar())
+                        .filter(declared -> !declared.isEmpty())
+                        .ifPresentOrElse(
+                                declared ->
+                                        declared.forEach(
+                                                each ->
+                                                        components.put(
+                                                                each.pid(), each.instances())),
+                                () ->
+                                        components.put(
+                                                bundle.artifact(),
+                                                SettingsFile.Instances.ONE_OR_MORE));
+            }
+        }
+        return new ConfigFiles(components, layout.etc(), layout.deploy());
     }
 
     /** Throws a {@link StartupException} that lists all errors, if there are any. */
@@ -153,50 +139,52 @@ final class ConfigFiles {
         return names;
     }
 
-    private static void rejectUnknownListeners(
-            ConfigReader keys, String component, Set<String> listeners) {
-        String key = ENDPOINTS.contains(component) ? "listener" : HttpRoute.LISTENER;
-        String value = keys.getString(key, "public").strip();
-        if (value.contains("$") || value.contains("\"")) {
-            return; // File Install resolves variables and typed values
-        }
-        for (String name :
-                component.equals("gateway.rest") ? keys.getStringList(key) : List.of(value)) {
-            if (!listeners.contains(name)) {
-                throw keys.invalid(
-                        key,
-                        "a listener defined by a file %shttp-<name>.cfg; the closest valid name is \"%s\""
-                                .formatted(
-                                        PREFIX,
-                                        ConfigReader.closest(name, listeners).orElseThrow()));
+    private static void rejectUnknownListeners(Path file, String pid, Set<String> listeners) {
+        Map<String, String> values = ComponentConfig.loadCfg(file);
+        var keys = ConfigReader.of(file.toString(), values);
+        for (String key : values.keySet()) {
+            String value = keys.getString(key).strip();
+            boolean isResolvedLater = value.contains("$") || value.contains("\"");
+            if (!key.matches("(\\w+\\.)?listener") || isResolvedLater) {
+                continue;
+            }
+            for (String name : pid.equals(GATEWAY) ? keys.getStringList(key) : List.of(value)) {
+                if (!listeners.contains(name)) {
+                    throw keys.invalid(
+                            key,
+                            "a listener defined by a file %shttp-<name>.cfg; the closest valid name is \"%s\""
+                                    .formatted(
+                                            PREFIX,
+                                            ConfigReader.closest(name, listeners).orElseThrow()));
+                }
             }
         }
     }
 
-    private static void check(Path file, Map<String, Path> filesByPid, Set<String> listeners) {
-        String name = String.valueOf(file.getFileName());
+    private void check(Path file, Map<String, Path> filesByPid, Set<String> listeners) {
         String[] parts = nameParts(file);
         rejectConflicts(file, String.join("~", parts), filesByPid);
         String pid = parts[0];
-        String suffix = pid.replace(PREFIX, "");
-        String component =
-                COMPONENTS.contains(suffix)
-                        ? suffix
-                        : ConfigReader.closest(suffix, COMPONENTS).orElseThrow();
-        boolean isFactory = FACTORIES.contains(component);
-        if (pid.equals(PREFIX + component) && (isFactory || parts.length == 1)) {
-            if (name.endsWith(".cfg")) {
-                var keys = ConfigReader.of(file.toString(), ComponentConfig.loadCfg(file));
-                if (ROUTES.contains(component)) {
-                    keys.rejectUnknownKeys(Set.of(HttpRoute.LISTENER));
-                }
-                rejectUnknownListeners(keys, component, listeners);
+        boolean isNamedInstance = parts.length > 1;
+        if (components.containsKey(pid) && (!isNamedInstance || allowsNamedInstances(pid))) {
+            if (file.toString().endsWith(".cfg")) {
+                rejectUnknownListeners(file, pid, listeners);
             }
-        } else if (pid.equals(component) || hasReservedPrefix(pid)) {
+        } else if (components.containsKey(PREFIX + pid) || hasReservedPrefix(pid)) {
+            String closest =
+                    ConfigReader.closest(PREFIX + pid.replace(PREFIX, ""), components.keySet())
+                            .orElse(PREFIX + "core");
             throw new ConfigException(
-                    "%s: unknown configuration file; the closest valid name is %s%s%s.cfg"
-                            .formatted(file, PREFIX, component, isFactory ? "[-<name>]" : ""));
+                    "%s: unknown configuration file; the closest valid name is %s%s.cfg"
+                            .formatted(
+                                    file,
+                                    closest,
+                                    allowsNamedInstances(closest) ? "[-<name>]" : ""));
         }
+    }
+
+    private boolean allowsNamedInstances(String pid) {
+        return components.get(pid) != SettingsFile.Instances.ONE;
     }
 
     private static void rejectConflicts(Path file, String pid, Map<String, Path> filesByPid) {

@@ -48,7 +48,7 @@ final class EmbeddedFramework {
 
     /** Creates the framework and installs the bundles without running them. */
     static EmbeddedFramework install(DirectoryLayout layout, LauncherSettings settings) {
-        new ConfigFiles(layout.etc(), layout.deploy()).validate();
+        ConfigFiles.of(layout).validate();
         var catalog = new FeatureCatalog(layout.home());
         new FeatureSelection(catalog, layout.base()).read(); // fails early if it is invalid
         try {

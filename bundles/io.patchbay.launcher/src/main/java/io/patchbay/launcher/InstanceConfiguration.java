@@ -1,6 +1,7 @@
 package io.patchbay.launcher;
 
 import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.SettingsBinder;
 import io.patchbay.deployer.feature.FeatureCatalog;
 import io.patchbay.deployer.feature.FeatureSelection;
 import io.patchbay.deployer.repository.BundleRepository;
@@ -18,6 +19,14 @@ import java.util.TreeMap;
  * writes no files.
  */
 public final class InstanceConfiguration {
+    /** The settings records of the launcher's own files, by file name. */
+    public static final Map<String, Class<? extends Record>> FILES =
+            Map.of(
+                    "patchbay.properties",
+                    LauncherSettings.class,
+                    "logging.properties",
+                    LogSettings.class);
+
     private final DirectoryLayout layout;
     private final Map<String, String> environment;
 
@@ -30,9 +39,10 @@ public final class InstanceConfiguration {
      * Returns the errors in the names of the configuration files and in the launcher's own files.
      */
     public List<String> errors() {
-        var errors = new ArrayList<>(new ConfigFiles(layout.etc(), layout.deploy()).errors());
+        var errors = new ArrayList<String>();
         for (Runnable check :
                 List.<Runnable>of(
+                        () -> errors.addAll(ConfigFiles.of(layout).errors()),
                         () -> LauncherSettings.read(layout.settings(), environment::get),
                         () -> LogSettings.read(layout.base()),
                         () -> enabledFeatures(new FeatureCatalog(layout.home())))) {
@@ -54,13 +64,10 @@ public final class InstanceConfiguration {
         Set<String> enabled = enabledFeatures(catalog);
         var features = new TreeMap<String, Boolean>();
         catalog.selectable().forEach(name -> features.put(name, enabled.contains(name)));
-        return Map.of(
-                "patchbay.properties",
-                LauncherSettings.DEFAULTS,
-                "logging.properties",
-                LogSettings.DEFAULTS,
-                FeatureSelection.FILE_NAME,
-                features);
+        var defaults = new TreeMap<String, Map<String, ?>>();
+        defaults.put(FeatureSelection.FILE_NAME, features);
+        FILES.forEach((name, type) -> defaults.put(name, SettingsBinder.defaults(type)));
+        return defaults;
     }
 
     /**

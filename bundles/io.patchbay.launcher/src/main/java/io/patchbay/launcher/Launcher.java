@@ -44,7 +44,7 @@ final class Launcher {
         System.setProperty("patchbay.port.offset", Integer.toString(settings.portOffset()));
         var dataLock = DataDirectoryLock.acquire(layout.data());
         var kernel = EmbeddedFramework.install(layout, settings);
-        new ConfigFiles(layout.etc(), layout.deploy()).watch(settings.watchInterval());
+        ConfigFiles.of(layout).watch(settings.watchInterval());
         new Launcher(dataLock, kernel, settings.drainTimeout())
                 .serve(
                         new EndpointsFile(kernel.context(), layout.data()),

@@ -1,7 +1,9 @@
 package io.patchbay.launcher;
 
 import io.patchbay.api.config.ComponentConfig;
-import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.config.Description;
+import io.patchbay.api.config.Setting;
+import io.patchbay.api.config.SettingsBinder;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,18 +20,28 @@ import java.util.regex.Pattern;
 /**
  * The settings in {@code etc/patchbay.properties}, which are needed before the framework exists.
  * Defaults apply if the file is missing.
- *
- * @param portOffset the offset added to all configured ports
- * @param framework properties passed to the framework unchanged
  */
+@Description("The launcher. This file is read only at startup.")
 record LauncherSettings(
-        Duration drainTimeout,
-        Duration watchInterval,
-        int portOffset,
-        Map<String, String> framework) {
+        @Setting(key = "drain.timeout", byDefault = "15s", max = "1h")
+                @Description(
+                        "Time allowed for in-flight work to drain at shutdown. Inbound"
+                                + " bridge mappings stop first and may use up to half of this time.")
+                Duration drainTimeout,
+        @Setting(key = "watch.interval", byDefault = "500ms", min = "50ms", max = "1m")
+                @Description("Polling interval for changes in `etc/` and `deploy/`.")
+                Duration watchInterval,
+        @Setting(key = "port.offset", byDefault = "0", max = "60000")
+                @Description(
+                        "Offset added to all configured ports, for running several routers"
+                                + " on one host.")
+                int portOffset,
+        @Setting(key = "org.osgi.framework.*")
+                @Description("Launching properties of the OSGi framework.")
+                Map<String, String> osgi,
+        @Setting(key = "felix.*") @Description("Properties of Apache Felix.")
+                Map<String, String> felix) {
 
-    static final Map<String, Object> DEFAULTS =
-            Map.of("drain.timeout.s", 15, "watch.interval.ms", 500, "port.offset", 0);
     private static final Pattern VARIABLE =
             Pattern.compile("\\$\\[env:([A-Za-z_][A-Za-z0-9_]*)(?:;default=([^\\]]*))?]");
 
@@ -40,14 +52,15 @@ record LauncherSettings(
     static LauncherSettings read(Path file, UnaryOperator<@Nullable String> environment) {
         var values = new HashMap<>(ComponentConfig.load(file));
         values.replaceAll((key, value) -> expand(value, environment));
-        ConfigReader settings =
-                ComponentConfig.read(file.toString(), DEFAULTS, values, "org.osgi.framework.");
-        values.keySet().removeAll(DEFAULTS.keySet());
-        return new LauncherSettings(
-                Duration.ofSeconds(settings.getLong("drain.timeout.s", 0, 3600)),
-                Duration.ofMillis(settings.getLong("watch.interval.ms", 50, 60_000)),
-                settings.getInt("port.offset", 0, 60_000),
-                Map.copyOf(values));
+        return SettingsBinder.bind(LauncherSettings.class, file.toString(), values, Path.of(""));
+    }
+
+    /** Returns the properties that are passed to the framework. */
+    Map<String, String> framework() {
+        var properties = new HashMap<String, String>();
+        osgi.forEach((key, value) -> properties.put("org.osgi.framework." + key, value));
+        felix.forEach((key, value) -> properties.put("felix." + key, value));
+        return properties;
     }
 
     static String expand(String value, UnaryOperator<@Nullable String> environment) {

@@ -30,7 +30,7 @@ class LauncherSettingsTest {
 
     @Test
     void readsConfiguredValues() {
-        LauncherSettings settings = read("drain.timeout.s = 0\nwatch.interval.ms=100");
+        LauncherSettings settings = read("drain.timeout = 0\nwatch.interval=100ms");
 
         assertThat(settings.drainTimeout()).isZero();
         assertThat(settings.watchInterval()).isEqualTo(Duration.ofMillis(100));
@@ -40,8 +40,8 @@ class LauncherSettingsTest {
     void expandsEnvironmentVariables() {
         LauncherSettings settings =
                 LauncherSettings.read(
-                        write("drain.timeout.s = $[env:WAIT]\nport.offset = $[env:NONE;default=7]"),
-                        Map.of("WAIT", "3")::get);
+                        write("drain.timeout = $[env:WAIT]\nport.offset = $[env:NONE;default=7]"),
+                        Map.of("WAIT", "3s")::get);
 
         assertThat(settings.drainTimeout()).isEqualTo(Duration.ofSeconds(3));
         assertThat(settings.portOffset()).isEqualTo(7);
@@ -62,9 +62,9 @@ class LauncherSettingsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "drain.timeout.s = soon | drain.timeout.s = soon: expected an integer from 0 to 3600",
-                "drain.timeout.s = -1   | drain.timeout.s = -1: expected an integer from 0 to 3600",
-                "watch.interval.ms = 1  | watch.interval.ms = 1: expected an integer from 50",
+                "drain.timeout = soon | drain.timeout = soon: expected a duration from 0 to 1h",
+                "drain.timeout = -1   | drain.timeout = -1: expected a duration from 0 to 1h",
+                "watch.interval = 1ms  | watch.interval = 1ms: expected a duration from 50ms",
                 "timeout = 1            | timeout is an unknown key",
                 "port.offset = $[env:X] | port.offset refers to the unset environment variable X",
                 "port.offset = \\u12    | cannot be read"

@@ -40,8 +40,8 @@ class LogSettingsTest {
                         level.io.patchbay = debug
                         format = json
                         file = false
-                        file.size = 5MiB
-                        file.count = 20
+                        file.limit = 5MiB
+                        files.max = 20
                         """);
 
         assertThat(settings.levels())
@@ -59,9 +59,9 @@ class LogSettingsTest {
         "level.io.patchbay = LOUD, 'TRACE, DEBUG, INFO'",
         "format = xml, 'one of text, json'",
         "file = yes, true or false",
-        "file.size = 0, file.size",
-        "file.count = 21, an integer from 1 to 20",
-        "file.count = many, an integer from 1 to 20",
+        "file.limit = 0, file.limit",
+        "files.max = 21, an integer from 1 to 20",
+        "files.max = many, an integer from 1 to 20",
         "levels = INFO, closest valid key"
     })
     void rejectsInvalidValue(String line, String expectation) {

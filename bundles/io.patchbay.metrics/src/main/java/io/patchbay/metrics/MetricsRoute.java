@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * Serves {@code GET /metrics} from all {@link MetricSource} services. One scrape runs at a time, on
  * a separate thread; concurrent requests share its result.
  */
-@Component(property = HttpRoute.LISTENER + "=admin")
+@Component(service = MetricsRoute.class)
 public final class MetricsRoute implements HttpRoute {
     private static final Logger LOG = LoggerFactory.getLogger(MetricsRoute.class);
 

@@ -96,28 +96,32 @@ final class BondyImporter {
 
     private void timeouts() {
         Map<String, Object> core = result.settings("core");
-        core.put("call.timeout.ms", conf.millis("wamp.call_timeout").orElse(30_000L));
-        core.put("call.timeout.max.ms", conf.millis("wamp.max_call_timeout").orElse(600_000L));
+        core.put(
+                "call.timeout",
+                Documents.duration(conf.millis("wamp.call_timeout").orElse(30_000L)));
+        core.put(
+                "call.timeout.max",
+                Documents.duration(conf.millis("wamp.max_call_timeout").orElse(600_000L)));
         conf.millis("shutdown.grace_period")
-                .ifPresent(value -> core.put("shutdown.grace.ms", value));
+                .ifPresent(value -> core.put("shutdown.grace", Documents.duration(value)));
     }
 
     private void tokens() {
         Map<String, Object> security = result.settings("security");
         security.put(
-                "ticket.lifetime.s",
+                "ticket.lifetime",
                 shortest(
                         2_592_000,
                         "security.ticket.expiry_time",
                         "security.ticket.max_expiry_time"));
         security.put(
-                "oauth2.access.lifetime.s",
+                "oauth2.access.lifetime",
                 shortest(
                         900,
                         "oauth2.password_grant.duration",
                         "oauth2.client_credentials_grant.duration"));
         security.put(
-                "oauth2.refresh.lifetime.s", shortest(2_592_000, "oauth2.refresh_token.duration"));
+                "oauth2.refresh.lifetime", shortest(2_592_000, "oauth2.refresh_token.duration"));
         conf.find("oauth2.refresh_token.limit")
                 .ifPresent(limit -> security.put("oauth2.grants.per.user.max", limit));
         conf.find("security.ticket.authmethods")
@@ -140,8 +144,8 @@ final class BondyImporter {
                         });
     }
 
-    /** Returns the shortest of the durations, in seconds. */
-    private long shortest(long defaultSeconds, String... keys) {
+    /** Returns the shortest of the durations, with its unit. */
+    private String shortest(long defaultSeconds, String... keys) {
         List<Long> seconds =
                 Stream.of(keys)
                         .map(
@@ -157,7 +161,7 @@ final class BondyImporter {
                     String.join(", ", keys),
                     "Patchbay has one lifetime for these, and the shorter one was used. Change it in etc/io.patchbay.security.cfg.");
         }
-        return seconds.getFirst();
+        return seconds.getFirst() + "s";
     }
 
     private void realms() throws IOException {
@@ -260,23 +264,24 @@ final class BondyImporter {
         copyFile("api_gateway.config_file", "etc/apis.json");
         if (conf.isOn("broker_bridge.kafka.enabled", false)) {
             result.feature("kafka", true);
-            result.settings("bridge").put("broker_bridge.kafka.enabled", "on");
+            result.settings("bridge").put("link.kafka.enabled", "on");
             copyFile("broker_bridge.config_file", "etc/bridges.json");
-            copyKeys("broker_bridge\\.kafka\\..*", "bridge");
+            copyKeys("broker_bridge\\.kafka\\..*", "bridge", "broker_bridge.", "link.");
         } else {
             conf.unreadKeys().stream()
                     .filter(key -> key.startsWith("broker_bridge.kafka."))
                     .forEach(conf::deferred);
         }
-        copyKeys("bridge\\.(?!listener\\.).*", "relay");
-        copyKeys("rpc_gateway\\.services\\..*", "gateway.outbound");
+        copyKeys("bridge\\.(?!listener\\.).*", "relay", "bridge.", "relay.");
+        copyKeys("rpc_gateway\\.services\\..*", "gateway.outbound", "rpc_gateway.", "");
     }
 
-    /** Copies keys that the component reads in Bondy's syntax. */
-    private void copyKeys(String pattern, String component) {
+    /** Copies the keys that match a pattern, replacing their prefix. */
+    private void copyKeys(String pattern, String component, String oldPrefix, String newPrefix) {
         for (String key : conf.unreadKeys()) {
             if (key.matches(pattern)) {
-                result.settings(component).put(key, conf.deferred(key));
+                result.settings(component)
+                        .put(newPrefix + key.substring(oldPrefix.length()), conf.deferred(key));
             }
         }
     }

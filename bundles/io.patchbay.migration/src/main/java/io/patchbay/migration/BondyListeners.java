@@ -31,7 +31,7 @@ final class BondyListeners {
             List.of("websocket", "http-transports", "gateway")
                     .forEach(name -> result.feature(name, false));
         } else {
-            result.settings("gateway.rest").put("patchbay.http.listener", String.join(", ", names));
+            result.settings("gateway.rest").put("listener", String.join(", ", names));
         }
         admin();
         result.feature("rawsocket", false);

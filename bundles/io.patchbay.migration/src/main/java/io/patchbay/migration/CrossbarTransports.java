@@ -289,8 +289,8 @@ final class CrossbarTransports {
                         ? 0
                         : CROSSBAR_CACHE_TIMEOUT_S;
         settings.put(
-                "cache.max.age.s",
-                options.getInt("cache_timeout", defaultTimeout, 0, Integer.MAX_VALUE));
+                "cache.max.age",
+                options.getInt("cache_timeout", defaultTimeout, 0, Integer.MAX_VALUE) + "s");
         options.findString("default_file").ifPresent(file -> settings.put("fallback.file", file));
         if (options.has("mime_types")) {
             settings.put(

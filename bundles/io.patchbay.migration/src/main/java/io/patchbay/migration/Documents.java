@@ -98,4 +98,9 @@ final class Documents {
         }
         return text + "\n";
     }
+
+    /** Returns a duration as the value of a setting. */
+    static String duration(long millis) {
+        return millis % 1000 == 0 ? millis / 1000 + "s" : millis + "ms";
+    }
 }

@@ -46,9 +46,9 @@ class BondyImporterTest {
         assertThat(result.settings("transport.websocket-public"))
                 .containsEntry("frame.limit.bytes", 2L << 20)
                 .containsEntry("origins", "https://shop.example");
-        assertThat(result.settings("core")).containsEntry("call.timeout.ms", 90_000L);
-        assertThat(result.settings("security")).containsEntry("oauth2.access.lifetime.s", 300L);
-        assertThat(result.settings("relay")).containsEntry("bridge.edge.endpoint", "hub:18082");
+        assertThat(result.settings("core")).containsEntry("call.timeout", "90s");
+        assertThat(result.settings("security")).containsEntry("oauth2.access.lifetime", "300s");
+        assertThat(result.settings("relay")).containsEntry("relay.edge.endpoint", "hub:18082");
         assertThat(result.realms).containsExactly(Map.of("uri", "shop"));
         assertThat(result.report())
                 .contains("cluster.peer_port", "novel.key", "keycert.pem")

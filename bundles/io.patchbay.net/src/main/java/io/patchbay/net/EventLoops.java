@@ -11,9 +11,7 @@ import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import io.netty.util.internal.PlatformDependent;
 import io.patchbay.api.bridge.Sink;
-import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigException;
-import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.transport.ConnectionInfo;
@@ -22,22 +20,17 @@ import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.support.memory.PressureAction;
+import io.patchbay.support.reload.LiveSettings;
 
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
-import org.osgi.service.metatype.annotations.AttributeDefinition;
-import org.osgi.service.metatype.annotations.Designate;
-import org.osgi.service.metatype.annotations.ObjectClassDefinition;
-import org.osgi.service.metatype.annotations.Option;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,80 +46,29 @@ import java.util.concurrent.TimeUnit;
         configurationPid = EventLoops.PID,
         immediate = true,
         service = {EventLoops.class, MetricSource.class})
-@Designate(ocd = EventLoops.Config.class)
 public final class EventLoops implements MetricSource {
     public static final String PID = "io.patchbay.net";
 
     private static final Logger LOG = LoggerFactory.getLogger(EventLoops.class);
 
-    private static final String UNAUTHENTICATED_LIMIT = "unauthenticated.limit.bytes";
-    private static final long MIN_UNAUTHENTICATED_LIMIT = 1 << 20;
-    private static final int MAX_LOOPS = 1024;
     private static final int STOP_TIMEOUT_S = 5;
-    private static final int MAX_DEAD_PEER_TIMEOUT_MS = 3_600_000;
-
-    /** All configuration keys are read at router startup. */
-    @ObjectClassDefinition(name = "Event loops")
-    public @interface Config {
-        @AttributeDefinition(
-                description =
-                        "Number of event loop threads. 0 means one per processor. Requires a"
-                                + " restart.")
-        int io_threads() default 0;
-
-        @AttributeDefinition(
-                description =
-                        "I/O transport: `epoll`, `nio`, or `auto` for epoll where it is"
-                                + " available. Requires a restart.",
-                options = {
-                    @Option(label = "auto", value = "auto"),
-                    @Option(label = "epoll", value = "epoll"),
-                    @Option(label = "nio", value = "nio")
-                })
-        String io_transport() default "auto";
-
-        @AttributeDefinition(
-                description =
-                        "Memory that all unauthenticated clients share, in bytes, at least"
-                                + " 1048576. 0 means one sixth of the maximum heap size, or of the direct"
-                                + " memory limit if that is lower. Requires a restart.")
-        long unauthenticated_limit_bytes() default 0;
-
-        @AttributeDefinition(
-                description =
-                        "Time after which an unreachable TCP peer is disconnected, in"
-                                + " milliseconds. 0 uses the operating system's settings.")
-        int dead_peer_timeout_ms() default 40_000;
-    }
-
-    private record Settings(
-            int threads, String transport, long unauthenticatedLimit, Duration deadPeerTimeout) {
-        static Settings of(ConfigReader config) {
-            return new Settings(
-                    config.getInt("io.threads", 0, MAX_LOOPS),
-                    config.getChoice("io.transport", "auto", "epoll", "nio"),
-                    readUnauthenticatedLimit(config),
-                    Duration.ofMillis(
-                            config.getInt("dead.peer.timeout.ms", 0, MAX_DEAD_PEER_TIMEOUT_MS)));
-        }
-    }
 
     private final IoTransport transport;
     private final MultiThreadIoEventLoopGroup group;
     private final IdentityHashMap<EventExecutor, NettyLoop> loops = new IdentityHashMap<>();
     private final List<ListenerRegistration> watches;
-    private final Settings settings;
+    private final LiveSettings<NetSettings> liveSettings = new LiveSettings<>(NetSettings.class);
+    private final NetSettings settings;
     private final MemoryBudget unauthenticatedBudget;
 
     @Activate
     public EventLoops(Map<String, Object> properties) {
-        ConfigReader config = ComponentConfig.read(PID, Config.class, properties);
-        settings = Settings.of(config);
-        transport = selectTransport(settings.transport, config);
+        settings = liveSettings.load(properties);
+        transport = selectTransport(settings.transport());
         int count =
-                settings.threads == 0
+                settings.threads() == 0
                         ? Runtime.getRuntime().availableProcessors()
-                        : settings.threads;
+                        : settings.threads();
         var threads = new DefaultThreadFactory("patchbay-loop", true);
         group = new MultiThreadIoEventLoopGroup(count, threads, transport.ioHandlers());
         for (EventExecutor executor : group) {
@@ -135,29 +77,22 @@ public final class EventLoops implements MetricSource {
             executor.execute(() -> {});
         }
         unauthenticatedBudget =
-                NodeMemory.SHARED.newUnauthenticatedBudget(settings.unauthenticatedLimit);
+                NodeMemory.SHARED.newUnauthenticatedBudget(unauthenticatedBytes(settings));
         NodeMemory.SHARED.setLimit(nodeBytes());
         watches = loops.values().stream().map(LoopWatchdog::watch).toList();
         LOG.info("Started {} event loops using {}", loops.size(), transport.name());
     }
 
+    /** Only validates the file, because all of its settings require a restart. */
     @Modified
     void modified(Map<String, Object> properties) {
-        try {
-            ConfigReader config = ComponentConfig.read(PID, Config.class, properties);
-            if (!settings.equals(Settings.of(config))) {
-                LOG.warn("{}: event loop changes take effect after a restart", config.source());
-            }
-        } catch (ConfigException e) {
-            LOG.error(
-                    "Invalid event loop configuration: {}; keeping the previous configuration",
-                    e.getMessage());
-        }
+        liveSettings.update(properties, changed -> {});
     }
 
     /** Stops the threads. All channels must already be closed. */
     @Deactivate
     public synchronized void close() {
+        liveSettings.close();
         watches.forEach(ListenerRegistration::close);
         Future<?> stopped = group.shutdownGracefully(0, STOP_TIMEOUT_S, TimeUnit.SECONDS);
         if (stopped.awaitUninterruptibly(STOP_TIMEOUT_S, TimeUnit.SECONDS)) {
@@ -208,9 +143,9 @@ public final class EventLoops implements MetricSource {
 
     /** Makes an accepted channel close when its peer becomes unreachable. */
     void detectDeadPeer(Channel channel) {
-        if (!settings.deadPeerTimeout.isZero()) {
+        if (!settings.deadPeerTimeout().isZero()) {
             try {
-                transport.detectDeadPeer().accept(channel, settings.deadPeerTimeout);
+                transport.detectDeadPeer().accept(channel, settings.deadPeerTimeout());
             } catch (ChannelException e) {
                 LOG.debug("Cannot set TCP keep-alive on {}; ignoring: {}", channel, e.toString());
             }
@@ -267,33 +202,32 @@ public final class EventLoops implements MetricSource {
         return loop;
     }
 
-    private static long readUnauthenticatedLimit(ConfigReader config) {
-        if (config.getLong(UNAUTHENTICATED_LIMIT, 0, Long.MAX_VALUE) != 0) {
-            return config.getLong(UNAUTHENTICATED_LIMIT, MIN_UNAUTHENTICATED_LIMIT, Long.MAX_VALUE);
-        }
-        return MemoryPolicy.UNAUTHENTICATED.of(nodeBytes());
+    private static long unauthenticatedBytes(NetSettings settings) {
+        long configured = settings.unauthenticatedBytes();
+        return configured == 0 ? MemoryPolicy.UNAUTHENTICATED.of(nodeBytes()) : configured;
     }
 
     private static long nodeBytes() {
         return MemoryPolicy.nodeBytes(PlatformDependent.maxDirectMemory());
     }
 
-    private static IoTransport selectTransport(String choice, ConfigReader config) {
+    private static IoTransport selectTransport(NetSettings.Transport choice) {
         try {
-            return choice.equals("nio") ? IoTransport.nio() : EpollTransport.create();
+            return choice == NetSettings.Transport.NIO
+                    ? IoTransport.nio()
+                    : EpollTransport.create();
         } catch (LinkageError e) {
             LOG.info(
                     "The native epoll transport is unavailable: {}",
                     Objects.toString(e.getCause(), e.toString()));
-            if (choice.equals("epoll")) {
-                throw config.invalid("io.transport", "auto or nio, because epoll is unavailable");
+            if (choice == NetSettings.Transport.EPOLL) {
+                throw new ConfigException(
+                        PID + ".cfg",
+                        "io.transport",
+                        "epoll",
+                        "auto or nio, because epoll is unavailable");
             }
             return IoTransport.nio();
         }
-    }
-
-    /** Validates a configuration for {@code patchbay config check}. */
-    static void checkConfiguration(Map<String, Object> properties, Path base) {
-        Settings.of(ComponentConfig.read(PID, Config.class, properties));
     }
 }

@@ -1,7 +1,6 @@
 package io.patchbay.relay;
 
-import io.patchbay.api.config.ComponentConfig;
-import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.config.SettingsBinder;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementProcedure;
@@ -102,8 +101,7 @@ public final class RelayComponent implements ManagementProcedures, MetricSource,
     }
 
     private static Map<String, Object> parse(Map<String, Object> properties) {
-        ConfigReader config = ComponentConfig.read(PID, Map.of(), properties, "bridge.");
-        return RelayConfigParser.parse(config.asMap());
+        return SettingsBinder.bind(RelaySettings.class, properties).documents();
     }
 
     private CompletionStage<Void> reconcile() {
@@ -218,12 +216,7 @@ public final class RelayComponent implements ManagementProcedures, MetricSource,
                 counters.looped.sum());
     }
 
-    private static SpecRepository<RelaySpec> newRepository(Path base) {
+    static SpecRepository<RelaySpec> newRepository(Path base) {
         return new SpecRepository<>("relay", "relays", new RelaySpecReader(base)::read);
-    }
-
-    /** Validates a configuration for {@code patchbay config check}. */
-    static void checkConfiguration(Map<String, Object> properties, Path base) {
-        newRepository(base).parseAll(PID + ".cfg", parse(properties));
     }
 }

@@ -9,15 +9,15 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Converts the {@code bridge.*} keys, which follow {@code bondy.conf}, to relay specifications. */
+/** Converts the {@code relay.*} keys to relay specifications. */
 final class RelayConfigParser {
     private static final List<String> ROUTE_FIELDS = List.of("uri", "match", "direction");
 
     private RelayConfigParser() {}
 
-    /** Returns the specifications by name. */
-    static Map<String, Object> parse(Map<String, Object> properties) {
-        Map<String, Object> relays = DottedKeys.toTree(properties, "bridge.");
+    /** Returns the specifications by name, given the keys without their prefix. */
+    static Map<String, Object> parse(Map<String, ?> properties) {
+        Map<String, Object> relays = DottedKeys.toTree(properties, "");
         relays.replaceAll(RelayConfigParser::toRelay);
         return relays;
     }

@@ -21,20 +21,20 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
-/** Tests parsing of the {@code bondy.conf} relay keys. */
+/** Tests parsing of the {@code relay.*} keys. */
 class RelayConfigParserTest {
     private static final String KEY = "ab".repeat(32);
 
     @ParameterizedTest
     @CsvSource({
-        "bridge.a.ping.enabled, on",
-        "bridge.a.reconnect.backoff_min, 2s",
-        "bridge.a.realm.r.topic.t, com.a exact out retain",
-        "bridge.a.realm.r.topic.t.direction, in"
+        "a.ping.enabled, on",
+        "a.reconnect.backoff_min, 2s",
+        "a.realm.r.topic.t, com.a exact out retain",
+        "a.realm.r.topic.t.direction, in"
     })
     void rejectsAmbiguousOrSurplusValues(String key, String value) {
         Map<String, Object> properties =
-                Map.of("bridge.a.ping", "off", "bridge.a.reconnect.backoff.min", "1s", key, value);
+                Map.of("a.ping", "off", "a.reconnect.backoff.min", "1s", key, value);
 
         assertThatThrownBy(() -> RelayConfigParser.parse(properties))
                 .isInstanceOf(ConfigException.class);
@@ -45,15 +45,15 @@ class RelayConfigParserTest {
         Map<String, Object> properties =
                 Map.of(
                         "service.pid", "io.patchbay.relay",
-                        "bridge.core", "on",
-                        "bridge.core.endpoint", "core.example.com:18092",
-                        "bridge.core.reconnect.backoff.min", "2s",
-                        "bridge.core.ping", "off",
-                        "bridge.core.realm.shop.uri", "com.example.shop",
-                        "bridge.core.realm.shop.authid", "edge",
-                        "bridge.core.realm.shop.cryptosign.pubkey", KEY,
-                        "bridge.core.realm.shop.cryptosign.privkey_env_var", "EDGE_KEY",
-                        "bridge.core.realm.shop.procedure.p1", "com.example. prefix both");
+                        "core", "on",
+                        "core.endpoint", "core.example.com:18092",
+                        "core.reconnect.backoff.min", "2s",
+                        "core.ping", "off",
+                        "core.realm.shop.uri", "com.example.shop",
+                        "core.realm.shop.authid", "edge",
+                        "core.realm.shop.cryptosign.pubkey", KEY,
+                        "core.realm.shop.cryptosign.privkey_env_var", "EDGE_KEY",
+                        "core.realm.shop.procedure.p1", "com.example. prefix both");
 
         Map<String, Object> relays = RelayConfigParser.parse(properties);
 

@@ -2,7 +2,6 @@ package io.patchbay.security;
 
 import io.patchbay.api.auth.TokenKind;
 import io.patchbay.api.bridge.Sink;
-import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementEvents;
@@ -46,6 +45,7 @@ import io.patchbay.spi.store.Store;
 import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.support.crypto.RandomSecrets;
 import io.patchbay.support.reload.FileReloader;
+import io.patchbay.support.reload.LiveSettings;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
@@ -59,13 +59,9 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
-import org.osgi.service.metatype.annotations.AttributeDefinition;
-import org.osgi.service.metatype.annotations.Designate;
-import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Collection;
@@ -98,7 +94,6 @@ import java.util.concurrent.TimeUnit;
             ReadyCheck.class,
             SecurityComponent.class
         })
-@Designate(ocd = SecurityComponent.Config.class)
 public final class SecurityComponent
         implements RealmDirectory, ManagementProcedures, MetricSource, ReadyCheck {
     private static final Logger LOG = LoggerFactory.getLogger(SecurityComponent.class);
@@ -114,137 +109,6 @@ public final class SecurityComponent
 
     private static final RecordId DUMMY_KEY_ID = RecordId.internal("decoys");
     private static final int DUMMY_KEY_BYTES = 32;
-
-    /** {@code etc/io.patchbay.security.cfg}. */
-    @ObjectClassDefinition(name = "Patchbay security")
-    @interface Config {
-        @AttributeDefinition(
-                description = "File that declares realms. It is reloaded when it changes.")
-        String realms_file() default SecuritySettings.DEFAULT_REALMS_FILE;
-
-        @AttributeDefinition(
-                description = "Whether an unknown realm is created when a client tries to join it.")
-        boolean realms_auto_create() default false;
-
-        @AttributeDefinition(description = "Prototype of automatically created realms.")
-        String realms_auto_prototype() default "";
-
-        @AttributeDefinition(description = "Maximum number of automatically created realms.")
-        int realms_auto_max() default 100;
-
-        @AttributeDefinition(
-                description =
-                        "Number of realms that one address may request before it is throttled."
-                                + " The delay doubles from one second up to one hour.")
-        int realms_auto_per_address_max() default 10;
-
-        @AttributeDefinition(
-                description =
-                        "File that contains only the password of the first administrator."
-                                + " `PATCHBAY_ADMIN_PASSWORD` takes precedence.")
-        String admin_password_file() default "";
-
-        @AttributeDefinition(
-                description =
-                        "Number of threads that hash and verify passwords. 0 means half of the"
-                                + " processors.")
-        int passwords_threads() default 0;
-
-        @AttributeDefinition(
-                description =
-                        "Capacity of the password hashing queue. Further requests fail with"
-                                + " `wamp.error.unavailable`.")
-        int passwords_queue_max() default 64;
-
-        @AttributeDefinition(
-                description =
-                        "Maximum number of cached successful password verifications, at most"
-                                + " 100000. The cache holds MACs under a per-process key, not passwords. 0"
-                                + " disables it.")
-        int passwords_cache_max() default 1000;
-
-        @AttributeDefinition(
-                description =
-                        "Time to live of a cached verification, in seconds, at most 60. Changes"
-                                + " to the user apply immediately.")
-        int passwords_cache_ttl_s() default 30;
-
-        @AttributeDefinition(
-                description =
-                        "Number of failed logins from one address before it is throttled. 0"
-                                + " means no limit.")
-        int login_failures_per_address_max() default 20;
-
-        @AttributeDefinition(
-                description =
-                        "Number of failed logins as one authid from one address before it is"
-                                + " throttled. 0 means no limit.")
-        int login_failures_per_authid_max() default 5;
-
-        @AttributeDefinition(description = "Maximum login throttling delay, in seconds.")
-        int login_throttle_delay_max_s() default 60;
-
-        @AttributeDefinition(
-                description =
-                        "Maximum number of addresses, and of authids, that are tracked for"
-                                + " throttling. The least recently used are evicted first. Each unit"
-                                + " allows up to 400 bytes.")
-        int login_throttle_entries_max() default 50_000;
-
-        @AttributeDefinition(
-                description =
-                        "Maximum number of in-flight calls to dynamic authenticators and"
-                                + " authorizers, per realm.")
-        int dynamic_calls_max() default 1000;
-
-        @AttributeDefinition(
-                description =
-                        "Timeout for dynamic authenticators and authorizers, in milliseconds.")
-        int dynamic_timeout_ms() default 5000;
-
-        @AttributeDefinition(
-                description =
-                        "Maximum number of cached decisions of dynamic authorizers. A small"
-                                + " heap lowers the limit.")
-        int authorizer_cache_max() default 100_000;
-
-        @AttributeDefinition(
-                description = "Time to live of cached dynamic authorization decisions, in seconds.")
-        int authorizer_cache_ttl_s() default 60;
-
-        @AttributeDefinition(
-                description =
-                        "Comma-separated authentication methods whose sessions may request"
-                                + " tickets. `anonymous`, `oauth2` and `cookie` sessions never may.")
-        String ticket_authmethods() default "password,wampcra,wamp-scram,cryptosign,tls,trust,jwt";
-
-        @AttributeDefinition(description = "Default and maximum lifetime of a ticket, in seconds.")
-        int ticket_lifetime_s() default 2_592_000;
-
-        @AttributeDefinition(
-                description =
-                        "Maximum number of tickets per user. At the limit, the ticket that"
-                                + " expires first is revoked.")
-        int tickets_per_user_max() default 100;
-
-        @AttributeDefinition(description = "Access token lifetime, in seconds.")
-        int oauth2_access_lifetime_s() default 900;
-
-        @AttributeDefinition(description = "Refresh token lifetime, in seconds.")
-        int oauth2_refresh_lifetime_s() default 2_592_000;
-
-        @AttributeDefinition(
-                description =
-                        "Maximum number of grants with a refresh token per user. At the limit,"
-                                + " the oldest grant of the client with the most grants is revoked.")
-        int oauth2_grants_per_user_max() default 25;
-
-        @AttributeDefinition(
-                description =
-                        "Maximum number of valid `client_credentials` tokens per client. At the"
-                                + " limit, the oldest is revoked.")
-        int oauth2_tokens_per_client_max() default 1000;
-    }
 
     private final Store store;
     private final SecurityRepository repository;
@@ -262,7 +126,7 @@ public final class SecurityComponent
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().name("patchbay-security-tokens").daemon().factory());
 
-    private volatile SecuritySettings settings;
+    private final LiveSettings<SecuritySettings> liveSettings;
     private volatile LoginService loginService;
     private final RealmPasswordHasher passwordHasher =
             new RealmPasswordHasher(() -> loginService.hashExecutor());
@@ -289,11 +153,11 @@ public final class SecurityComponent
     @Activate
     public SecurityComponent(
             BundleContext bundle, Map<String, Object> properties, @Reference Store store) {
-        this.settings = SecuritySettings.of(properties);
+        this.baseDir = LiveSettings.baseDirectory(bundle);
+        this.liveSettings = new LiveSettings<>(SecuritySettings.class, baseDir);
+        SecuritySettings settings = liveSettings.load(properties);
         this.store = store;
         this.repository = new SecurityRepository(store);
-        this.baseDir =
-                Path.of(Optional.ofNullable(bundle.getProperty("patchbay.base")).orElse("."));
         this.dummyRecords = new DummyPasswordRecords(loadOrCreateDummyKey());
         this.executor = new OperationExecutor(repository);
 
@@ -354,28 +218,21 @@ public final class SecurityComponent
                 TimeUnit.SECONDS);
     }
 
-    /**
-     * Applies a configuration change without closing sessions. An invalid configuration is ignored.
-     */
+    /** Applies a configuration change without closing sessions. */
     @Modified
     void modified(Map<String, Object> properties) {
-        SecuritySettings previous = settings;
-        SecuritySettings newSettings;
-        try {
-            newSettings = SecuritySettings.of(properties);
-            if (newSettings.isRealmsFileRequired()
-                    && !newSettings.realmsFile().equals(previous.realmsFile())) {
-                FileReloader.requireExists(
-                        baseDir.resolve(newSettings.realmsFile()), "realms.file");
-            }
-        } catch (ConfigException e) {
-            LOG.error("{}; keeping the previous configuration", e.getMessage());
-            return;
+        liveSettings.update(properties, this::applySettings);
+    }
+
+    private void applySettings(SecuritySettings newSettings) {
+        SecuritySettings previous = liveSettings.get();
+        if (newSettings.isRealmsFileRequired(baseDir)
+                && !newSettings.realmsFile().equals(previous.realmsFile())) {
+            FileReloader.requireExists(newSettings.realmsFile(), "realms.file");
         }
         if (newSettings.equals(previous)) {
             return;
         }
-        settings = newSettings;
         autoCreateLimiter.setLimits(newSettings.realmAutoCreate());
         procedureClient.setLimits(newSettings.dynamicAuth());
         authorizer.setCacheSettings(newSettings.authorizerCache());
@@ -476,8 +333,7 @@ public final class SecurityComponent
         }
         try {
             adminBootstrap.runIfNeeded(
-                    settings.adminPasswordFile().map(baseDir::resolve),
-                    loginService.hashExecutor());
+                    liveSettings.get().adminPasswordFile(), loginService.hashExecutor());
             if (adminBootstrap.unmetCondition().isEmpty()) {
                 store.completeBootstrap(); // a failure is retried by the next check
                 repository.publishQuota();
@@ -489,14 +345,15 @@ public final class SecurityComponent
 
     private RealmFileWatcher createWatcher(SecuritySettings newSettings) {
         return new RealmFileWatcher(
-                baseDir.resolve(newSettings.realmsFile()),
-                newSettings.isRealmsFileRequired(),
+                newSettings.realmsFile(),
+                newSettings.isRealmsFileRequired(baseDir),
                 repository,
                 passwordHasher);
     }
 
     @Deactivate
     void deactivate() {
+        liveSettings.close();
         worker.shutdown();
         tokenSweeper.shutdown();
         storeRegistration.close();
@@ -557,18 +414,5 @@ public final class SecurityComponent
         loginService.collect(sink);
         procedureClient.collect(sink);
         tokenSessionCloser.collect(sink);
-    }
-
-    /**
-     * Validates a configuration and the realm file for {@code patchbay config check}, and returns
-     * warnings.
-     */
-    static List<String> checkConfiguration(Map<String, Object> properties, Path base) {
-        SecuritySettings settings = SecuritySettings.of(properties);
-        Path file = base.resolve(settings.realmsFile());
-        if (settings.isRealmsFileRequired()) {
-            FileReloader.requireExists(file, "realms.file");
-        }
-        return Files.exists(file) ? RealmFileWatcher.validate(file) : List.of();
     }
 }

@@ -1,128 +1,230 @@
 package io.patchbay.security;
 
-import io.patchbay.api.config.ComponentConfig;
+import static io.patchbay.api.config.SettingsBinder.require;
+
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.config.Description;
+import io.patchbay.api.config.Setting;
+import io.patchbay.api.config.SettingsCheck;
+import io.patchbay.api.config.SettingsFile;
 import io.patchbay.security.authentication.LoginService;
 import io.patchbay.security.authentication.RealmAutoCreateLimiter;
 import io.patchbay.security.definition.AuthMethodNames;
 import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
+import io.patchbay.security.file.RealmFileWatcher;
 import io.patchbay.security.oauth.OAuthSettings;
 import io.patchbay.security.password.PasswordHashExecutor;
 import io.patchbay.security.password.VerifiedPasswordCache;
 import io.patchbay.security.ticket.TicketSettings;
+import io.patchbay.support.reload.FileReloader;
 import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.UriRule;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/**
- * The validated configuration of the security component.
- *
- * @param realmsFile the static realm file, relative to the base directory
- * @param adminPasswordFile the administrator's password file, relative to the base directory
- */
+/** The settings of the security component. */
+@SettingsFile(pid = SecurityComponent.PID)
+@Description("Realms, authentication and authorization. See docs/guides/realms.md.")
 record SecuritySettings(
-        Path realmsFile,
-        Optional<Path> adminPasswordFile,
-        PasswordHashExecutor.Limits passwordHashing,
-        VerifiedPasswordCache.Limits passwordCache,
-        LoginService.ThrottleSettings loginThrottle,
-        RealmAutoCreateLimiter.Limits realmAutoCreate,
-        AuthProcedureClient.Limits dynamicAuth,
-        DynamicAuthorizer.CacheSettings authorizerCache,
-        TicketSettings tickets,
-        OAuthSettings tokens) {
+        @Setting(key = "realms.file", byDefault = SecuritySettings.DEFAULT_REALMS_FILE)
+                @Description("File that declares realms. It is reloaded when it changes.")
+                Path realmsFile,
+        @Setting(key = "realms.auto.create", byDefault = "false")
+                @Description("Whether an unknown realm is created when a client tries to join it.")
+                boolean autoCreatesRealms,
+        @Setting(key = "realms.auto.prototype")
+                @Description("Prototype of automatically created realms.")
+                Optional<Uri> autoCreatePrototype,
+        @Setting(key = "realms.auto.max", byDefault = "100", min = "1", max = "100000")
+                @Description("Maximum number of automatically created realms.")
+                int maxAutoCreated,
+        @Setting(key = "realms.auto.per.address.max", byDefault = "10", min = "1", max = "100000")
+                @Description(
+                        "Number of realms that one address may request before it is"
+                                + " throttled. The delay doubles from one second up to one hour.")
+                int maxAutoCreatedPerAddress,
+        @Setting(key = "admin.password.file")
+                @Description(
+                        "File that contains only the password of the first administrator."
+                                + " `PATCHBAY_ADMIN_PASSWORD` takes precedence. If neither is set, a"
+                                + " password is generated and written to `data/admin-password`.")
+                Optional<Path> adminPasswordFile,
+        @Setting(key = "passwords.threads", byDefault = "0", max = "1024")
+                @Description(
+                        "Number of threads that hash and verify passwords. 0 means half of"
+                                + " the processors.")
+                int hashThreads,
+        @Setting(key = "passwords.queue.max", byDefault = "64", min = "1", max = "10000000")
+                @Description(
+                        "Capacity of the password hashing queue. Further requests fail with"
+                                + " `wamp.error.unavailable`.")
+                int maxQueuedHashes,
+        @Setting(key = "passwords.cache.max", byDefault = "1000", max = "100000")
+                @Description(
+                        "Maximum number of cached successful password verifications. The"
+                                + " cache holds MACs under a per-process key, not passwords. 0"
+                                + " disables it.")
+                int maxCachedPasswords,
+        @Setting(key = "passwords.cache.ttl", byDefault = "30s", min = "1s", max = "1m")
+                @Description(
+                        "Time to live of a cached verification. Changes to the user apply"
+                                + " immediately.")
+                Duration passwordCacheTtl,
+        @Setting(key = "login.failures.per.address.max", byDefault = "20", max = "10000000")
+                @Description(
+                        "Number of failed logins from one address before it is throttled. 0"
+                                + " means no limit.")
+                int maxFailuresPerAddress,
+        @Setting(key = "login.failures.per.authid.max", byDefault = "5", max = "10000000")
+                @Description(
+                        "Number of failed logins as one authid from one address before it"
+                                + " is throttled. 0 means no limit.")
+                int maxFailuresPerAuthid,
+        @Setting(key = "login.throttle.delay.max", byDefault = "1m", min = "1s", max = "115d")
+                @Description("Maximum login throttling delay.")
+                Duration maxThrottleDelay,
+        @Setting(
+                        key = "login.throttle.entries.max",
+                        byDefault = "50000",
+                        min = "1",
+                        max = "10000000")
+                @Description(
+                        "Maximum number of addresses, and of authids, that are tracked for"
+                                + " throttling. The least recently used are evicted first. Each unit"
+                                + " allows up to 400 bytes.")
+                int maxThrottleEntries,
+        @Setting(key = "dynamic.calls.max", byDefault = "1000", min = "1", max = "10000000")
+                @Description(
+                        "Maximum number of in-flight calls to dynamic authenticators and"
+                                + " authorizers, per realm.")
+                int maxDynamicCalls,
+        @Setting(key = "dynamic.timeout", byDefault = "5s", min = "1ms", max = "3h")
+                @Description("Timeout for dynamic authenticators and authorizers.")
+                Duration dynamicTimeout,
+        @Setting(key = "authorizer.cache.max", byDefault = "100000", min = "1", max = "10000000")
+                @Description(
+                        "Maximum number of cached decisions of dynamic authorizers. A small"
+                                + " heap lowers the limit.")
+                int maxCachedDecisions,
+        @Setting(key = "authorizer.cache.ttl", byDefault = "1m", max = "115d")
+                @Description("Time to live of cached dynamic authorization decisions.")
+                Duration decisionCacheTtl,
+        @Setting(
+                        key = "ticket.authmethods",
+                        byDefault = "password,wampcra,wamp-scram,cryptosign,tls,trust,jwt")
+                @Description(
+                        "Comma-separated authentication methods whose sessions may request"
+                                + " tickets. `anonymous`, `oauth2` and `cookie` sessions never may.")
+                Set<String> ticketMethods,
+        @Setting(key = "ticket.lifetime", byDefault = "30d", min = "1s", max = "115d")
+                @Description("Default and maximum lifetime of a ticket.")
+                Duration ticketLifetime,
+        @Setting(key = "tickets.per.user.max", byDefault = "100", min = "1", max = "10000000")
+                @Description(
+                        "Maximum number of tickets per user. At the limit, the ticket that"
+                                + " expires first is revoked.")
+                int maxTicketsPerUser,
+        @Setting(key = "oauth2.access.lifetime", byDefault = "15m", min = "1s", max = "115d")
+                @Description("Access token lifetime.")
+                Duration accessLifetime,
+        @Setting(key = "oauth2.refresh.lifetime", byDefault = "30d", min = "1s", max = "115d")
+                @Description("Refresh token lifetime.")
+                Duration refreshLifetime,
+        @Setting(key = "oauth2.grants.per.user.max", byDefault = "25", min = "1", max = "10000000")
+                @Description(
+                        "Maximum number of grants with a refresh token per user. At the"
+                                + " limit, the oldest grant of the client with the most grants is"
+                                + " revoked.")
+                int maxGrantsPerUser,
+        @Setting(
+                        key = "oauth2.tokens.per.client.max",
+                        byDefault = "1000",
+                        min = "1",
+                        max = "10000000")
+                @Description(
+                        "Maximum number of valid `client_credentials` tokens per client. At"
+                                + " the limit, the oldest is revoked.")
+                int maxTokensPerClient)
+        implements SettingsCheck {
+
     static final String DEFAULT_REALMS_FILE = "etc/realms.json";
 
-    private static final int MAX_THREADS = 1024;
-    private static final int MAX_VALUE = 10_000_000;
-    private static final int MAX_AUTO_CREATED_REALMS = 100_000;
-    private static final int MAX_PASSWORD_CACHE_SIZE = 100_000;
-    private static final int MAX_PASSWORD_CACHE_TTL_S = 60;
-
-    /**
-     * Parses and validates the settings.
-     *
-     * @throws io.patchbay.api.config.ConfigException if a value is invalid
-     */
-    static SecuritySettings of(Map<String, ?> properties) {
-        ConfigReader settings =
-                ComponentConfig.read(
-                        SecurityComponent.PID, SecurityComponent.Config.class, properties);
-        return new SecuritySettings(
-                settings.getPath("realms.file")
-                        .orElseThrow(() -> settings.invalid("realms.file", "a path")),
-                settings.getPath("admin.password.file"),
-                new PasswordHashExecutor.Limits(
-                        threads(settings.getInt("passwords.threads", 0, MAX_THREADS)),
-                        settings.getInt("passwords.queue.max", 1, MAX_VALUE)),
-                new VerifiedPasswordCache.Limits(
-                        settings.getInt("passwords.cache.max", 0, MAX_PASSWORD_CACHE_SIZE),
-                        settings.getInt("passwords.cache.ttl.s", 1, MAX_PASSWORD_CACHE_TTL_S)),
-                new LoginService.ThrottleSettings(
-                        settings.getInt("login.failures.per.address.max", 0, MAX_VALUE),
-                        settings.getInt("login.failures.per.authid.max", 0, MAX_VALUE),
-                        settings.getInt("login.throttle.delay.max.s", 1, MAX_VALUE),
-                        settings.getInt("login.throttle.entries.max", 1, MAX_VALUE)),
-                new RealmAutoCreateLimiter.Limits(
-                        settings.getBoolean("realms.auto.create"),
-                        autoCreatePrototype(settings),
-                        settings.getInt("realms.auto.max", 1, MAX_AUTO_CREATED_REALMS),
-                        settings.getInt("realms.auto.per.address.max", 1, MAX_AUTO_CREATED_REALMS)),
-                new AuthProcedureClient.Limits(
-                        settings.getInt("dynamic.calls.max", 1, MAX_VALUE),
-                        settings.getInt("dynamic.timeout.ms", 1, MAX_VALUE)),
-                new DynamicAuthorizer.CacheSettings(
-                        settings.getInt("authorizer.cache.max", 1, MAX_VALUE),
-                        settings.getInt("authorizer.cache.ttl.s", 0, MAX_VALUE)),
-                new TicketSettings(
-                        ticketMethods(settings),
-                        settings.getInt("ticket.lifetime.s", 1, MAX_VALUE),
-                        settings.getInt("tickets.per.user.max", 1, MAX_VALUE)),
-                new OAuthSettings(
-                        settings.getInt("oauth2.access.lifetime.s", 1, MAX_VALUE),
-                        settings.getInt("oauth2.refresh.lifetime.s", 1, MAX_VALUE),
-                        settings.getInt("oauth2.grants.per.user.max", 1, MAX_VALUE),
-                        settings.getInt("oauth2.tokens.per.client.max", 1, MAX_VALUE)));
+    SecuritySettings {
+        autoCreatePrototype =
+                autoCreatePrototype.map(uri -> Uri.of(uri.toString().toLowerCase(Locale.ROOT)));
+        require(
+                ticketMethods.stream().noneMatch(TicketSettings.FORBIDDEN_METHODS::contains),
+                "ticket.authmethods",
+                "methods other than "
+                        + String.join(", ", new TreeSet<>(TicketSettings.FORBIDDEN_METHODS)));
+        var position = ConfigReader.at(SecurityComponent.PID + ".cfg", "ticket.authmethods", null);
+        ticketMethods.forEach(method -> AuthMethodNames.warnIfMisspelled(position, method));
     }
 
     /** Only the default realm file may be absent. */
-    boolean isRealmsFileRequired() {
-        return !realmsFile.normalize().equals(Path.of(DEFAULT_REALMS_FILE));
+    boolean isRealmsFileRequired(Path base) {
+        return !realmsFile.normalize().equals(base.resolve(DEFAULT_REALMS_FILE).normalize());
     }
 
-    private static Optional<Uri> autoCreatePrototype(ConfigReader settings) {
-        String text = settings.getString("realms.auto.prototype").toLowerCase(Locale.ROOT);
-        if (!text.isEmpty() && !Uri.of(text).isValid(UriRule.LOOSE)) {
-            throw settings.invalid("realms.auto.prototype", "the URI of a realm");
+    @Override
+    public List<String> check(Path base) {
+        if (isRealmsFileRequired(base)) {
+            FileReloader.requireExists(realmsFile, "realms.file");
         }
-        return text.isEmpty() ? Optional.empty() : Optional.of(Uri.of(text));
+        return Files.exists(realmsFile) ? RealmFileWatcher.validate(realmsFile) : List.of();
     }
 
-    private static Set<String> ticketMethods(ConfigReader settings) {
-        Set<String> methods = Set.copyOf(settings.getStringList("ticket.authmethods"));
-        if (methods.stream().anyMatch(TicketSettings.FORBIDDEN_METHODS::contains)) {
-            throw settings.invalid(
-                    "ticket.authmethods",
-                    "methods other than "
-                            + String.join(", ", new TreeSet<>(TicketSettings.FORBIDDEN_METHODS)));
-        }
-        methods.forEach(
-                method ->
-                        AuthMethodNames.warnIfMisspelled(
-                                settings.get("ticket.authmethods"), method));
-        return methods;
+    PasswordHashExecutor.Limits passwordHashing() {
+        int half = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+        return new PasswordHashExecutor.Limits(
+                hashThreads == 0 ? half : hashThreads, maxQueuedHashes);
     }
 
-    private static int threads(int configured) {
-        return configured == 0
-                ? Math.max(1, Runtime.getRuntime().availableProcessors() / 2)
-                : configured;
+    VerifiedPasswordCache.Limits passwordCache() {
+        return new VerifiedPasswordCache.Limits(maxCachedPasswords, seconds(passwordCacheTtl));
+    }
+
+    LoginService.ThrottleSettings loginThrottle() {
+        return new LoginService.ThrottleSettings(
+                maxFailuresPerAddress,
+                maxFailuresPerAuthid,
+                seconds(maxThrottleDelay),
+                maxThrottleEntries);
+    }
+
+    RealmAutoCreateLimiter.Limits realmAutoCreate() {
+        return new RealmAutoCreateLimiter.Limits(
+                autoCreatesRealms, autoCreatePrototype, maxAutoCreated, maxAutoCreatedPerAddress);
+    }
+
+    AuthProcedureClient.Limits dynamicAuth() {
+        return new AuthProcedureClient.Limits(maxDynamicCalls, (int) dynamicTimeout.toMillis());
+    }
+
+    DynamicAuthorizer.CacheSettings authorizerCache() {
+        return new DynamicAuthorizer.CacheSettings(maxCachedDecisions, seconds(decisionCacheTtl));
+    }
+
+    TicketSettings tickets() {
+        return new TicketSettings(ticketMethods, seconds(ticketLifetime), maxTicketsPerUser);
+    }
+
+    OAuthSettings tokens() {
+        return new OAuthSettings(
+                seconds(accessLifetime),
+                seconds(refreshLifetime),
+                maxGrantsPerUser,
+                maxTokensPerClient);
+    }
+
+    private static int seconds(Duration duration) {
+        return (int) duration.toSeconds();
     }
 }

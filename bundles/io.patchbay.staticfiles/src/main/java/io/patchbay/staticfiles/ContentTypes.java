@@ -1,10 +1,10 @@
 package io.patchbay.staticfiles;
 
-import io.patchbay.api.config.ConfigReader;
 import io.patchbay.wamp.format.LetterCase;
 
 import java.net.URLConnection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -25,12 +25,10 @@ record ContentTypes(Map<String, String> byExtension) {
                     "ttf", "font/ttf",
                     "otf", "font/otf");
 
-    static ContentTypes of(ConfigReader settings, String key) {
+    /** Adds entries of the form {@code extension=type} to the built-in types. */
+    static ContentTypes of(List<String> entries) {
         var types = new HashMap<>(WEB_TYPES);
-        for (String entry : settings.getStringList(key)) {
-            if (!entry.matches("\\w+=[\\w.+-]+/[ -~]+")) {
-                throw settings.invalid(key, "entries like md=text/markdown, separated by commas");
-            }
+        for (String entry : entries) {
             String[] parts = entry.split("=", 2);
             types.put(parts[0].toLowerCase(Locale.ROOT), parts[1]);
         }

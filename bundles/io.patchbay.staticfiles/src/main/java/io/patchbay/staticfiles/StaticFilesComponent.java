@@ -1,10 +1,8 @@
 package io.patchbay.staticfiles;
 
-import io.patchbay.api.config.ConfigException;
-import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.http.HttpRoute;
+import io.patchbay.support.reload.LiveSettings;
 
-import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
@@ -13,19 +11,13 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
-import org.osgi.service.metatype.annotations.AttributeDefinition;
-import org.osgi.service.metatype.annotations.Designate;
-import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 
 /** Mounts one directory on an HTTP listener, with one instance per configuration. Thread-safe. */
 @Component(
@@ -33,88 +25,41 @@ import java.util.Optional;
         configurationPid = StaticFilesComponent.PID,
         configurationPolicy = ConfigurationPolicy.REQUIRE,
         immediate = true,
-        service = ReadyCheck.class)
-@Designate(ocd = StaticFilesComponent.Config.class, factory = true)
-public final class StaticFilesComponent implements ReadyCheck {
+        service = {})
+public final class StaticFilesComponent {
     static final String PID = "io.patchbay.staticfiles";
 
     private static final Logger LOG = LoggerFactory.getLogger(StaticFilesComponent.class);
 
-    @ObjectClassDefinition(name = "Static files")
-    @interface Config {
-        @AttributeDefinition(description = "Directory to serve. Required.")
-        String directory() default "";
-
-        @AttributeDefinition(description = "HTTP listener that serves the directory.")
-        String listener() default "public";
-
-        @AttributeDefinition(description = "URL path of the directory.")
-        String path() default "/";
-
-        @AttributeDefinition(description = "File that is served for a directory.")
-        String index_file() default "index.html";
-
-        @AttributeDefinition(
-                description =
-                        "File that is served instead of a 404 response, for single-page"
-                                + " applications. The path is relative to `directory`.")
-        String fallback_file() default "";
-
-        @AttributeDefinition(
-                description =
-                        "Time for which clients may use a file without revalidating it, in"
-                                + " seconds. With 0, they always revalidate.")
-        int cache_max_age_s() default 0;
-
-        @AttributeDefinition(
-                description =
-                        "Additional content types, as comma-separated `extension=type` pairs.")
-        String content_types() default "";
-    }
-
     private final BundleContext bundle;
     private final FileExecutor executor = new FileExecutor();
     private final List<ServiceRegistration<HttpRoute>> registrations = new ArrayList<>();
-    private volatile @Nullable String startupError;
+    private final LiveSettings<StaticSettings> liveSettings;
 
     @Activate
     public StaticFilesComponent(BundleContext bundle, Map<String, Object> properties) {
         this.bundle = bundle;
+        this.liveSettings =
+                new LiveSettings<>(StaticSettings.class, LiveSettings.baseDirectory(bundle));
         modified(properties);
     }
 
-    /** Validates a configuration without applying it; see {@code ComponentConfig}. */
-    static void checkConfiguration(Map<String, Object> properties, Path base) {
-        StaticSettings.of(properties, base);
-    }
-
-    /** Applies a configuration. If it is invalid, logs the error and keeps the previous one. */
     @Modified
     synchronized void modified(Map<String, Object> properties) {
-        Path base = Path.of(Objects.requireNonNullElse(bundle.getProperty("patchbay.base"), "."));
-        try {
-            mount(StaticSettings.of(properties, base));
-            startupError = null;
-        } catch (ConfigException e) {
-            if (registrations.isEmpty()) {
-                startupError = e.getMessage();
-                LOG.error("{}", e.getMessage());
-            } else {
-                LOG.error("{}; keeping the previous configuration", e.getMessage());
-            }
-        }
+        liveSettings.update(properties, this::mount);
     }
 
     /** Registers the new routes first, because a listener closes when its last route is removed. */
     private void mount(StaticSettings settings) {
-        if (!Files.isDirectory(settings.root().directory())) {
+        if (!Files.isDirectory(settings.directory())) {
             LOG.warn(
                     "Static file directory {} does not exist; responding with 404 until it does",
-                    settings.root().directory());
+                    settings.directory());
         }
         var previous = List.copyOf(registrations);
         registrations.clear();
-        for (HttpRoute route : StaticRoute.of(settings, executor)) {
+        for (HttpRoute route :
+                StaticRoute.of(settings, LiveSettings.baseDirectory(bundle), executor)) {
             registrations.add(
                     bundle.registerService(
                             HttpRoute.class,
@@ -125,15 +70,11 @@ public final class StaticFilesComponent implements ReadyCheck {
         previous.forEach(ServiceRegistration::unregister);
     }
 
-    @Override
-    public Optional<String> unmetCondition() {
-        return Optional.ofNullable(startupError);
-    }
-
     @Deactivate
     synchronized void close() {
         registrations.forEach(ServiceRegistration::unregister);
         registrations.clear();
         executor.close();
+        liveSettings.close();
     }
 }

@@ -7,21 +7,29 @@ import io.patchbay.support.http.ProblemException;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Answers GET and HEAD requests with the files of one directory. Thread-safe. */
-record StaticRoute(String path, StaticSettings settings, FileExecutor executor)
+record StaticRoute(
+        String path,
+        StaticSettings settings,
+        DocumentRoot root,
+        ContentTypes types,
+        FileExecutor executor)
         implements HttpRoute {
 
     /** Returns the routes for the configured path and everything below it. */
-    static List<HttpRoute> of(StaticSettings settings, FileExecutor executor) {
+    static List<HttpRoute> of(StaticSettings settings, Path base, FileExecutor executor) {
         String prefix = settings.prefix();
         List<String> paths = prefix.isEmpty() ? List.of(FALLBACK) : List.of(prefix, prefix + "/*");
+        DocumentRoot root = settings.root(base);
+        var types = ContentTypes.of(settings.contentTypes());
         return paths.stream()
-                .<HttpRoute>map(path -> new StaticRoute(path, settings, executor))
+                .<HttpRoute>map(path -> new StaticRoute(path, settings, root, types, executor))
                 .toList();
     }
 
@@ -52,9 +60,9 @@ record StaticRoute(String path, StaticSettings settings, FileExecutor executor)
         boolean endsWithSlash = request.path().endsWith("/");
         String name = request.path().substring(settings.prefix().length()).replaceFirst("^/", "");
         if (endsWithSlash) {
-            name += settings.indexFile();
+            name += settings.indexFile().orElse("");
         }
-        Optional<StaticFile> file = settings.root().find(name);
+        Optional<StaticFile> file = root.find(name);
         if (file.isPresent() && file.get().attributes().isRegularFile()) {
             return serve(request, file.get(), name);
         }
@@ -64,12 +72,10 @@ record StaticRoute(String path, StaticSettings settings, FileExecutor executor)
         if (request.exchange().isDuringDeployment()) {
             return unavailable(); // the path may belong to a route that is being replaced
         }
-        file =
-                settings.root()
-                        .find(settings.fallbackFile())
-                        .filter(found -> found.attributes().isRegularFile());
+        String fallback = settings.fallbackFile().orElse("");
+        file = root.find(fallback).filter(found -> found.attributes().isRegularFile());
         return file.isPresent()
-                ? serve(request, file.get(), settings.fallbackFile())
+                ? serve(request, file.get(), fallback)
                 : ProblemException.response(404, "Not Found");
     }
 
@@ -88,7 +94,7 @@ record StaticRoute(String path, StaticSettings settings, FileExecutor executor)
         HttpResponse response =
                 cached.contains(etag) || cached.equals("*")
                         ? HttpResponse.of(304)
-                        : content(request, file, settings.contentTypes().forFile(name));
+                        : content(request, file, types.forFile(name));
         return response.status() >= 400
                 ? response
                 : response.withHeader("etag", etag)

@@ -1,53 +1,66 @@
 package io.patchbay.staticfiles;
 
-import io.patchbay.api.config.ComponentConfig;
-import io.patchbay.api.config.ConfigReader;
+import static io.patchbay.api.config.SettingsBinder.require;
+
+import io.patchbay.api.config.Description;
+import io.patchbay.api.config.Setting;
+import io.patchbay.api.config.SettingsFile;
 
 import java.nio.file.Path;
-import java.util.Map;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 
-/**
- * The validated configuration of one directory.
- *
- * @param prefix the URL path without a trailing slash; empty for the root
- * @param fallbackFile the file that replaces a 404 response, or empty
- */
+/** The settings of one directory. */
+@SettingsFile(pid = StaticFilesComponent.PID, instances = SettingsFile.Instances.ZERO_OR_MORE)
+@Description("One directory of static files. See docs/guides/http.md.")
 record StaticSettings(
-        String listener,
-        String prefix,
-        DocumentRoot root,
-        String indexFile,
-        String fallbackFile,
-        String cacheControl,
-        ContentTypes contentTypes) {
+        @Setting(key = "directory") @Description("Directory to serve. Required.") Path directory,
+        @Setting(key = "listener", byDefault = "public")
+                @Description("HTTP listener that serves the directory.")
+                String listener,
+        @Setting(key = "path", byDefault = "/") @Description("URL path of the directory.")
+                String path,
+        @Setting(key = "index.file", byDefault = "index.html")
+                @Description("File that is served for a directory.")
+                Optional<String> indexFile,
+        @Setting(key = "fallback.file")
+                @Description(
+                        "File that is served instead of a 404 response, for single-page"
+                                + " applications. The path is relative to `directory`.")
+                Optional<String> fallbackFile,
+        @Setting(key = "cache.max.age", byDefault = "0", max = "3650d")
+                @Description(
+                        "Time for which clients may use a file without revalidating it."
+                                + " With 0, they always revalidate.")
+                Duration cacheMaxAge,
+        @Setting(key = "content.types")
+                @Description("Additional content types, as comma-separated `extension=type` pairs.")
+                List<String> contentTypes) {
 
-    /** Reads the component's properties. Relative paths are resolved against {@code base}. */
-    static StaticSettings of(Map<String, Object> properties, Path base) {
-        ConfigReader settings =
-                ComponentConfig.read(
-                        StaticFilesComponent.PID, StaticFilesComponent.Config.class, properties);
-        String path = settings.getString("path");
-        if (!path.startsWith("/") || path.contains("//") || path.contains("*")) {
-            throw settings.invalid("path", "a path like / or /app");
-        }
-        Path directory =
-                settings.getPath("directory")
-                        .orElseThrow(() -> settings.invalid("directory", "a directory"));
-        int maxAge = settings.getInt("cache.max.age.s", 0, Integer.MAX_VALUE);
-        return new StaticSettings(
-                settings.getString("listener"),
-                path.endsWith("/") ? path.substring(0, path.length() - 1) : path,
-                new DocumentRoot(base.resolve(directory), instanceDirectory(base)),
-                settings.getString("index.file"),
-                settings.getString("fallback.file", ""),
-                maxAge == 0 ? "no-cache" : "max-age=" + maxAge,
-                ContentTypes.of(settings, "content.types"));
+    StaticSettings {
+        require(
+                path.startsWith("/") && !path.contains("//") && !path.contains("*"),
+                "path",
+                "a path like / or /app");
+        require(
+                contentTypes.stream().allMatch(entry -> entry.matches("\\w+=[\\w.+-]+/[ -~]+")),
+                "content.types",
+                "entries like md=text/markdown, separated by commas");
     }
 
-    /** The base directory of a named node is {@code nodes/<name>} in the instance directory. */
-    private static Path instanceDirectory(Path base) {
-        return base.resolve("..").normalize().endsWith("nodes")
-                ? base.resolve("../..").normalize()
-                : base;
+    /** Returns the URL path without a trailing slash, which is empty for the root. */
+    String prefix() {
+        return path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
+    }
+
+    String cacheControl() {
+        return cacheMaxAge.isZero() ? "no-cache" : "max-age=" + cacheMaxAge.toSeconds();
+    }
+
+    DocumentRoot root(Path base) {
+        // The base directory of a named node is nodes/<name> in the instance directory.
+        boolean isNamedNode = base.resolve("..").normalize().endsWith("nodes");
+        return new DocumentRoot(directory, isNamedNode ? base.resolve("../..").normalize() : base);
     }
 }

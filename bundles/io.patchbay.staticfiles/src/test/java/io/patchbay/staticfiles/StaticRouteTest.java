@@ -3,6 +3,7 @@ package io.patchbay.staticfiles;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.patchbay.api.config.SettingsBinder;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
@@ -58,7 +59,7 @@ class StaticRouteTest {
 
     @Test
     void servesIndexFilesAndRedirectsDirectories() throws IOException {
-        mount("path", "/app", "cache.max.age.s", "1m");
+        mount("path", "/app", "cache.max.age", "1m");
 
         assertThat(get("/app/"))
                 .contains("text/html; charset=utf-8", "max-age=60")
@@ -144,7 +145,8 @@ class StaticRouteTest {
         write("www/router/nodes/b/data/store", "secret");
         Map<String, Object> properties = Map.of("directory", base.resolve("www").toString());
         DocumentRoot root =
-                StaticSettings.of(properties, base.resolve("www/router/nodes/a")).root();
+                SettingsBinder.bind(StaticSettings.class, properties)
+                        .root(base.resolve("www/router/nodes/a"));
 
         assertThat(root.find("index.html")).isPresent();
         assertThat(root.find("router/import-report.txt")).isEmpty();
@@ -196,7 +198,8 @@ class StaticRouteTest {
         for (int i = 0; i < settings.length; i += 2) {
             properties.put(settings[i], settings[i + 1]);
         }
-        StaticRoute.of(StaticSettings.of(properties, base), executor).forEach(this::bind);
+        StaticRoute.of(SettingsBinder.bind(StaticSettings.class, properties, base), base, executor)
+                .forEach(this::bind);
     }
 
     private void bind(HttpRoute route) {

@@ -10,6 +10,7 @@ import static io.patchbay.api.management.Schema.anyOf;
 import static io.patchbay.api.management.Schema.object;
 
 import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.SettingsBinder;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementEvents;
@@ -96,7 +97,8 @@ public final class BackupProcedures implements ManagementProcedures {
      */
     private Optional<Path> backupDirectory(Map<String, Object> properties) {
         try {
-            Path configured = StoreSettings.of(properties, base).backupDirectory();
+            Path configured =
+                    SettingsBinder.bind(StoreSettings.class, properties, base).backupDirectory();
             return Optional.of(configured.toAbsolutePath().normalize());
         } catch (ConfigException e) {
             return Optional.empty();

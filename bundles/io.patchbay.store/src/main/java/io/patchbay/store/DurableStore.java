@@ -152,7 +152,7 @@ final class DurableStore implements LocalStore, AutoCloseable {
     private StoreException overloadedException() {
         return new StoreException(
                 StoreException.Reason.OVERLOADED,
-                "the write queue is full with %d bytes; the effective write.queue.limit.bytes is %d"
+                "the write queue is full with %d bytes; the effective write.queue.limit is %d"
                         .formatted(queue.bytes(), settings.writeQueueLimit()),
                 null);
     }

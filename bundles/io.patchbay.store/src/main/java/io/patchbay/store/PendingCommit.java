@@ -67,7 +67,7 @@ final class PendingCommit implements StoreTask {
         byte[] value = change.value();
         if (value != null && value.length > valueLimit) {
             throw new IllegalArgumentException(
-                    "value of %d bytes for key %s is too large; value.limit.bytes is %d"
+                    "value of %d bytes for key %s is too large; value.limit is %d"
                             .formatted(value.length, key, valueLimit));
         }
     }

@@ -1,11 +1,11 @@
 package io.patchbay.store;
 
 import io.patchbay.api.bridge.Sink;
-import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.spi.store.LocalStore;
 import io.patchbay.store.file.CorruptStoreException;
+import io.patchbay.support.reload.LiveSettings;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -14,9 +14,6 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
-import org.osgi.service.metatype.annotations.AttributeDefinition;
-import org.osgi.service.metatype.annotations.Designate;
-import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,44 +31,14 @@ import java.util.Optional;
         name = StoreComponent.PID,
         immediate = true,
         service = {ReadyCheck.class, MetricSource.class})
-@Designate(ocd = StoreComponent.Config.class)
 public final class StoreComponent implements ReadyCheck, MetricSource {
     static final String PID = "io.patchbay.store";
-
-    /** The settings in {@code etc/io.patchbay.store.cfg}. */
-    @ObjectClassDefinition(name = "Patchbay store")
-    @interface Config {
-        @AttributeDefinition(description = "Directory of the store's files. Requires a restart.")
-        String data_dir() default "data/store";
-
-        @AttributeDefinition(description = "Maximum size of a value, in bytes, at most 67108864.")
-        int value_limit_bytes() default 4 << 20;
-
-        @AttributeDefinition(
-                description =
-                        "Maximum size of the write queue, in bytes, capped at 1/32 of the heap."
-                                + " Further writes are rejected.")
-        long write_queue_limit_bytes() default 64 << 20;
-
-        @AttributeDefinition(
-                description =
-                        "Directory in which backups are created and from which they are"
-                                + " restored.")
-        String backup_dir() default "data/backup";
-
-        @AttributeDefinition(
-                description =
-                        "File with a key of 64 hexadecimal digits. If set, backups are"
-                                + " encrypted.")
-        String backup_key_file() default "";
-    }
 
     private static final Logger LOG = LoggerFactory.getLogger(StoreComponent.class);
 
     private final BundleContext bundle;
-    private final Path base;
+    private final LiveSettings<StoreSettings> settings;
     private Thread loaderThread = new Thread();
-    private @Nullable StoreSettings settings;
     private volatile @Nullable DurableStore store;
     private volatile @Nullable String notReadyReason;
     private volatile @Nullable ServiceRegistration<LocalStore> registration;
@@ -79,49 +46,28 @@ public final class StoreComponent implements ReadyCheck, MetricSource {
     @Activate
     public StoreComponent(BundleContext bundle, Map<String, Object> properties) {
         this.bundle = bundle;
-        this.base = Path.of(Optional.ofNullable(bundle.getProperty("patchbay.base")).orElse("."));
-        try {
-            load(StoreSettings.of(properties, base));
-        } catch (ConfigException e) {
-            notReadyReason = e.getMessage();
-            LOG.error("{}; the store is not opened", e.getMessage());
-        }
+        this.settings = new LiveSettings<>(StoreSettings.class, LiveSettings.baseDirectory(bundle));
+        settings.update(properties, this::load);
     }
 
-    /**
-     * Applies the limits and backup key immediately, or retries opening the store if that had
-     * failed.
-     */
+    /** Applies the limits and backup key, or retries opening the store if that had failed. */
     @Modified
     void modified(Map<String, Object> properties) throws InterruptedException {
-        try {
-            StoreSettings changed = StoreSettings.of(properties, base);
-            loaderThread.join();
-            configure(changed);
-        } catch (ConfigException e) {
-            String effect =
-                    store == null
-                            ? "the store is not opened"
-                            : "keeping the previous configuration";
-            LOG.error("{}; {}", e.getMessage(), effect);
-        }
+        loaderThread.join();
+        settings.update(properties, this::configure);
     }
 
     private void configure(StoreSettings changed) {
         DurableStore opened = store;
         if (opened == null) {
             load(changed);
-            return;
-        }
-        opened.configure(changed);
-        if (settings != null && !settings.directory().equals(changed.directory())) {
-            LOG.warn("{}: the new store directory takes effect after a restart", PID);
+        } else {
+            opened.configure(changed);
         }
     }
 
     private void load(StoreSettings newSettings) {
         notReadyReason = "the store is being loaded";
-        settings = newSettings;
         loaderThread = new Thread(() -> open(newSettings), "patchbay-store-load");
         loaderThread.start();
     }
@@ -155,7 +101,7 @@ public final class StoreComponent implements ReadyCheck, MetricSource {
         if (opened != null) {
             return opened.failure().map(Throwable::getMessage);
         }
-        return Optional.ofNullable(notReadyReason);
+        return Optional.ofNullable(notReadyReason).or(settings::error);
     }
 
     @Override
@@ -172,6 +118,7 @@ public final class StoreComponent implements ReadyCheck, MetricSource {
      */
     @Deactivate
     void deactivate() throws InterruptedException {
+        settings.close();
         loaderThread.join();
         ServiceRegistration<LocalStore> registered = registration;
         if (registered != null) {
@@ -181,10 +128,5 @@ public final class StoreComponent implements ReadyCheck, MetricSource {
         if (opened != null) {
             opened.close();
         }
-    }
-
-    /** Validates a configuration for {@code patchbay config check}. */
-    static void checkConfiguration(Map<String, Object> properties, Path base) {
-        StoreSettings.of(properties, base);
     }
 }

@@ -1,70 +1,60 @@
 package io.patchbay.store;
 
-import io.patchbay.api.config.ComponentConfig;
-import io.patchbay.api.config.ConfigReader;
+import static io.patchbay.api.config.SettingsBinder.require;
+
+import io.patchbay.api.config.Description;
+import io.patchbay.api.config.Setting;
+import io.patchbay.api.config.SettingsFile;
 import io.patchbay.store.backup.BackupKey;
 import io.patchbay.support.memory.MemoryPolicy;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
 
-/**
- * Validated store configuration.
- *
- * @param directory the directory of the store files
- * @param valueLimit the maximum size of a value, in bytes
- * @param writeQueueLimit the maximum size of the write queue, in bytes
- * @param backupDirectory the directory used by the backup procedures
- * @param backupKey the backup encryption key, if any
- */
+/** The settings of the store. */
+@SettingsFile(pid = StoreComponent.PID)
+@Description("The store of this node and its backups. See docs/guides/store.md.")
 record StoreSettings(
-        Path directory,
-        int valueLimit,
-        long writeQueueLimit,
-        Path backupDirectory,
-        Optional<BackupKey> backupKey) {
-    private static final String KEY_FILE = "backup.key.file";
-    private static final int MIN_LIMIT = 1024;
-
-    /** A practical upper bound for one MVStore page. */
-    private static final int MAX_VALUE_LIMIT = 64 << 20;
-
-    private static final long MAX_WRITE_QUEUE_LIMIT = 1L << 40;
+        @Setting(key = "data.dir", byDefault = "data/store", restart = true)
+                @Description("Directory of the store's files.")
+                Path directory,
+        @Setting(key = "value.limit", byDefault = "4MiB", min = "1KiB", max = "64MiB")
+                @Description("Maximum size of a value.")
+                int valueLimit,
+        @Setting(key = "write.queue.limit", byDefault = "64MiB", min = "1KiB", max = "1024GiB")
+                @Description(
+                        "Maximum size of the write queue, capped at 1/32 of the heap."
+                                + " Further writes are rejected.")
+                long writeQueueLimit,
+        @Setting(key = "backup.dir", byDefault = "data/backup")
+                @Description(
+                        "Directory in which backups are created and from which they are restored.")
+                Path backupDirectory,
+        @Setting(key = "backup.key.file")
+                @Description(
+                        "File with a key of 64 hexadecimal digits (`openssl rand -hex 32`)."
+                                + " If set, backups are encrypted.")
+                Optional<Path> backupKeyFile) {
 
     /** A queued commit holds its values twice, so the queue uses at most 1/16 of the heap. */
     static final long HEAP_SHARE = MemoryPolicy.STORE_WRITE_QUEUE.bytes();
 
-    /**
-     * Parses and validates the configuration.
-     *
-     * @param base the directory against which relative paths are resolved
-     * @throws io.patchbay.api.config.ConfigException if a value is invalid
-     */
-    static StoreSettings of(Map<String, ?> properties, Path base) {
-        var settings =
-                ComponentConfig.read(StoreComponent.PID, StoreComponent.Config.class, properties);
-        return new StoreSettings(
-                base.resolve(requirePath(settings, "data.dir")),
-                settings.getInt("value.limit.bytes", MIN_LIMIT, MAX_VALUE_LIMIT),
-                Math.min(
-                        settings.getLong(
-                                "write.queue.limit.bytes", MIN_LIMIT, MAX_WRITE_QUEUE_LIMIT),
-                        HEAP_SHARE),
-                base.resolve(requirePath(settings, "backup.dir")),
-                settings.getPath(KEY_FILE).map(file -> readKey(base.resolve(file), settings)));
-    }
-
-    private static Path requirePath(ConfigReader settings, String key) {
-        return settings.getPath(key).orElseThrow(() -> settings.invalid(key, "a path"));
-    }
-
-    private static BackupKey readKey(Path file, ConfigReader settings) {
+    StoreSettings {
+        writeQueueLimit = Math.min(writeQueueLimit, HEAP_SHARE);
         try {
-            return BackupKey.read(file);
+            readKey(backupKeyFile);
         } catch (IOException e) {
-            throw settings.invalid(KEY_FILE, "a readable file with a key: " + e.getMessage());
+            require(false, "backup.key.file", "a readable file with a key: " + e.getMessage());
         }
+    }
+
+    /** Reads the key with which backups are encrypted, if there is one. */
+    Optional<BackupKey> backupKey() throws IOException {
+        return readKey(backupKeyFile);
+    }
+
+    private static Optional<BackupKey> readKey(Optional<Path> file) throws IOException {
+        return file.isEmpty() ? Optional.empty() : Optional.of(BackupKey.read(file.get()));
     }
 }

@@ -104,7 +104,7 @@ class OverloadTest {
         assertThatThrownBy(stage::join)
                 .isInstanceOf(CompletionException.class)
                 .cause()
-                .hasMessageContaining("write.queue.limit.bytes is " + limit)
+                .hasMessageContaining("write.queue.limit is " + limit)
                 .isInstanceOfSatisfying(
                         StoreException.class,
                         failure ->

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.SettingsBinder;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,8 +20,8 @@ class StoreSettingsTest {
     @TempDir Path base;
 
     @Test
-    void usesDefaultsForMissingKeys() {
-        var settings = StoreSettings.of(Map.of(), base);
+    void usesDefaultsForMissingKeys() throws IOException {
+        var settings = SettingsBinder.bind(StoreSettings.class, Map.of(), base);
 
         assertThat(settings.directory()).isEqualTo(base.resolve("data/store"));
         assertThat(settings.valueLimit()).isEqualTo(4 << 20);
@@ -33,14 +34,15 @@ class StoreSettingsTest {
     void acceptsStringAndTypedValues() throws IOException {
         Files.writeString(base.resolve("key"), "ab".repeat(32));
         var settings =
-                StoreSettings.of(
+                SettingsBinder.bind(
+                        StoreSettings.class,
                         Map.of(
                                 "data.dir",
                                 base.resolve("elsewhere").toString(),
-                                "value.limit.bytes",
-                                " 2048 ",
-                                "write.queue.limit.bytes",
-                                4096L,
+                                "value.limit",
+                                " 2KiB ",
+                                "write.queue.limit",
+                                "4KiB",
                                 "backup.key.file",
                                 "key"),
                         base);
@@ -54,11 +56,11 @@ class StoreSettingsTest {
     @ParameterizedTest
     @CsvSource({
         "data.dir,              '',            a path",
-        "value.limit.bytes,   big,           an integer from 1024 to 67108864",
-        "value.limit.bytes,   1023,          an integer from 1024",
-        "value.limit.bytes,   67108865,      an integer from 1024 to 67108864",
-        "write.queue.limit.bytes, -1,            an integer from 1024 to 1099511627776",
-        "write.queue.limit.bytes, 1099511627777, an integer from 1024 to 1099511627776",
+        "value.limit,       big,      a size from 1KiB to 64MiB",
+        "value.limit,       1023B,    a size from 1KiB",
+        "value.limit,       65MiB,    a size from 1KiB to 64MiB",
+        "write.queue.limit, -1,       a size from 1KiB to 1024GiB",
+        "write.queue.limit, 1025GiB,  a size from 1KiB to 1024GiB",
         "backup.key.file,     missing,       a readable file with a key: ",
     })
     void reportsInvalidValueWithKeyAndExpectation(String key, String value, String expected) {
@@ -90,6 +92,6 @@ class StoreSettingsTest {
     }
 
     private StoreSettings settings(String key, String value) {
-        return StoreSettings.of(Map.of(key, value), base);
+        return SettingsBinder.bind(StoreSettings.class, Map.of(key, value), base);
     }
 }

@@ -2,6 +2,7 @@ package io.patchbay.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.api.config.SettingsBinder;
 import io.patchbay.spi.store.Change;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -149,7 +150,7 @@ class StoreToolTest {
     private DurableStore open() throws IOException {
         Map<String, Object> properties =
                 Map.of("data.dir", directory.toString(), "backup.key.file", "key");
-        return DurableStore.open(StoreSettings.of(properties, base));
+        return DurableStore.open(SettingsBinder.bind(StoreSettings.class, properties, base));
     }
 
     private static void put(DurableStore store, String value) {

@@ -95,7 +95,7 @@ class BridgeClusterIT {
                 RouterProcess.in(folder.resolve(name))
                         .withEnv("PATCHBAY_NODE_NAME", name)
                         .withEnv("PATCHBAY_CLUSTER_SEEDS", seeds);
-        Files.writeString(node.etc("io.patchbay.bridge.cfg"), "failover.timeout.ms = 1000\n");
+        Files.writeString(node.etc("io.patchbay.bridge.cfg"), "failover.timeout = 1s\n");
         Files.writeString(
                 node.etc("bridges.json"),
                 """

@@ -229,7 +229,7 @@ class BridgeLifecycleIT {
     }
 
     private static void configureLink(String host) throws IOException {
-        String setting = "broker_bridge.mqtt.endpoint = " + host + ":" + mqtt.port();
+        String setting = "link.mqtt.endpoint = " + host + ":" + mqtt.port();
         replace(router.etc(BRIDGE + ".cfg"), setting.getBytes(StandardCharsets.UTF_8));
     }
 

@@ -151,9 +151,9 @@ class BrokersIT {
             Files.writeString(
                     router.etc("io.patchbay.bridge.cfg"),
                     """
-                    broker_bridge.kafka.enabled = on
-                    broker_bridge.kafka.clients.default.endpoints = [{"%s", %s}]
-                    broker_bridge.kafka.topics.wamp_events = orders
+                    link.kafka.enabled = on
+                    link.kafka.clients.default.endpoints = [{"%s", %s}]
+                    link.kafka.topics.wamp_events = orders
                     """
                             .formatted(endpoint[0], endpoint[1]));
             Files.writeString(router.etc("bridges.json"), BONDY_SPEC);

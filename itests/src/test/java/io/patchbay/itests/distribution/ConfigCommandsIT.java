@@ -40,13 +40,13 @@ class ConfigCommandsIT {
                         Map.entry("io.patchbay.auth.jwt-a.cfg", "isuer = a"),
                         Map.entry("io.patchbay.cluster.cfg", "nodes.min = -1"),
                         Map.entry("io.patchbay.core.cfg", "request.ids = random"),
-                        Map.entry("io.patchbay.deployer.cfg", "timeout.s = 0"),
+                        Map.entry("io.patchbay.deployer.cfg", "timeout = 0"),
                         Map.entry("io.patchbay.gateway.outbound.cfg", "typo = 1"),
                         Map.entry("io.patchbay.http-public.cfg", "port = 70000"),
                         Map.entry("io.patchbay.identity.endpoints-a.cfg", "base.path = relative"),
                         Map.entry("io.patchbay.net.cfg", "threads = $[env:UNSET]"),
-                        Map.entry("io.patchbay.relay.cfg", "bridge.hub.typo = 1"),
-                        Map.entry("io.patchbay.store.cfg", "value.limit.bytes = big"),
+                        Map.entry("io.patchbay.relay.cfg", "relay.hub.typo = 1"),
+                        Map.entry("io.patchbay.store.cfg", "value.limit = big"),
                         Map.entry("io.patchbay.stroe.cfg", ""),
                         Map.entry("io.patchbay.transport.longpoll.cfg", "path = relative"),
                         Map.entry(
@@ -82,8 +82,7 @@ class ConfigCommandsIT {
 
     @Test
     void showsSourceOfEachValueAndRedactsSecrets() throws Exception {
-        Files.writeString(
-                instance.etc("io.patchbay.bridge.cfg"), "broker_bridge.mqtt.password = hidden");
+        Files.writeString(instance.etc("io.patchbay.bridge.cfg"), "link.mqtt.password = hidden");
         Files.writeString(instance.etc("io.patchbay.http-public.cfg"), "header.server = shop");
 
         assertThat(cli.withEnv("PATCHBAY_ADMIN_PORT", "9000").run("config show").lines())
@@ -91,7 +90,7 @@ class ConfigCommandsIT {
                         "io.patchbay.http-admin.cfg\tport\t$PATCHBAY_ADMIN_PORT\t9000",
                         "io.patchbay.http-admin.cfg\tconnections.max\tfile\t1000",
                         "io.patchbay.http-admin.cfg\ttls.protocols\tdefault\tTLSv1.3,TLSv1.2",
-                        "io.patchbay.bridge.cfg\tbroker_bridge.mqtt.password\tfile\t***",
+                        "io.patchbay.bridge.cfg\tlink.mqtt.password\tfile\t***",
                         "io.patchbay.http-public.cfg\theader.server\tfile\tshop",
                         "features.properties\tmqtt\tdefault\tfalse");
     }

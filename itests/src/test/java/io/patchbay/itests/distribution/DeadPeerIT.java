@@ -58,7 +58,7 @@ class DeadPeerIT {
     void releasesRegistrationsOfUnreachableClientsOnly(@TempDir Path folder) throws Exception {
         assumeTrue(Epoll.isAvailable(), "needs Linux on x86-64");
         RouterProcess router = track(RouterProcess.in(folder));
-        configure(router, "net", "dead.peer.timeout.ms = 2000");
+        configure(router, "net", "dead.peer.timeout = 2s");
         configure(router, "transport.websocket", "ping.interval.ms = 0");
         configure(router, "transport.sse", "reconnect.timeout.ms = 6000");
         configure(

@@ -61,7 +61,7 @@ class DeploymentIT {
     static void start() throws IOException {
         managed = ManagedRouter.start(folder.resolve("n1"), "PATCHBAY_NODE_NAME", "n1");
         router = managed.process();
-        Files.writeString(router.etc(CONFIG), "timeout.s = 5\n");
+        Files.writeString(router.etc(CONFIG), "timeout = 5s\n");
     }
 
     @AfterAll
@@ -293,8 +293,7 @@ class DeploymentIT {
             switch (fault) {
                 case "required" ->
                         Files.writeString(
-                                router.etc(CONFIG),
-                                "timeout.s = 5\nauthorizers.required = " + name);
+                                router.etc(CONFIG), "timeout = 5s\nauthorizers.required = " + name);
                 case "unresolved" ->
                         write(
                                 name,
@@ -316,7 +315,7 @@ class DeploymentIT {
             awaitReady();
             assertThat(client.call("forbidden").error()).isEqualTo(NOT_AUTHORIZED);
         } finally {
-            Files.writeString(router.etc(CONFIG), "timeout.s = 5\n");
+            Files.writeString(router.etc(CONFIG), "timeout = 5s\n");
             router.undeploy(name);
             router.awaitLog("Removed bundle " + name);
             awaitReady();
@@ -387,7 +386,7 @@ class DeploymentIT {
             }
             restarted.kill();
             Files.write(restarted.deployed("hanging"), jar("1", "hang-in-start"));
-            Files.writeString(restarted.etc(CONFIG), "timeout.s = 1h\n");
+            Files.writeString(restarted.etc(CONFIG), "timeout = 1h\n");
 
             restarted.start();
 
@@ -407,7 +406,7 @@ class DeploymentIT {
     void deploysThroughApiOnlyIfEnabledAndPermitted() throws Exception {
         assertThat(admin.call("bondy.bundle.install", (Object) jar("1", "work")).args().toString())
                 .contains("is disabled");
-        Files.writeString(router.etc(CONFIG), "timeout.s = 5\napi.enabled = true\n");
+        Files.writeString(router.etc(CONFIG), "timeout = 5s\napi.enabled = true\n");
         eventually()
                 .until(
                         () ->

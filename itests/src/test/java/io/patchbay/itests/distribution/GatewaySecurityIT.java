@@ -94,7 +94,7 @@ class GatewaySecurityIT {
         router = RouterProcess.in(folder);
         Files.writeString(router.etc("realms.json"), REALMS);
         Files.writeString(router.etc("apis.json"), API);
-        Files.writeString(router.etc("io.patchbay.gateway.rest.cfg"), "session.cache.ttl.s = 1\n");
+        Files.writeString(router.etc("io.patchbay.gateway.rest.cfg"), "session.cache.ttl = 1s\n");
         Files.writeString(
                 router.etc("io.patchbay.security.cfg"),
                 "login.failures.per.address.max = 0\nlogin.failures.per.authid.max = 0\n");

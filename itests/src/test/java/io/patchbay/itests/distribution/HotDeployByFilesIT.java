@@ -203,9 +203,9 @@ class HotDeployByFilesIT {
 
     @Test
     void logsInvalidCoreSettingAndKeepsConfiguration() throws Exception {
-        Files.writeString(router.etc("io.patchbay.core.cfg"), "hello.timeout.ms = soon\n");
+        Files.writeString(router.etc("io.patchbay.core.cfg"), "hello.timeout = soon\n");
 
-        router.awaitLog("ERROR", "io.patchbay.core.cfg", "hello.timeout.ms", "soon", "expected");
+        router.awaitLog("ERROR", "io.patchbay.core.cfg", "hello.timeout", "soon", "expected");
         Client.overRawSocket(port, Format.JSON).close();
 
         Files.writeString(router.etc("io.patchbay.core.cfg"), "");

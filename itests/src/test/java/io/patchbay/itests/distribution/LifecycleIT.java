@@ -60,7 +60,7 @@ class LifecycleIT {
         try (var router = RouterProcess.in(folder)) {
             Files.writeString(
                     router.etc("io.patchbay.core.cfg"),
-                    "shutdown.grace.ms = 500\ngoodbye.timeout.ms = 500\nshutdown.goodbye = true\n");
+                    "shutdown.grace = 500ms\ngoodbye.timeout = 500ms\nshutdown.goodbye = true\n");
             router.start();
             int port = router.port("rawsocket-default");
             try (var unresponsive = Client.overRawSocket(port, Format.MSGPACK);
@@ -149,7 +149,7 @@ class LifecycleIT {
     @Test
     void startScriptTimesOutWhenRouterIsNotReady() throws Exception {
         try (var router = RouterProcess.in(folder)) {
-            Files.writeString(router.etc("io.patchbay.store.cfg"), "value.limit.bytes = big\n");
+            Files.writeString(router.etc("io.patchbay.store.cfg"), "value.limit = big\n");
             ProcessBuilder start = router.script("start");
             start.environment().put("PATCHBAY_START_TIMEOUT_S", "1");
             Path console = router.base().resolve("log/console.log");
@@ -171,10 +171,10 @@ class LifecycleIT {
     @Test
     void failsToStartWithInvalidLauncherSetting() throws Exception {
         try (var router = RouterProcess.in(folder)) {
-            Files.writeString(router.etc("patchbay.properties"), "drain.timeout.s = long\n");
+            Files.writeString(router.etc("patchbay.properties"), "drain.timeout = long\n");
 
             assertThat(run(router, "run", 1))
-                    .contains("patchbay.properties", "drain.timeout.s", "long", "an integer");
+                    .contains("patchbay.properties", "drain.timeout", "long", "a duration");
         }
     }
 

@@ -84,19 +84,19 @@ class OverloadIT {
 
     private static final String RPC_GATEWAY =
             """
-            rpc_gateway.services.files.base_url = http://127.0.0.1:%d
-            rpc_gateway.services.files.procedures.get.uri = download
-            rpc_gateway.services.files.procedures.get.realm = noisy
+            services.files.base_url = http://127.0.0.1:%d
+            services.files.procedures.get.uri = download
+            services.files.procedures.get.realm = noisy
             """;
     private static final String RELAY =
             """
-            bridge.core = on
-            bridge.core.endpoint = 127.0.0.1:%d
-            bridge.core.realm.noisy.uri = noisy
-            bridge.core.realm.noisy.procedure.slow = slow. prefix both
-            bridge.core.realm.noisy.procedure.pending = p. prefix both
-            bridge.core.realm.noisy.topic.slow = slow exact both
-            bridge.core.realm.noisy.topic.large = large exact both
+            relay.core = on
+            relay.core.endpoint = 127.0.0.1:%d
+            relay.core.realm.noisy.uri = noisy
+            relay.core.realm.noisy.procedure.slow = slow. prefix both
+            relay.core.realm.noisy.procedure.pending = p. prefix both
+            relay.core.realm.noisy.topic.slow = slow exact both
+            relay.core.realm.noisy.topic.large = large exact both
             """;
     private static final List<RouterProcess> ROUTERS = new ArrayList<>();
 

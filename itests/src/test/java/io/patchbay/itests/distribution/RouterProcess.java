@@ -63,7 +63,7 @@ public final class RouterProcess implements AutoCloseable {
         for (String name : List.of("etc", "deploy")) {
             copy(home.resolve(name), Files.createDirectories(base.resolve(name)));
         }
-        Files.writeString(etc("patchbay.properties"), "watch.interval.ms = 100\n");
+        Files.writeString(etc("patchbay.properties"), "watch.interval = 100ms\n");
     }
 
     /**

@@ -32,17 +32,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 public class RpcGatewayIT {
     private static final String SETTINGS =
             """
-            rpc_gateway.services.things.base_url = http://127.0.0.1:%d
-            rpc_gateway.services.things.retries = 1
-            rpc_gateway.services.things.procedures.get.uri = com.thing.get
-            rpc_gateway.services.things.procedures.get.realm = com.acme
-            rpc_gateway.services.things.procedures.get.path = /things/{{id}}
-            rpc_gateway.services.things.procedures.add.uri = com.thing.add
-            rpc_gateway.services.things.procedures.add.realm = com.acme
-            rpc_gateway.services.things.procedures.add.method = post
-            rpc_gateway.services.things.auth.fetch.url = http://127.0.0.1:%d/token
-            rpc_gateway.services.things.auth.fetch.body.secret = {{key}}
-            rpc_gateway.services.things.auth.vars.key = known
+            services.things.base_url = http://127.0.0.1:%d
+            services.things.retries = 1
+            services.things.procedures.get.uri = com.thing.get
+            services.things.procedures.get.realm = com.acme
+            services.things.procedures.get.path = /things/{{id}}
+            services.things.procedures.add.uri = com.thing.add
+            services.things.procedures.add.realm = com.acme
+            services.things.procedures.add.method = post
+            services.things.auth.fetch.url = http://127.0.0.1:%d/token
+            services.things.auth.fetch.body.secret = {{key}}
+            services.things.auth.vars.key = known
             """;
 
     @TempDir private static Path folder;

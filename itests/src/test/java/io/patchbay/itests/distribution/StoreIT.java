@@ -71,19 +71,18 @@ class StoreIT {
     @Test
     void logsInvalidSettingAndAppliesCorrection() throws Exception {
         try (var router = RouterProcess.in(folder)) {
-            Files.writeString(router.etc(SETTINGS), "value.limit.bytes = big\n");
+            Files.writeString(router.etc(SETTINGS), "value.limit = big\n");
             router.startExpectingNotReady();
-            router.awaitLog("ERROR", SETTINGS, "value.limit.bytes = big", "expected a");
-            assertThat(router.get("/ready").body()).contains(SETTINGS, "value.limit.bytes = big");
+            router.awaitLog("ERROR", SETTINGS, "value.limit = big", "expected a");
+            assertThat(router.get("/ready").body()).contains(SETTINGS, "value.limit = big");
 
             Files.writeString(router.etc(SETTINGS), "data.dir = data/records\n");
             awaitReady(router);
             assertThat(router.base().resolve("data/records/store.mark")).exists();
             assertThat(router.base().resolve("data/store")).doesNotExist();
 
-            Files.writeString(router.etc(SETTINGS), "write.queue.limit.bytes = 0\n");
-            router.awaitLog(
-                    "ERROR", "write.queue.limit.bytes = 0", "keeping the previous configuration");
+            Files.writeString(router.etc(SETTINGS), "write.queue.limit = 0\n");
+            router.awaitLog("ERROR", "write.queue.limit = 0", "keeping the previous configuration");
             Files.writeString(router.etc(SETTINGS), "data.dir = data/others\n");
             router.awaitLog(
                     "WARN", "io.patchbay.store: the new store directory", "after a restart");

@@ -7,27 +7,28 @@ import static io.patchbay.itests.docs.ReferenceEntry.tableHeader;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.sun.source.tree.AssignmentTree;
 import com.sun.source.tree.ClassTree;
 import com.sun.source.tree.CompilationUnitTree;
-import com.sun.source.tree.LiteralTree;
-import com.sun.source.tree.MethodTree;
-import com.sun.source.tree.Tree;
+
+import io.patchbay.api.config.SettingKey;
+import io.patchbay.api.config.SettingsBinder;
+import io.patchbay.api.config.SettingsFile;
+import io.patchbay.launcher.InstanceConfiguration;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Generates the configuration reference from the components' {@code Config} annotation types, the
- * feature files and the files in {@code etc/}. The ID of a setting is its component's class name.
+ * Generates the configuration reference from the settings records, the feature files and the files
+ * in {@code etc/}. The ID of a setting is its PID, or the name of the launcher's file.
  */
 final class ConfigurationReference {
     private static final Path ETC = Path.of("../distribution/src/main/etc");
@@ -40,81 +41,49 @@ final class ConfigurationReference {
         var entries = new ArrayList<>(settings());
         entries.addAll(features());
         entries.addAll(variables());
-        for (String name : List.of("patchbay.properties", "logging.properties")) {
-            String content = Files.readString(ETC.resolve(name));
-            entries.add(new ReferenceEntry(name, "", "```properties\n" + content + "```\n"));
-        }
         return entries;
     }
 
-    private static List<ReferenceEntry> settings() throws Exception {
-        var rows = new LinkedHashMap<String, List<String>>();
-        for (CompilationUnitTree source : BundleSources.parse("@interface Config\\b")) {
-            var component = (ClassTree) source.getTypeDecls().getFirst();
-            String name = component.getSimpleName().toString();
-            rows.put(
-                    name,
-                    rows(
-                            component,
-                            Class.forName(source.getPackageName() + "." + name + "$Config")));
+    /** Returns all settings records by PID, or by the name of the launcher's file. */
+    static Map<String, Class<?>> records() throws Exception {
+        var records = new TreeMap<String, Class<?>>(InstanceConfiguration.FILES);
+        for (CompilationUnitTree source : BundleSources.parse("(?m)^@SettingsFile")) {
+            var record = (ClassTree) source.getTypeDecls().getFirst();
+            Class<?> type = Class.forName(source.getPackageName() + "." + record.getSimpleName());
+            records.put(type.getAnnotation(SettingsFile.class).pid(), type);
         }
-        var common = new ArrayList<>(rows.get("HttpListener"));
-        common.retainAll(rows.get("RawSocketTransport"));
-        rows.get("HttpListener").removeAll(common);
-        rows.get("RawSocketTransport").removeAll(common);
+        return records;
+    }
+
+    private static List<ReferenceEntry> settings() throws Exception {
+        var rows = new TreeMap<String, List<String>>();
+        records().forEach((id, type) -> rows.put(id, rows(type)));
+        List<String> http = rows.getOrDefault("io.patchbay.http", new ArrayList<>());
+        List<String> rawSocket =
+                rows.getOrDefault("io.patchbay.transport.rawsocket", new ArrayList<>());
+        var common = new ArrayList<>(http);
+        common.retainAll(rawSocket);
+        http.removeAll(common);
+        rawSocket.removeAll(common);
         rows.put("listeners", common);
 
         String header = tableHeader("Key", "Default", "Description");
-        return rows.entrySet().stream()
-                .map(
-                        table ->
-                                new ReferenceEntry(
-                                        table.getKey(), header, String.join("", table.getValue())))
-                .toList();
+        var entries = new ArrayList<ReferenceEntry>();
+        rows.forEach(
+                (id, table) -> entries.add(new ReferenceEntry(id, header, String.join("", table))));
+        return entries;
     }
 
-    private static List<String> rows(ClassTree component, Class<?> definition)
-            throws NoSuchMethodException {
+    private static List<String> rows(Class<?> type) {
         var rows = new ArrayList<String>();
-        for (Tree member : component.getMembers()) {
-            if (member instanceof ClassTree type && type.getSimpleName().contentEquals("Config")) {
-                for (Tree element : type.getMembers()) {
-                    var setting = (MethodTree) element;
-                    String name = setting.getName().toString();
-                    String key = name.replace("$", "").replace('_', '.');
-                    Object value = definition.getMethod(name).getDefaultValue();
-                    rows.add(row(code(key), code(withUnit(key, value)), description(setting)));
-                }
-            }
+        for (SettingKey key : SettingsBinder.keys(type)) {
+            rows.add(
+                    row(
+                            code(key.setting().key()),
+                            code(key.setting().byDefault()),
+                            key.description()));
         }
         return rows;
-    }
-
-    private static String description(MethodTree setting) {
-        return setting.getModifiers().getAnnotations().stream()
-                .flatMap(annotation -> annotation.getArguments().stream())
-                .map(AssignmentTree.class::cast)
-                .filter(argument -> argument.getVariable().toString().equals("description"))
-                .map(argument -> (String) ((LiteralTree) argument.getExpression()).getValue())
-                .findFirst()
-                .orElseThrow(() -> new AssertionError(setting.getName() + " has no description"));
-    }
-
-    /** Writes a size or duration in the largest unit that divides it. */
-    private static String withUnit(String key, Object value) {
-        Map<Long, String> units =
-                switch (key.substring(key.lastIndexOf('.') + 1)) {
-                    case "bytes" -> Map.of(1L << 10, "KiB", 1L << 20, "MiB");
-                    case "ms" -> Map.of(1L, "ms", 1000L, "s");
-                    case "s" -> Map.of(1L, "s", 86_400L, "d");
-                    default -> Map.of();
-                };
-        long number = value instanceof Number amount ? amount.longValue() : 0;
-        return units.keySet().stream()
-                .filter(unit -> number > 0 && number % unit == 0)
-                .max(Long::compare)
-                .map(unit -> number / unit + units.get(unit))
-                .orElse(value.toString());
     }
 
     /** Returns the features that {@code features.properties} lists, in its order. */

@@ -71,7 +71,7 @@ class FuzzIT {
     private static void shortenTimeouts(RouterProcess router) throws IOException {
         Files.writeString(
                 router.etc("io.patchbay.core.cfg"),
-                "hello.timeout.ms = 1000\ngoodbye.timeout.ms = 500\n");
+                "hello.timeout = 1s\ngoodbye.timeout = 500ms\n");
         append(
                 router.etc("io.patchbay.transport.rawsocket-default.cfg"),
                 "\nhandshake.timeout.ms = 1000\nframe.timeout.ms = 1000\n");

@@ -41,8 +41,8 @@ class ConnectorCyclesIT {
     void faultyConnectorJarsLoseNoEventAndEndNoSession() throws Exception {
         Path etc = Files.createDirectories(base.resolve("etc"));
         Files.writeString(etc.resolve("bridges.json"), BRIDGES);
-        Files.writeString(etc.resolve("io.patchbay.bridge.cfg"), "connector.timeout.ms = 500");
-        Files.writeString(etc.resolve("io.patchbay.deployer.cfg"), "timeout.s = 3");
+        Files.writeString(etc.resolve("io.patchbay.bridge.cfg"), "connector.timeout = 500ms");
+        Files.writeString(etc.resolve("io.patchbay.deployer.cfg"), "timeout = 3s");
         Path delivered = Files.createFile(base.resolve(ScriptedConnector.DELIVERED));
         Files.createFile(base.resolve(ScriptedConnector.PROGRESS));
         Path distribution = Path.of(System.getProperty("patchbay.distribution"));

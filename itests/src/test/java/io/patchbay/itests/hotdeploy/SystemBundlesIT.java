@@ -77,9 +77,9 @@ class SystemBundlesIT {
             """;
     private static final String RPC_GATEWAY =
             """
-            rpc_gateway.services.hook.base_url = %s
-            rpc_gateway.services.hook.procedures.ping.uri = com.example.hook
-            rpc_gateway.services.hook.procedures.ping.realm = realm1
+            services.hook.base_url = %s
+            services.hook.procedures.ping.uri = com.example.hook
+            services.hook.procedures.ping.realm = realm1
             """;
     private static final String REALMS =
             """
@@ -111,7 +111,7 @@ class SystemBundlesIT {
         configure("admin-password", PASSWORD);
         configure("io.patchbay.security.cfg", "admin.password.file = etc/admin-password");
         configure("realms.json", REALMS.formatted(true));
-        configure("io.patchbay.core.cfg", "hello.timeout.ms = 60000");
+        configure("io.patchbay.core.cfg", "hello.timeout = 1m");
         configure("io.patchbay.cluster.cfg", "node.name = n1\nport = " + clusterPort);
         configure("io.patchbay.gateway.outbound.cfg", RPC_GATEWAY.formatted(webhook.url()));
         configure("bridges.json", BRIDGES.formatted(webhook.url(), TOPIC));

@@ -15,8 +15,8 @@ import java.util.Set;
  * retries and delivery policy are implemented by the bridge bundle.
  *
  * <p>The bridge calls a connector on dedicated threads, with its bundle's class loader as the
- * context class loader. It interrupts and abandons a call that exceeds {@code
- * connector.timeout.ms}, or five seconds while the link is closing.
+ * context class loader. It interrupts and abandons a call that exceeds {@code connector.timeout},
+ * or five seconds while the link is closing.
  *
  * <h2>Lifecycle</h2>
  *

@@ -17,7 +17,7 @@ import java.io.IOException;
  *
  * <p>Methods are called sequentially, not always on the same thread, and never on an event loop.
  * They may block, which delays only that mapping, and must respond to interruption. The bridge
- * abandons a call to a third-party converter that exceeds {@code connector.timeout.ms}, and retries
+ * abandons a call to a third-party converter that exceeds {@code connector.timeout}, and retries
  * the record.
  *
  * <h2>Errors</h2>

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -43,8 +44,7 @@ public final class ComponentConfig {
 
     /** Properties that are set by the framework or in a component description. */
     private static final Pattern FRAMEWORK_KEY =
-            Pattern.compile(
-                    "(service|component|felix|osgi)\\..+|[^.]+\\.target|patchbay\\.(ready|shutdown)");
+            Pattern.compile("(service|component|felix|osgi)\\..+|[^.]+\\.target");
 
     private ComponentConfig() {}
 
@@ -74,21 +74,24 @@ public final class ComponentConfig {
     public static ConfigReader read(
             String pid, Map<String, ?> defaults, Map<String, ?> properties, String... prefixes) {
         // Configuration Admin keeps only the last of duplicate keys, so the file is read again.
-        if (properties.get(FILE) instanceof String file && file.matches("file:/.*\\.cfg")) {
-            loadCfg(new File(URI.create(file)).toPath());
-        }
+        Set<String> keysInFile =
+                properties.get(FILE) instanceof String file && file.matches("file:/.*\\.cfg")
+                        ? loadCfg(new File(URI.create(file)).toPath()).keySet()
+                        : Set.of();
         var values = new TreeMap<String, String>();
         defaults.forEach((key, value) -> values.put(key, text(value)));
         properties.forEach((key, value) -> values.put(key, text(value)));
-        values.keySet()
-                .removeIf(
-                        key -> !defaults.containsKey(key) && FRAMEWORK_KEY.matcher(key).matches());
-        var reader = new ConfigReader(source(pid, properties), "", values, true);
         var known = new HashSet<>(defaults.keySet());
         for (String prefix : prefixes) {
             known.add(prefix + "*");
             values.keySet().stream().filter(key -> key.startsWith(prefix)).forEach(known::add);
         }
+        values.keySet()
+                .removeIf(key -> !known.contains(key) && FRAMEWORK_KEY.matcher(key).matches());
+        // The component description also sets service properties, such as wamp.auth.method.
+        values.keySet()
+                .removeIf(key -> key.matches("(patchbay|wamp)\\..+") && !keysInFile.contains(key));
+        var reader = new ConfigReader(source(pid, properties), "", values, true);
         reader.rejectUnknownKeys(known);
         for (var entry : values.entrySet()) {
             Matcher variable = VARIABLE.matcher(entry.getValue());

@@ -6,7 +6,6 @@ import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -30,20 +29,17 @@ import java.util.stream.Stream;
  */
 public final class SettingsBinder {
     private final ConfigReader file;
-    private final Map<String, String> defaults = new HashMap<>();
+    private final Map<String, String> defaults;
     private final Path base;
 
     private SettingsBinder(Class<?> type, String source, Map<String, ?> properties, Path base) {
-        var prefixes = new ArrayList<String>();
-        for (SettingKey key : keys(type)) {
-            if (key.isWildcard()) {
-                prefixes.add(key.prefix());
-            } else {
-                defaults.put(key.setting().key(), key.setting().byDefault());
-            }
-        }
-        this.file =
-                ComponentConfig.read(source, defaults, properties, prefixes.toArray(String[]::new));
+        String[] prefixes =
+                keys(type).stream()
+                        .filter(SettingKey::isWildcard)
+                        .map(SettingKey::prefix)
+                        .toArray(String[]::new);
+        this.defaults = defaults(type);
+        this.file = ComponentConfig.read(source, defaults, properties, prefixes);
         this.base = base;
     }
 
@@ -85,6 +81,17 @@ public final class SettingsBinder {
         return keys;
     }
 
+    /** Returns the defaults of a record by key, without the wildcards. */
+    public static Map<String, String> defaults(Class<?> type) {
+        var defaults = new TreeMap<String, String>();
+        for (SettingKey key : keys(type)) {
+            if (!key.isWildcard()) {
+                defaults.put(key.setting().key(), key.setting().byDefault());
+            }
+        }
+        return defaults;
+    }
+
     /**
      * Rejects the value of a key unless it is valid. For the constructor of a settings record; the
      * binder adds the file and the value to the error.
@@ -110,6 +117,7 @@ public final class SettingsBinder {
             throw switch (e.getCause()) {
                 case ConstraintException violation -> invalid(violation);
                 case RuntimeException failure -> failure;
+                case LinkageError error -> throw error;
                 case null, default -> new IllegalStateException("cannot construct " + type, e);
             };
         } catch (ReflectiveOperationException e) {

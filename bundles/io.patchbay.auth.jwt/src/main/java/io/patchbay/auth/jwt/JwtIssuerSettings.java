@@ -1,133 +1,126 @@
 package io.patchbay.auth.jwt;
 
+import static io.patchbay.api.config.SettingsBinder.require;
+
 import io.patchbay.api.auth.ExternalIds;
-import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.config.Description;
+import io.patchbay.api.config.Setting;
+import io.patchbay.api.config.SettingsFile;
 import io.patchbay.support.jwt.IssuerClient;
 import io.patchbay.support.jwt.IssuerMetadata;
 import io.patchbay.support.jwt.JwtVerifier;
 
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/**
- * The validated configuration of a JWT issuer.
- *
- * @param connection the issuer and the settings for fetching its keys
- * @param audiences the accepted audiences; a token must name at least one
- * @param rolesClaim the dot-separated path of the roles claim; empty for none
- * @param rolesMap roles by claim value; empty to use the claim values as roles
- */
+/** The settings of one JWT issuer. */
+@SettingsFile(pid = JwtIssuer.PID, instances = SettingsFile.Instances.ZERO_OR_MORE)
+@Description("One external issuer of JSON Web Tokens. See" + " docs/guides/authentication.md.")
 record JwtIssuerSettings(
-        IssuerClient.Options connection,
-        Set<String> audiences,
-        Set<String> realms,
-        Set<String> algorithms,
-        String authidClaim,
-        String rolesClaim,
-        Map<String, String> rolesMap,
-        int clockSkewS) {
+        @Setting(key = "issuer") @Description("Required value of the `iss` claim.") String issuer,
+        @Setting(key = "jwks.url")
+                @Description(
+                        "URL of the issuer's JSON Web Key Set; HTTPS, or HTTP on this host."
+                                + " If empty, `issuer` must be such a URL and OpenID Connect Discovery"
+                                + " is used.")
+                Optional<String> jwksUrl,
+        @Setting(key = "jwks.insecure", byDefault = "false")
+                @Description(
+                        "Whether keys may be fetched over plain HTTP from other hosts. An"
+                                + " attacker on the network can then forge tokens.")
+                boolean allowsHttp,
+        @Setting(key = "audience")
+                @Description("Comma-separated values, one of which the `aud` claim must contain.")
+                Set<String> audiences,
+        @Setting(key = "realms")
+                @Description("Comma-separated URIs of the realms that trust this issuer.")
+                Set<String> realms,
+        @Setting(key = "algorithms", byDefault = "RS256,ES256,EdDSA")
+                @Description(
+                        "Accepted signature algorithms, out of `RS256`, `RS384`, `RS512`,"
+                                + " `PS256`, `PS384`, `PS512`, `ES256`, `ES384`, `ES512`, `EdDSA` and"
+                                + " `Ed25519`. The last two require Ed25519 keys.")
+                Set<String> algorithms,
+        @Setting(key = "authid.claim", byDefault = "sub")
+                @Description(
+                        "Claim that identifies the subject. Users must be unable to choose"
+                                + " its value. The authid is `issuer#value`.")
+                String authidClaim,
+        @Setting(key = "roles.claim")
+                @Description(
+                        "Claim that contains the roles, as a list or a space-separated"
+                                + " string; `a.b` selects a nested claim. If empty, the subject must"
+                                + " be linked to a user.")
+                Optional<String> rolesClaim,
+        @Setting(key = "roles.map")
+                @Description(
+                        "Comma-separated `value=role` pairs; other claim values are"
+                                + " ignored. If empty, the claim values are the roles.")
+                List<String> rolePairs,
+        @Setting(key = "clock.skew", byDefault = "30s", max = "10m")
+                @Description("Tolerated clock difference to the issuer.")
+                Duration clockSkew,
+        @Setting(key = "jwks.cache.ttl", byDefault = "5m", min = "1s", max = "1d")
+                @Description("Time to live of the cached keys.")
+                Duration cacheTtl,
+        @Setting(key = "jwks.rate.limit.interval", byDefault = "30s", min = "1s", max = "1d")
+                @Description("Interval in which the keys are fetched at most twice.")
+                Duration rateLimitInterval,
+        @Setting(key = "fetch.timeout", byDefault = "2s", min = "1ms", max = "1m")
+                @Description("Timeout for requests to the issuer.")
+                Duration fetchTimeout) {
 
-    private static final int MAX_DURATION_S = 86_400;
-    private static final int MAX_TIMEOUT_MS = 60_000;
-
-    /**
-     * Parses and validates the settings.
-     *
-     * @throws io.patchbay.api.config.ConfigException if a value is invalid
-     */
-    static JwtIssuerSettings of(ConfigReader settings) {
-        return new JwtIssuerSettings(
-                connection(settings),
-                requiredSet(settings, "audience", "one or more values of the aud claim"),
-                realms(settings),
-                algorithms(settings),
-                requiredString(settings, "authid.claim", "the name of a claim"),
-                settings.getString("roles.claim"),
-                rolesMap(settings),
-                settings.getInt("clock.skew.s", 0, 600));
+    JwtIssuerSettings {
+        require(!ExternalIds.isExternal(issuer), "issuer", "a value without \"#\"");
+        require(
+                rateLimitInterval.compareTo(cacheTtl) < 0,
+                "jwks.rate.limit.interval",
+                "less than jwks.cache.ttl");
+        String https = "an https URL (http requires a loopback host or jwks.insecure = true)";
+        boolean isAllowed = IssuerMetadata.isAllowedUrl(jwksUrl.orElse(issuer), allowsHttp);
+        if (jwksUrl.isPresent()) {
+            require(isAllowed, "jwks.url", https);
+        } else {
+            require(isAllowed, "issuer", https + ", unless jwks.url is set");
+        }
+        require(!audiences.isEmpty(), "audience", "one or more values of the aud claim");
+        require(!realms.isEmpty(), "realms", "one or more realm URIs");
+        require(
+                !algorithms.isEmpty() && JwtVerifier.ALGORITHMS.containsAll(algorithms),
+                "algorithms",
+                "one or more of " + String.join(", ", JwtVerifier.ALGORITHMS));
+        require(
+                rolePairs.stream().allMatch(pair -> pair.matches("[^=]+=.+")),
+                "roles.map",
+                "pairs such as admins=ops,users=staff");
+        realms =
+                realms.stream()
+                        .map(realm -> realm.toLowerCase(Locale.ROOT))
+                        .collect(Collectors.toUnmodifiableSet());
     }
 
-    private static IssuerClient.Options connection(ConfigReader settings) {
-        String issuer = requiredString(settings, "issuer", "the value of the iss claim");
-        if (ExternalIds.isExternal(issuer)) {
-            throw settings.invalid("issuer", "a value without \"#\"");
-        }
-        int cacheTtlS = settings.getInt("jwks.cache.ttl.s", 1, MAX_DURATION_S);
-        int intervalS = settings.getInt("jwks.rate.limit.interval.s", 1, MAX_DURATION_S);
-        if (intervalS >= cacheTtlS) {
-            throw settings.invalid("jwks.rate.limit.interval.s", "less than jwks.cache.ttl.s");
-        }
+    IssuerClient.Options connection() {
         return new IssuerClient.Options(
-                issuer,
-                url(settings),
-                settings.getBoolean("jwks.insecure"),
-                Duration.ofMillis(settings.getInt("fetch.timeout.ms", 1, MAX_TIMEOUT_MS)),
-                Duration.ofSeconds(cacheTtlS),
-                Duration.ofSeconds(intervalS));
+                issuer, jwksUrl.orElse(""), allowsHttp, fetchTimeout, cacheTtl, rateLimitInterval);
     }
 
-    String issuer() {
-        return connection.issuer();
+    int clockSkewS() {
+        return (int) clockSkew.toSeconds();
     }
 
-    private static String requiredString(ConfigReader settings, String key, String expected) {
-        if (settings.getString(key).isEmpty()) {
-            throw settings.invalid(key, expected);
+    /** Returns the roles by claim value, or an empty map if the claim values are the roles. */
+    Map<String, String> rolesMap() {
+        var roles = new HashMap<String, String>();
+        for (String pair : rolePairs) {
+            String[] parts = pair.split("=", 2);
+            roles.put(parts[0].strip(), parts[1].strip());
         }
-        return settings.getString(key);
-    }
-
-    private static Set<String> requiredSet(ConfigReader settings, String key, String expected) {
-        var values = new LinkedHashSet<>(settings.getStringList(key));
-        if (values.isEmpty()) {
-            throw settings.invalid(key, expected);
-        }
-        return values;
-    }
-
-    private static Set<String> realms(ConfigReader settings) {
-        return requiredSet(settings, "realms", "one or more realm URIs").stream()
-                .map(realm -> realm.toLowerCase(Locale.ROOT))
-                .collect(Collectors.toUnmodifiableSet());
-    }
-
-    private static Set<String> algorithms(ConfigReader settings) {
-        String expected = "one or more of " + String.join(", ", JwtVerifier.ALGORITHMS);
-        Set<String> algorithms = requiredSet(settings, "algorithms", expected);
-        if (!JwtVerifier.ALGORITHMS.containsAll(algorithms)) {
-            throw settings.invalid("algorithms", expected);
-        }
-        return algorithms;
-    }
-
-    /** Validates {@code jwks.url} or, if it is empty, the issuer URL used for discovery. */
-    private static String url(ConfigReader settings) {
-        String text = settings.getString("jwks.url");
-        String key = text.isEmpty() ? "issuer" : "jwks.url";
-        if (!IssuerMetadata.isAllowedUrl(
-                settings.getString(key), settings.getBoolean("jwks.insecure"))) {
-            throw settings.invalid(
-                    key,
-                    "an https URL (http requires a loopback host or jwks.insecure = true)"
-                            + (text.isEmpty() ? ", unless jwks.url is set" : ""));
-        }
-        return text;
-    }
-
-    private static Map<String, String> rolesMap(ConfigReader settings) {
-        var map = new HashMap<String, String>();
-        for (String pair : settings.getStringList("roles.map")) {
-            int separator = pair.indexOf('=');
-            if (separator < 1 || separator == pair.length() - 1) {
-                throw settings.invalid("roles.map", "pairs such as admins=ops,users=staff");
-            }
-            map.put(pair.substring(0, separator).trim(), pair.substring(separator + 1).trim());
-        }
-        return Map.copyOf(map);
+        return roles;
     }
 }

@@ -100,7 +100,7 @@ final class JwtSubjectResolver {
             LOG.debug(
                     "Rejected a JWT from issuer {}: the claim {} has no accepted role",
                     settings.issuer(),
-                    settings.rolesClaim());
+                    settings.rolesClaim().orElse(""));
             return Optional.empty();
         }
         return Optional.of(new JwtSubject(subject, authid, roles, expiresAt));
@@ -108,7 +108,8 @@ final class JwtSubjectResolver {
 
     private List<String> roles(JWTClaimsSet claims) {
         Map<String, String> mapping = settings.rolesMap();
-        return toStringList(claimAt(claims.getClaims(), settings.rolesClaim())).stream()
+        return toStringList(claimAt(claims.getClaims(), settings.rolesClaim().orElseThrow()))
+                .stream()
                 .map(value -> mapping.isEmpty() ? value : mapping.get(value))
                 .filter(Objects::nonNull)
                 .map(LetterCase::lower)

@@ -216,7 +216,7 @@ class JwtAuthTest {
 
     @Test
     void rejectsInvalidIssuerAudienceLifetimeOrSubject() {
-        addIssuer("clock.skew.s", "30");
+        addIssuer("clock.skew", "30s");
         Instant now = Instant.now();
 
         assertRejected(signed(claims().issuer("https://id.example.org")));
@@ -234,7 +234,7 @@ class JwtAuthTest {
 
     @Test
     void toleratesConfiguredClockSkew() {
-        addIssuer("clock.skew.s", "300");
+        addIssuer("clock.skew", "300s");
         Instant now = Instant.now();
 
         assertAccepted(outcome(signed(claims().expirationTime(Date.from(now.minusSeconds(60))))));
@@ -394,7 +394,7 @@ class JwtAuthTest {
 
     @Test
     void rateLimitsFetchesForUnknownKeyIds() {
-        addIssuer("jwks.rate.limit.interval.s", "3600", "jwks.cache.ttl.s", "7200");
+        addIssuer("jwks.rate.limit.interval", "1h", "jwks.cache.ttl", "2h");
         for (int i = 0; i < 20; i++) {
             assertRejected(signed(claims(), JWSAlgorithm.ES256, "none" + i, signer(ec("x"))));
         }
@@ -464,10 +464,10 @@ class JwtAuthTest {
         "algorithms, none",
         "roles.map, admins",
         "roles.map, =ops",
-        "clock.skew.s, -1",
-        "jwks.rate.limit.interval.s, 0",
-        "jwks.rate.limit.interval.s, 300",
-        "fetch.timeout.ms, x"
+        "clock.skew, -1",
+        "jwks.rate.limit.interval, 0",
+        "jwks.rate.limit.interval, 5m",
+        "fetch.timeout, x"
     })
     void keepsPreviousConfigurationWhenUpdateIsInvalid(String key, String value) {
         JwtIssuer issuer = addIssuer();

@@ -90,7 +90,8 @@ public final class ConfigCommands {
      * {@code auth-password = true}.
      */
     private static String redact(String pid, String key, String value) {
-        if (key.matches(".*\\.(file|max|s|ms|threads)") || value.matches("true|false|")) {
+        if (key.matches(".*\\.(file|max|threads|ttl|lifetime|timeout)")
+                || value.matches("true|false|")) {
             return value;
         }
         // The headers of a listener are public response headers.

@@ -2,21 +2,17 @@ package io.patchbay.cli.instance;
 
 import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.SettingsBinder;
+import io.patchbay.api.config.SettingsCheck;
+import io.patchbay.api.config.SettingsFile;
 import io.patchbay.cli.command.CommandException;
 import io.patchbay.cli.command.Environment;
 import io.patchbay.cli.command.ExitCode;
-import io.patchbay.cli.command.Values;
 import io.patchbay.cli.connection.LocalInstance;
 import io.patchbay.launcher.InstanceConfiguration;
-
-import org.jspecify.annotations.Nullable;
+import io.patchbay.launcher.SettingsDeclaration;
 
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,11 +21,11 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Reads and validates the configuration of an instance without starting the router. Variables are
@@ -86,36 +82,55 @@ final class OfflineConfiguration {
      * @throws ConfigException if a file cannot be parsed
      */
     List<Component> components() throws IOException {
-        var catalog = new ComponentCatalog(launcher.bundles());
         var components = new ArrayList<Component>();
         launcher.defaults()
                 .forEach(
                         (name, defaults) ->
                                 components.add(read(base.resolve("etc").resolve(name), defaults)));
-        files(catalog).forEach(file -> components.add(read(file, catalog.defaults(pid(file)))));
+        List<Path> bundles = launcher.bundles();
+        try (var loader = new BundleClassLoader(environment.home(), bundles)) {
+            files(bundles)
+                    .forEach(
+                            (file, declaration) ->
+                                    components.add(read(file, defaults(declaration, loader))));
+        }
         components.sort(Comparator.comparing(Component::name));
         return components;
+    }
+
+    private static Map<String, String> defaults(
+            SettingsDeclaration declaration, ClassLoader loader) {
+        try {
+            return SettingsBinder.defaults(declaration.load(loader));
+        } catch (ClassNotFoundException | LinkageError e) {
+            return Map.of(); // check() reports this
+        }
     }
 
     /**
      * Returns the files that an enabled component reads, and the default path for each component
      * that runs without one.
      */
-    private List<Path> files(ComponentCatalog catalog) {
-        var files = new ArrayList<Path>();
+    private Map<Path, SettingsDeclaration> files(List<Path> bundles) {
+        Map<String, SettingsDeclaration> declarations = SettingsDeclaration.readAll(bundles);
+        var files = new TreeMap<Path, SettingsDeclaration>();
         for (Path directory : List.of(base.resolve("etc"), base.resolve("deploy"))) {
-            Stream.ofNullable(directory.toFile().list())
-                    .flatMap(Stream::of)
-                    .filter(name -> name.endsWith(".cfg"))
-                    .sorted()
-                    .map(directory::resolve)
-                    .filter(file -> !catalog.implementations(pid(file)).isEmpty())
-                    .forEach(files::add);
+            for (String name :
+                    Objects.requireNonNullElse(directory.toFile().list(), new String[0])) {
+                Path file = directory.resolve(name);
+                SettingsDeclaration declaration = declarations.get(pid(file));
+                if (name.endsWith(".cfg") && declaration != null) {
+                    files.put(file, declaration);
+                }
+            }
         }
-        List<String> configured = files.stream().map(OfflineConfiguration::pid).toList();
-        catalog.optionalPids().stream()
-                .filter(pid -> !configured.contains(pid))
-                .forEach(pid -> files.add(base.resolve("etc/" + pid + ".cfg")));
+        for (SettingsDeclaration declaration : declarations.values()) {
+            boolean runsWithoutFile =
+                    declaration.instances() != SettingsFile.Instances.ZERO_OR_MORE;
+            if (runsWithoutFile && !files.containsValue(declaration)) {
+                files.put(base.resolve("etc/" + declaration.pid() + ".cfg"), declaration);
+            }
+        }
         return files;
     }
 
@@ -167,9 +182,11 @@ final class OfflineConfiguration {
         launcher.errors().forEach(message -> findings.add(error(message)));
         try {
             List<Path> bundles = launcher.bundles();
-            var catalog = new ComponentCatalog(bundles);
-            try (URLClassLoader loader = isolatedLoader(bundles)) {
-                files(catalog).forEach(file -> findings.addAll(check(file, catalog, loader)));
+            try (var loader = new BundleClassLoader(environment.home(), bundles)) {
+                files(bundles)
+                        .forEach(
+                                (file, declaration) ->
+                                        findings.addAll(check(file, declaration, loader)));
             }
         } catch (ConfigException e) {
             findings.add(error(e.getMessage()));
@@ -179,8 +196,7 @@ final class OfflineConfiguration {
                 : List.copyOf(findings);
     }
 
-    private List<Finding> check(Path file, ComponentCatalog catalog, ClassLoader loader) {
-        var findings = new ArrayList<Finding>();
+    private List<Finding> check(Path file, SettingsDeclaration declaration, ClassLoader loader) {
         try {
             var properties =
                     new HashMap<String, Object>(
@@ -188,57 +204,22 @@ final class OfflineConfiguration {
             read(file, Map.of())
                     .settings
                     .forEach((key, setting) -> properties.put(key, setting.value));
-            for (String type : catalog.implementations(pid(file))) {
-                for (Method method : Class.forName(type, false, loader).getDeclaredMethods()) {
-                    if (method.getName().equals("checkConfiguration")) {
-                        method.setAccessible(true);
-                        Values.array(method.invoke(null, properties, base))
-                                .forEach(
-                                        text ->
-                                                findings.add(
-                                                        Finding.warning(
-                                                                SUBJECT, text.toString(), "")));
-                    }
-                }
-            }
-        } catch (InvocationTargetException e) {
-            findings.add(
-                    e.getCause() instanceof RuntimeException failure
-                            ? error(String.valueOf(failure.getMessage()))
-                            : unchecked(file, e.getCause()));
-        } catch (ConfigException e) {
-            findings.add(error(e.getMessage()));
-        } catch (ReflectiveOperationException | LinkageError e) {
-            findings.add(unchecked(file, e));
+            Record settings = SettingsBinder.bind(declaration.load(loader), properties, base);
+            List<String> warnings =
+                    settings instanceof SettingsCheck documents ? documents.check(base) : List.of();
+            return warnings.stream().map(OfflineConfiguration::warning).toList();
+        } catch (RuntimeException e) {
+            return List.of(error(String.valueOf(e.getMessage())));
+        } catch (ClassNotFoundException | LinkageError e) {
+            return List.of(warning(file + " cannot be checked without the router: " + e));
         }
-        return findings;
     }
 
     private static Finding error(String message) {
         return Finding.error(SUBJECT, message, "");
     }
 
-    private static Finding unchecked(Path file, @Nullable Throwable cause) {
-        return Finding.warning(
-                SUBJECT, file + " cannot be checked without the router: " + cause, "");
-    }
-
-    /**
-     * Returns a class loader with the bundles and the APIs that the framework exports to them, but
-     * without Logback, which would create log files.
-     */
-    private URLClassLoader isolatedLoader(List<Path> bundles) throws IOException {
-        var urls = new ArrayList<URL>();
-        try (DirectoryStream<Path> exported =
-                Files.newDirectoryStream(
-                        environment.home().resolve("lib"), "{org.*,slf4j-api*}.jar")) {
-            for (Path jar : exported) {
-                urls.add(jar.toUri().toURL());
-            }
-        }
-        for (Path jar : bundles) {
-            urls.add(jar.toUri().toURL());
-        }
-        return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+    private static Finding warning(String message) {
+        return Finding.warning(SUBJECT, message, "");
     }
 }

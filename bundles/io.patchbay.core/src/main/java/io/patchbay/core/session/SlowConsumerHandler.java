@@ -261,7 +261,7 @@ final class SlowConsumerHandler {
         long timeouts = overflowed || inputPaused || reserved > 0 ? 1 : SINGLE_MESSAGE_TIMEOUTS;
         if (now - lastProgressNanos
                 >= timeouts * session.limits().slowConsumerTimeout().toNanos()) {
-            session.closeSlowConsumer("the client read nothing within slow.consumer.timeout.ms");
+            session.closeSlowConsumer("the client read nothing within slow.consumer.timeout");
         }
     }
 

@@ -7,9 +7,9 @@ import static io.patchbay.api.management.Schema.OBJECT;
 import static io.patchbay.api.management.Schema.STRING;
 import static io.patchbay.api.management.Schema.object;
 
-import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.SecretProvider;
+import io.patchbay.api.config.SettingsBinder;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementCall;
@@ -22,7 +22,6 @@ import io.patchbay.spi.store.Store;
 import io.patchbay.support.concurrent.InFlightCounter;
 import io.patchbay.support.http.BoundedHttpClient;
 import io.patchbay.support.secret.SecretReferences;
-import io.patchbay.support.spec.DottedKeys;
 import io.patchbay.support.spec.Quarantine;
 import io.patchbay.support.spec.SpecRepository;
 import io.patchbay.wamp.Payload;
@@ -37,7 +36,6 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -52,8 +50,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Exposes external HTTP services as WAMP procedures. Services are defined in {@code
- * etc/io.patchbay.gateway.outbound.cfg}, with the keys of {@code bondy.conf}, or created through
- * the management API and persisted in the store. Thread-safe.
+ * etc/io.patchbay.gateway.outbound.cfg} or created through the management API and persisted in the
+ * store. Thread-safe.
  */
 @Component(
         name = RpcGateway.PID,
@@ -64,7 +62,6 @@ public final class RpcGateway implements ManagementProcedures, ReadyCheck {
     static final String PID = "io.patchbay.gateway.outbound";
 
     private static final Logger LOG = LoggerFactory.getLogger(RpcGateway.class);
-    private static final String PREFIX = "rpc_gateway.services.";
     private static final String NAME = "name";
     private static final String DATA = "data";
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
@@ -277,17 +274,11 @@ public final class RpcGateway implements ManagementProcedures, ReadyCheck {
                 .thenApply(ignored -> Payload.EMPTY);
     }
 
-    private static SpecRepository<ServiceSpec> newRepository() {
+    static SpecRepository<ServiceSpec> newRepository() {
         return new SpecRepository<>("HTTP service", "rpc_services", ServiceSpec::read);
     }
 
     private static Map<String, Object> parse(Map<String, Object> properties) {
-        return DottedKeys.toTree(
-                ComponentConfig.read(PID, Map.of(), properties, PREFIX).asMap(), PREFIX);
-    }
-
-    /** Validates a configuration for {@code patchbay config check}. */
-    static void checkConfiguration(Map<String, Object> properties, Path base) {
-        newRepository().parseAll(PID + ".cfg", parse(properties));
+        return SettingsBinder.bind(RpcGatewaySettings.class, properties).documents();
     }
 }

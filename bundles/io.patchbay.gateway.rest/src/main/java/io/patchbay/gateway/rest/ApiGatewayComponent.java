@@ -91,7 +91,7 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
     @Activate
     public ApiGatewayComponent(
             BundleContext bundle,
-            @Reference GatewayConfiguration.Settings settings,
+            @Reference GatewaySettings settings,
             @Reference LocalSessions sessions,
             @Reference Store store,
             @Reference HttpClient http) {
@@ -131,7 +131,7 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
         fileOwnership = loader.ownership();
         apiFile =
                 new FileReloader(
-                        base.resolve(settings.apisFile()),
+                        settings.apisFile(),
                         file -> {
                             settings.requireApisFile(base);
                             loader.load(file);

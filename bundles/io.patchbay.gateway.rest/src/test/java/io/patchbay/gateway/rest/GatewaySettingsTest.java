@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.patchbay.api.config.SettingsBinder;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,7 +19,7 @@ class GatewaySettingsTest {
     @TempDir Path base;
 
     private void require(String file) {
-        new GatewayConfiguration.Settings(file, List.of(), Duration.ZERO, List.of())
+        new GatewaySettings(base.resolve(file), List.of(), Duration.ZERO, List.of())
                 .requireApisFile(base);
     }
 
@@ -37,13 +39,16 @@ class GatewaySettingsTest {
                   "paths": {"/x": {"get": {"action": {"type": "grpc"}}}}}}}
                 """;
         Files.writeString(file, api);
-        assertThat(GatewayConfiguration.checkConfiguration(Map.of(), base))
+        assertThat(SettingsBinder.bind(GatewaySettings.class, Map.of(), base).check(base))
                 .singleElement()
                 .asString()
                 .contains("apis.json", "API shop", "grpc", "unless a plug-in provides");
 
         Files.writeString(file, "[" + api + ", {\"id\": \"broken\"}]");
-        assertThatThrownBy(() -> GatewayConfiguration.checkConfiguration(Map.of(), base))
+        assertThatThrownBy(
+                        () ->
+                                SettingsBinder.bind(GatewaySettings.class, Map.of(), base)
+                                        .check(base))
                 .hasMessageContaining("API broken");
     }
 }

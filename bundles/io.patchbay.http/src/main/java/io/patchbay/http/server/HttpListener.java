@@ -108,7 +108,7 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
                 description =
                         "Memory for all buffered request bodies, in bytes, separately for"
                                 + " authenticated and unauthenticated requests. An unauthenticated body of"
-                                + " up to 1/1024 of this is limited only by `unauthenticated.limit.bytes`.")
+                                + " up to 1/1024 of this is limited only by `unauthenticated.limit`.")
         long body_memory_limit_bytes() default 67_108_864;
 
         @AttributeDefinition(

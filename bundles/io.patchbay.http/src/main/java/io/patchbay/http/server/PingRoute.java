@@ -4,17 +4,13 @@ import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
 
-import org.osgi.service.component.annotations.Component;
-
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
  * Liveness probe. Responds to {@code GET /ping} with 204, which shows that the process and its
- * event loops are running. It is part of this bundle so that no deployment interrupts it, but is
- * configured like the other admin routes.
+ * event loops are running. It is part of this bundle so that no deployment interrupts it.
  */
-@Component(name = "io.patchbay.management.rest.PingRoute", property = HttpRoute.LISTENER + "=admin")
 public final class PingRoute implements HttpRoute {
     @Override
     public String path() {

@@ -31,7 +31,7 @@ import java.util.function.BooleanSupplier;
  * Readiness probe. Responds to {@code GET /ready} with 204 if every {@link ReadyCheck} passes,
  * otherwise with 503 and the pending conditions.
  */
-@Component(property = HttpRoute.LISTENER + "=admin")
+@Component(service = ReadyRoute.class)
 public final class ReadyRoute implements HttpRoute {
     private static final Logger LOG = LoggerFactory.getLogger(ReadyRoute.class);
     private final Set<ReadyCheck> checks = ConcurrentHashMap.newKeySet();

@@ -103,7 +103,7 @@ final class RunningRouter implements AutoCloseable {
                 "io.patchbay.transport.rawsocket-tls",
                 "host = 127.0.0.1\nport = 0\n" + certificate.settings());
         Path core = etc.resolve("io.patchbay.core.cfg");
-        Files.writeString(core, Files.readString(core) + "\nslow.consumer.timeout.ms = 3000\n");
+        Files.writeString(core, Files.readString(core) + "\nslow.consumer.timeout = 3s\n");
         // AutobahnJS treats status 202 as a failure.
         write("io.patchbay.transport.longpoll", "success.status = 204\npoll.timeout.ms = 2000\n");
         // Disable login throttling, because the tests fail many logins on purpose.

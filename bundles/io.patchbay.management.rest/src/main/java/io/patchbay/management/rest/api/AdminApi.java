@@ -49,7 +49,7 @@ import java.util.stream.Stream;
  * client's credentials, calls one procedure and leaves, so the user has the same permissions as
  * over WAMP.
  */
-@Component(property = {HttpRoute.LISTENER + "=admin", HttpRoute.ENDPOINT + "=admin"})
+@Component(service = AdminApi.class)
 public final class AdminApi implements HttpRoute {
     private static final Logger LOG = LoggerFactory.getLogger(AdminApi.class);
     private static final Uri MASTER_REALM = Uri.of("com.leapsight.bondy");

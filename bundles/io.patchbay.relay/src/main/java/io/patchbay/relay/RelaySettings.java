@@ -1,0 +1,33 @@
+package io.patchbay.relay;
+
+import io.patchbay.api.config.Description;
+import io.patchbay.api.config.Setting;
+import io.patchbay.api.config.SettingsCheck;
+import io.patchbay.api.config.SettingsFile;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** The relays that a file declares. */
+@SettingsFile(pid = RelayComponent.PID)
+@Description("Relays to remote routers. Management calls can also create relays.")
+record RelaySettings(
+        @Setting(key = "relay.*")
+                @Description(
+                        "The settings of each relay, such as `relay.core.endpoint ="
+                                + " core.example.com:18085`. See docs/guides/relay.md.")
+                Map<String, String> keys)
+        implements SettingsCheck {
+
+    /** Returns the specifications by name. */
+    Map<String, Object> documents() {
+        return RelayConfigParser.parse(keys);
+    }
+
+    @Override
+    public List<String> check(Path base) {
+        RelayComponent.newRepository(base).parseAll(RelayComponent.FILE, documents());
+        return List.of();
+    }
+}
