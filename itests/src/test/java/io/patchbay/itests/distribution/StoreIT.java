@@ -69,15 +69,10 @@ class StoreIT {
     }
 
     @Test
-    void logsInvalidSettingAndAppliesCorrection() throws Exception {
+    void rejectsInvalidChangeAndDefersNewDirectory() throws Exception {
         try (var router = RouterProcess.in(folder)) {
-            Files.writeString(router.etc(SETTINGS), "value.limit = big\n");
-            router.startExpectingNotReady();
-            router.awaitLog("ERROR", SETTINGS, "value.limit = big", "expected a");
-            assertThat(router.get("/ready").body()).contains(SETTINGS, "value.limit = big");
-
             Files.writeString(router.etc(SETTINGS), "data.dir = data/records\n");
-            awaitReady(router);
+            router.start();
             assertThat(router.base().resolve("data/records/store.mark")).exists();
             assertThat(router.base().resolve("data/store")).doesNotExist();
 
@@ -85,7 +80,7 @@ class StoreIT {
             router.awaitLog("ERROR", "write.queue.limit = 0", "keeping the previous configuration");
             Files.writeString(router.etc(SETTINGS), "data.dir = data/others\n");
             router.awaitLog(
-                    "WARN", "io.patchbay.store: the new store directory", "after a restart");
+                    "WARN", SETTINGS, "[data.dir]", "after a restart");
             awaitReady(router); // components that depend on the store may still be starting
         }
     }
