@@ -68,6 +68,9 @@ final class ConfigFiles {
                                                 SettingsFile.Instances.ONE_OR_MORE));
             }
         }
+        for (String name : List.of("http", "transport.longpoll", "transport.sse")) {
+            components.putIfAbsent(PREFIX + name, SettingsFile.Instances.ONE_OR_MORE);
+        }
         return new ConfigFiles(components, layout.etc(), layout.deploy());
     }
 
