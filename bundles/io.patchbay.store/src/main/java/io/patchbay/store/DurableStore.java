@@ -45,7 +45,7 @@ final class DurableStore implements LocalStore, AutoCloseable {
     private static final long MAX_RECOVERY_DELAY_MILLIS = 5_000;
 
     private final StoreFiles directory;
-    private final ConcurrentHashMap<String, DurableMap> maps;
+    private final ConcurrentHashMap<String, RecordTable> maps;
     private final WriteQueue queue;
     private final List<ChangeListener> listeners = new CopyOnWriteArrayList<>();
     private final StoreCounters counters = new StoreCounters();
@@ -106,7 +106,7 @@ final class DurableStore implements LocalStore, AutoCloseable {
     @Override
     public RecordMap map(String name) {
         PendingCommit.checkMapName(name);
-        return maps.computeIfAbsent(name, DurableMap::new);
+        return maps.computeIfAbsent(name, RecordTable::new);
     }
 
     @Override
@@ -278,7 +278,7 @@ final class DurableStore implements LocalStore, AutoCloseable {
     private void tryRecovery() {
         var records = new ArrayList<StoredRecord>();
         snapshot(records);
-        for (DurableMap map : maps.values()) {
+        for (RecordTable map : maps.values()) {
             for (String key : map.corruptKeys()) {
                 var lost = new StoredRecord(StoredRecord.name(map.name(), key), new byte[0]);
                 records.add(lost.quarantined());
@@ -300,7 +300,7 @@ final class DurableStore implements LocalStore, AutoCloseable {
                 (name, content) -> {
                     var record = new StoredRecord(name, new byte[0]);
                     if (!record.map().equals(StoredRecord.QUARANTINE)) {
-                        maps.computeIfAbsent(record.map(), DurableMap::new)
+                        maps.computeIfAbsent(record.map(), RecordTable::new)
                                 .set(record.key(), content);
                     }
                 });
@@ -417,7 +417,7 @@ final class DurableStore implements LocalStore, AutoCloseable {
             }
         }
         changes.putAll(records);
-        for (DurableMap map : maps.values()) {
+        for (RecordTable map : maps.values()) {
             map.corruptKeys()
                     .forEach(key -> changes.putIfAbsent(StoredRecord.name(map.name(), key), null));
         }
@@ -462,11 +462,11 @@ final class DurableStore implements LocalStore, AutoCloseable {
     }
 
     long recordCount() {
-        return maps.values().stream().mapToLong(DurableMap::size).sum();
+        return maps.values().stream().mapToLong(RecordTable::size).sum();
     }
 
     long corruptCount() {
-        return maps.values().stream().mapToLong(DurableMap::corruptCount).sum();
+        return maps.values().stream().mapToLong(RecordTable::corruptCount).sum();
     }
 
     @Override

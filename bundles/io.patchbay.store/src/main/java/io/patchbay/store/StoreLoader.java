@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 final class StoreLoader implements Consumer<StoredRecord> {
     private static final Logger LOG = LoggerFactory.getLogger(StoreLoader.class);
 
-    private final ConcurrentHashMap<String, DurableMap> maps = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<String, RecordTable> maps = new ConcurrentHashMap<>();
     private final List<StoredRecord> corrupt = new ArrayList<>();
 
     @Override
@@ -33,7 +33,7 @@ final class StoreLoader implements Consumer<StoredRecord> {
         }
     }
 
-    ConcurrentHashMap<String, DurableMap> maps() {
+    ConcurrentHashMap<String, RecordTable> maps() {
         return maps;
     }
 
@@ -68,18 +68,18 @@ final class StoreLoader implements Consumer<StoredRecord> {
                                 + " be read until it is overwritten");
     }
 
-    private DurableMap map(String name) {
-        return maps.computeIfAbsent(name, DurableMap::new);
+    private RecordTable map(String name) {
+        return maps.computeIfAbsent(name, RecordTable::new);
     }
 
     /**
      * Adds removals for the quarantine entries of records that are being overwritten or removed.
      */
     static void releaseQuarantined(
-            Map<String, byte @Nullable []> changes, ConcurrentHashMap<String, DurableMap> maps) {
+            Map<String, byte @Nullable []> changes, ConcurrentHashMap<String, RecordTable> maps) {
         for (String name : List.copyOf(changes.keySet())) {
             var record = new StoredRecord(name, new byte[0]);
-            DurableMap map = maps.get(record.map());
+            RecordTable map = maps.get(record.map());
             if (map != null && map.isCorrupt(record.key())) {
                 changes.put(StoredRecord.name(StoredRecord.QUARANTINE, name), null);
             }

@@ -14,13 +14,13 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** The in-memory contents of one map. Modified only by the writer thread. */
-final class DurableMap implements RecordMap {
+final class RecordTable implements RecordMap {
     private final String name;
     private final ConcurrentSkipListMap<String, byte[]> contents = new ConcurrentSkipListMap<>();
     private final Set<String> corruptKeys = ConcurrentHashMap.newKeySet();
     private final AtomicInteger size = new AtomicInteger();
 
-    DurableMap(String name) {
+    RecordTable(String name) {
         this.name = name;
     }
 
