@@ -61,7 +61,7 @@
     <felix.interpolation.version>1.2.8</felix.interpolation.version>
     <felix.scr.version>2.2.18</felix.scr.version>
     <google-java-format.version>1.28.0</google-java-format.version>
-    <h2.version>2.4.240</h2.version>
+    <sqlite.version>3.54.1.0</sqlite.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <jackson.version>2.22.4</jackson.version>
@@ -218,7 +218,7 @@
       <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>1.1.10.7</version></dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>1.11.2</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.5.7-17</version></dependency>
-      <dependency><groupId>com.h2database</groupId><artifactId>h2-mvstore</artifactId><version>${h2.version}</version></dependency>
+      <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId><version>${sqlite.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>

@@ -11,12 +11,7 @@
   <artifactId>io.patchbay.store</artifactId>
 
   <name>Patchbay :: Store</name>
-  <description>Durable records in one checksummed file</description>
-
-  <properties>
-    <!-- MVStore's assertions fire while it scans a corrupt file, on errors that it also detects without them. -->
-    <test.jvm.options>-Xmx768m -da:org.h2...</test.jvm.options>
-  </properties>
+  <description>Durable records in an SQLite database</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>
@@ -24,7 +19,7 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.spi</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.support</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-    <dependency><groupId>com.h2database</groupId><artifactId>h2-mvstore</artifactId></dependency>
+    <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>

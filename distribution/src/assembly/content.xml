@@ -106,6 +106,23 @@
       </includes>
     </dependencySet>
     <dependencySet>
+      <!-- Unpacked, because no writable directory may allow execution. -->
+      <outputDirectory>lib/native</outputDirectory>
+      <useTransitiveDependencies>false</useTransitiveDependencies>
+      <useProjectArtifact>false</useProjectArtifact>
+      <includes>
+        <include>org.xerial:sqlite-jdbc</include>
+      </includes>
+      <unpack>true</unpack>
+      <unpackOptions>
+        <includes>
+          <include>org/sqlite/native/Linux*/x86_64/*</include>
+          <include>org/sqlite/native/Linux*/aarch64/*</include>
+          <include>org/sqlite/native/Mac/*/*</include>
+        </includes>
+      </unpackOptions>
+    </dependencySet>
+    <dependencySet>
       <!-- Operators enable their features or copy them to deploy/. -->
       <outputDirectory>connectors</outputDirectory>
       <outputFileNameMapping>${artifact.artifactId}.${artifact.extension}</outputFileNameMapping>

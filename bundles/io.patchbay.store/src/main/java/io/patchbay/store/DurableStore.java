@@ -7,9 +7,11 @@ import io.patchbay.spi.store.LocalStore;
 import io.patchbay.spi.store.RecordMap;
 import io.patchbay.spi.store.StoreException;
 import io.patchbay.store.backup.BackupFile;
-import io.patchbay.store.file.IoStats;
-import io.patchbay.store.file.StoreFiles;
+import io.patchbay.store.file.Database;
+import io.patchbay.store.file.StoreDirectory;
 import io.patchbay.store.file.StoredRecord;
+import io.patchbay.support.health.ProblemKind;
+import io.patchbay.support.health.ProblemReporter;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,38 +39,43 @@ import java.util.stream.Collectors;
 
 /**
  * The local store. Reads are served from memory, and a single writer thread persists changes with
- * group commit. After an I/O failure the state of the data file is unknown, so commits fail until
- * the records in memory have been written to a new file.
+ * group commit. After an I/O failure, commits fail until the database has been opened again and
+ * agrees with the records in memory.
  */
 final class DurableStore implements LocalStore, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DurableStore.class);
+    private static final String PROBLEM_SUBJECT = "store";
     private static final long IDLE_MILLIS = 1000;
     private static final long MAX_RECOVERY_DELAY_MILLIS = 5_000;
 
-    private final StoreFiles directory;
-    private final ConcurrentHashMap<String, RecordTable> maps;
+    private final StoreDirectory directory;
+    private final ConcurrentHashMap<String, RecordTable> maps = new ConcurrentHashMap<>();
     private final WriteQueue queue;
     private final List<ChangeListener> listeners = new CopyOnWriteArrayList<>();
     private final StoreCounters counters = new StoreCounters();
-    private final CompactionPolicy compaction = new CompactionPolicy();
+    private final ProblemReporter problems = new ProblemReporter();
     private final BackupRunner backups = new BackupRunner(counters);
     private final Thread thread = new Thread(this::run, "patchbay-store");
+
+    /** The names of the records that may differ between memory and disk since a failure. */
+    private final Set<String> unsynced = new HashSet<>();
+
+    private Database database;
     private volatile StoreSettings settings;
     private volatile String incarnation;
     private volatile long fileBytes;
-    private volatile long liveBytes;
     private volatile @Nullable Throwable failure;
     private long recoveryDelayMillis;
     private long nextRecoveryNanos;
 
-    private DurableStore(StoreSettings settings, StoreFiles directory, StoreLoader loader) {
+    private DurableStore(StoreSettings settings, StoreDirectory directory, Database database)
+            throws IOException {
         this.settings = settings;
         this.directory = directory;
-        this.maps = loader.maps();
+        this.database = database;
         this.queue = new WriteQueue(settings.writeQueueLimit());
-        this.incarnation = directory.incarnation();
-        counters.quarantined.add(loader.corruptCount());
-        updateSizes();
+        this.incarnation = database.load(this::load);
+        this.fileBytes = database.fileBytes();
     }
 
     /**
@@ -77,24 +85,45 @@ final class DurableStore implements LocalStore, AutoCloseable {
      *     values
      */
     static DurableStore open(StoreSettings settings) throws IOException {
-        return open(settings, "");
-    }
-
-    /**
-     * @param scheme an H2 file system prefix, used by tests to simulate a disk
-     */
-    static DurableStore open(StoreSettings settings, String scheme) throws IOException {
-        var loader = new StoreLoader();
-        StoreFiles directory = StoreFiles.open(settings.directory(), scheme, loader);
+        var directory = StoreDirectory.acquire(settings.directory());
         try {
-            loader.quarantine(directory);
-            var store = new DurableStore(settings, directory, loader);
-            store.thread.start();
-            return store;
-        } catch (IOException | RuntimeException e) {
-            directory.closeImmediately();
+            return start(settings, directory, directory.open());
+        } catch (IOException | RuntimeException | Error e) {
+            directory.close();
             throw e;
         }
+    }
+
+    private static DurableStore start(
+            StoreSettings settings, StoreDirectory directory, Database database)
+            throws IOException {
+        try {
+            var store = new DurableStore(settings, directory, database);
+            store.thread.start();
+            return store;
+        } catch (IOException | RuntimeException | Error e) {
+            database.close();
+            throw e;
+        }
+    }
+
+    /** Loads a record. A corrupt one stays in the database until it is overwritten or removed. */
+    private void load(StoredRecord record) {
+        if (record.isIntact()) {
+            table(record.map()).set(record.key(), record.content());
+            return;
+        }
+        table(record.map()).markCorrupt(record.key());
+        LOG.atError()
+                .addKeyValue("map", record.map())
+                .addKeyValue("key", record.key())
+                .log(
+                        "A stored value is corrupt and has been quarantined; it cannot"
+                                + " be read until it is overwritten");
+    }
+
+    private RecordTable table(String map) {
+        return maps.computeIfAbsent(map, RecordTable::new);
     }
 
     /** Applies new limits and the backup key. The directory does not change. */
@@ -106,7 +135,7 @@ final class DurableStore implements LocalStore, AutoCloseable {
     @Override
     public RecordMap map(String name) {
         PendingCommit.checkMapName(name);
-        return maps.computeIfAbsent(name, RecordTable::new);
+        return table(name);
     }
 
     @Override
@@ -187,16 +216,20 @@ final class DurableStore implements LocalStore, AutoCloseable {
                     tryRecovery();
                 }
                 process(tasks);
-                maintain(tasks.isEmpty());
-            }
-            if (failure == null) {
-                directory.close();
-            } else {
-                directory.closeImmediately();
             }
         } catch (Throwable e) {
             // After anything but an I/O error, even the records in memory may be inconsistent.
             fail(e, tasks);
+        } finally {
+            closeFiles();
+        }
+    }
+
+    private void closeFiles() {
+        try (directory) {
+            database.close();
+        } catch (IOException e) {
+            LOG.warn("Failed to close the store; its log is applied when it is opened again", e);
         }
     }
 
@@ -226,9 +259,8 @@ final class DurableStore implements LocalStore, AutoCloseable {
         if (failure == null) {
             var changes = new LinkedHashMap<String, byte @Nullable []>();
             commits.forEach(commit -> changes.putAll(commit.contents()));
-            StoreLoader.releaseQuarantined(changes, maps);
             try {
-                directory.commit(changes);
+                persist(changes, incarnation);
             } catch (IOException e) {
                 onDiskFailure(e);
             }
@@ -238,6 +270,9 @@ final class DurableStore implements LocalStore, AutoCloseable {
                 commit.reject(stoppedException());
                 continue;
             }
+            if (failure != null) {
+                unsynced.addAll(commit.contents().keySet());
+            }
             applyToMemory(commit.contents());
             counters.recordCommit(commit);
             notifyListeners(commit.changes());
@@ -245,20 +280,30 @@ final class DurableStore implements LocalStore, AutoCloseable {
         }
     }
 
-    private void maintain(boolean idle) {
-        if (failure == null) {
-            try {
-                compactIfDue(idle);
-                updateSizes();
-            } catch (IOException e) {
-                onDiskFailure(e);
-            }
+    /** Writes the changes in one transaction. */
+    private void persist(Map<String, byte @Nullable []> changes, String nextIncarnation)
+            throws IOException {
+        long start = System.nanoTime();
+        try {
+            database.commit(changes, nextIncarnation);
+        } catch (IOException e) {
+            unsynced.addAll(changes.keySet()); // the commit may be complete if only the sync failed
+            throw e;
         }
+        counters.syncs.increment();
+        counters.syncNanos.add(System.nanoTime() - start);
+        fileBytes = database.fileBytes();
+    }
+
+    private void setFailure(Throwable cause) {
+        String message = "the store cannot be written: " + cause.getMessage();
+        problems.raise(ProblemKind.STORE_UNWRITABLE, PROBLEM_SUBJECT, message);
+        failure = cause;
     }
 
     private void onDiskFailure(IOException cause) {
         if (failure == null) {
-            failure = cause;
+            setFailure(cause);
             counters.diskFailures.increment();
             LOG.error(
                     "The store cannot be written; commits fail until the disk is usable again",
@@ -274,18 +319,14 @@ final class DurableStore implements LocalStore, AutoCloseable {
         nextRecoveryNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(recoveryDelayMillis);
     }
 
-    /** Replaces the data file with the records in memory, which exclude all failed commits. */
+    /** Overwrites what failed commits may have left, and adds the changes retained in memory. */
     private void tryRecovery() {
-        var records = new ArrayList<StoredRecord>();
-        snapshot(records);
-        for (RecordTable map : maps.values()) {
-            for (String key : map.corruptKeys()) {
-                var lost = new StoredRecord(StoredRecord.name(map.name(), key), new byte[0]);
-                records.add(lost.quarantined());
-            }
-        }
         try {
-            directory.replaceFile(records, incarnation);
+            database.close();
+            database = directory.reopen();
+            persist(unsyncedContents(), incarnation);
+            unsynced.clear();
+            problems.clear(ProblemKind.STORE_UNWRITABLE, PROBLEM_SUBJECT);
             failure = null;
             LOG.info("The store has recovered and accepts commits again");
         } catch (IOException e) {
@@ -295,14 +336,21 @@ final class DurableStore implements LocalStore, AutoCloseable {
         }
     }
 
+    private Map<String, byte @Nullable []> unsyncedContents() {
+        var contents = new LinkedHashMap<String, byte @Nullable []>();
+        for (String name : unsynced) {
+            var record = new StoredRecord(name, new byte[0]);
+            RecordTable table = maps.get(record.map());
+            contents.put(name, table == null ? null : table.content(record.key()));
+        }
+        return contents;
+    }
+
     private void applyToMemory(Map<String, byte @Nullable []> contents) {
         contents.forEach(
                 (name, content) -> {
                     var record = new StoredRecord(name, new byte[0]);
-                    if (!record.map().equals(StoredRecord.QUARANTINE)) {
-                        maps.computeIfAbsent(record.map(), RecordTable::new)
-                                .set(record.key(), content);
-                    }
+                    table(record.map()).set(record.key(), content);
                 });
     }
 
@@ -320,36 +368,10 @@ final class DurableStore implements LocalStore, AutoCloseable {
         }
     }
 
-    private void compactIfDue(boolean idle) throws IOException {
-        long before = directory.fileBytes();
-        if (!compaction.isDue(before, directory.liveBytes(), idle)) {
-            return;
-        }
-        Optional<String> error = directory.compact();
-        if (error.isEmpty()) {
-            counters.compactions.increment();
-        } else {
-            LOG.error(
-                    "Store compaction failed; continuing with the current data file: {}",
-                    error.get());
-        }
-        compaction.recordAttempt(directory.fileBytes());
-    }
-
-    private void updateSizes() {
-        fileBytes = directory.fileBytes();
-        liveBytes = directory.liveBytes();
-    }
-
     private void fail(Throwable cause, List<StoreTask> inFlight) {
-        failure = cause;
+        setFailure(cause);
         queue.close();
         LOG.error("The store has failed and rejects all writes until it is restarted", cause);
-        try {
-            directory.closeImmediately();
-        } catch (IOException | RuntimeException e) {
-            LOG.debug("Failed to close the store files after a failure", e);
-        }
         StoreException stopped = stoppedException();
         inFlight.forEach(task -> task.reject(stopped));
         while (!queue.isTerminated()) {
@@ -409,10 +431,10 @@ final class DurableStore implements LocalStore, AutoCloseable {
         var current = new ArrayList<StoredRecord>();
         snapshot(current);
         for (StoredRecord record : current) {
-            byte[] next = records.get(record.name());
-            if (next == null) {
+            byte[] restored = records.get(record.name());
+            if (restored == null) {
                 changes.put(record.name(), null);
-            } else if (Arrays.equals(next, record.content())) {
+            } else if (Arrays.equals(restored, record.content())) {
                 records.remove(record.name());
             }
         }
@@ -421,9 +443,9 @@ final class DurableStore implements LocalStore, AutoCloseable {
             map.corruptKeys()
                     .forEach(key -> changes.putIfAbsent(StoredRecord.name(map.name(), key), null));
         }
-        StoreLoader.releaseQuarantined(changes, maps);
-        directory.commitWithNewIncarnation(changes);
-        incarnation = directory.incarnation();
+        String next = Database.newIncarnation();
+        persist(changes, next);
+        incarnation = next;
         applyToMemory(changes);
         notifyListeners(toChanges(changes));
     }
@@ -445,8 +467,9 @@ final class DurableStore implements LocalStore, AutoCloseable {
         return counters;
     }
 
-    IoStats ioStats() {
-        return directory.ioStats();
+    /** Returns the current connection, through which tests make commits fail. */
+    Database database() {
+        return database;
     }
 
     long fileBytes() {
@@ -454,7 +477,7 @@ final class DurableStore implements LocalStore, AutoCloseable {
     }
 
     long liveBytes() {
-        return liveBytes;
+        return maps.values().stream().mapToLong(RecordTable::bytes).sum();
     }
 
     long queuedBytes() {
@@ -486,6 +509,7 @@ final class DurableStore implements LocalStore, AutoCloseable {
                 interrupted = true;
             }
         }
+        problems.close();
         if (interrupted) {
             Thread.currentThread().interrupt();
         }

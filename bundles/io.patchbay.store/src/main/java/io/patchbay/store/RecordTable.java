@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** The in-memory contents of one map. Modified only by the writer thread. */
 final class RecordTable implements RecordMap {
@@ -19,6 +20,7 @@ final class RecordTable implements RecordMap {
     private final ConcurrentSkipListMap<String, byte[]> contents = new ConcurrentSkipListMap<>();
     private final Set<String> corruptKeys = ConcurrentHashMap.newKeySet();
     private final AtomicInteger size = new AtomicInteger();
+    private final AtomicLong bytes = new AtomicLong();
 
     RecordTable(String name) {
         this.name = name;
@@ -74,8 +76,17 @@ final class RecordTable implements RecordMap {
         return corruptKeys.size();
     }
 
-    boolean isCorrupt(String key) {
-        return corruptKeys.contains(key);
+    /** Returns the approximate size of the keys and values. */
+    long bytes() {
+        return bytes.get();
+    }
+
+    /**
+     * Returns the content to store for a record, or {@code null} if there is no such record. It is
+     * empty for a corrupt record; see {@link StoredRecord#quarantined}.
+     */
+    byte @Nullable [] content(String key) {
+        return corruptKeys.contains(key) ? new byte[0] : contents.get(key);
     }
 
     void markCorrupt(String key) {
@@ -86,7 +97,12 @@ final class RecordTable implements RecordMap {
     void set(String key, byte @Nullable [] content) {
         byte[] previous = content == null ? contents.remove(key) : contents.put(key, content);
         size.addAndGet((content == null ? 0 : 1) - (previous == null ? 0 : 1));
+        bytes.addAndGet(sizeOf(key, content) - sizeOf(key, previous));
         corruptKeys.remove(key);
+    }
+
+    private static long sizeOf(String key, byte @Nullable [] content) {
+        return content == null ? 0 : (long) key.length() + content.length;
     }
 
     void copyTo(Collection<StoredRecord> records) {

@@ -9,8 +9,8 @@ final class StoreCounters {
     final LongAdder changedBytes = new LongAdder();
     final LongAdder diskFailures = new LongAdder();
     final LongAdder overloaded = new LongAdder();
-    final LongAdder compactions = new LongAdder();
-    final LongAdder quarantined = new LongAdder();
+    final LongAdder syncs = new LongAdder();
+    final LongAdder syncNanos = new LongAdder();
     final LongAdder backups = new LongAdder();
     final LongAdder backupFailures = new LongAdder();
 

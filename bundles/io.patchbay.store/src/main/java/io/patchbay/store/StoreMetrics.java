@@ -1,7 +1,6 @@
 package io.patchbay.store;
 
 import io.patchbay.api.metrics.MetricSource.Sink;
-import io.patchbay.store.file.IoStats;
 
 /** Reports store metrics. */
 final class StoreMetrics {
@@ -16,15 +15,12 @@ final class StoreMetrics {
                 "patchbay_store_records_bytes",
                 "Approximate size of all records",
                 store.liveBytes());
-        sink.gauge("patchbay_store_file_bytes", "Size of the data file", store.fileBytes());
+        sink.gauge(
+                "patchbay_store_file_bytes", "Size of the database and its log", store.fileBytes());
         sink.gauge(
                 "patchbay_store_corrupt_records",
                 "Corrupt records, which are unreadable until they are written again",
                 store.corruptCount());
-        sink.counter(
-                "patchbay_store_quarantined_total",
-                "Corrupt values found at startup",
-                counters.quarantined.sum());
         String backups = "patchbay_store_backups_total";
         String help = "Backups and restores that are `done` or have `failed`";
         sink.counter(backups, help, counters.backups.sum(), "outcome", "done");
@@ -54,20 +50,12 @@ final class StoreMetrics {
         sink.gauge(
                 "patchbay_store_write_queue_bytes", "Size of the write queue", store.queuedBytes());
         sink.counter(
-                "patchbay_store_compactions_total",
-                "Compactions of the data file",
-                counters.compactions.sum());
-
-        IoStats io = store.ioStats();
-        sink.counter("patchbay_store_writes_total", "Writes to the data file", io.writes.sum());
-        sink.counter(
-                "patchbay_store_written_bytes_total",
-                "Bytes written to the data file",
-                io.bytes.sum());
-        sink.counter("patchbay_store_syncs_total", "Fsync calls on the data file", io.syncs.sum());
+                "patchbay_store_syncs_total",
+                "Transactions, each of which syncs a group of commits",
+                counters.syncs.sum());
         sink.counter(
                 "patchbay_store_sync_seconds_total",
-                "Time spent in fsync",
-                io.syncNanos.sum() / NANOS_PER_SECOND);
+                "Time spent writing and syncing transactions",
+                counters.syncNanos.sum() / NANOS_PER_SECOND);
     }
 }

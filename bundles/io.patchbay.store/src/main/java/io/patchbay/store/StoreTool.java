@@ -3,15 +3,19 @@ package io.patchbay.store;
 import io.patchbay.store.backup.BackupFile;
 import io.patchbay.store.backup.BackupKey;
 import io.patchbay.store.file.CorruptStoreException;
-import io.patchbay.store.file.StoreFiles;
-import io.patchbay.store.file.StoreSalvager;
+import io.patchbay.store.file.Database;
+import io.patchbay.store.file.StoreDirectory;
 import io.patchbay.store.file.StoredRecord;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -69,35 +73,37 @@ public final class StoreTool {
         return 2;
     }
 
-    private int check(Path directory) throws IOException {
-        requireStore(directory);
+    private int check(Path path) throws IOException {
         var records = new ArrayList<StoredRecord>();
-        try (var opened = StoreFiles.open(directory, "", records::add)) {
+        try (StoreDirectory directory = acquireExisting(path);
+                Database database = directory.open()) {
+            database.load(records::add);
             int corrupt = reportCorrupt(records);
             out.printf(
                     "%d records, %d of them corrupt, in %d bytes%n",
-                    records.size(), corrupt, opened.fileBytes());
+                    records.size(), corrupt, database.fileBytes());
             return corrupt == 0 ? 0 : 3;
         }
     }
 
-    private int salvage(Path directory) throws IOException {
-        requireStore(directory);
+    private int salvage(Path path) throws IOException {
         var records = new ArrayList<StoredRecord>();
-        List<String> problems = StoreSalvager.read(directory, records::add);
-        int corrupt = reportCorrupt(records);
-        records.replaceAll(record -> record.isIntact() ? record : record.quarantined());
-        problems.forEach(out::println);
-        if (records.isEmpty() && !problems.isEmpty()) {
-            err.println(
-                    "no records are readable, and the store was left unchanged; restore a backup");
-            return 3;
+        try (StoreDirectory directory = acquireExisting(path)) {
+            List<String> problems = directory.salvage(records::add);
+            int corrupt = reportCorrupt(records);
+            records.replaceAll(record -> record.isIntact() ? record : record.quarantined());
+            problems.forEach(out::println);
+            if (records.isEmpty() && !problems.isEmpty()) {
+                err.println(
+                        "no records are readable, and the store was left unchanged; restore a backup");
+                return 3;
+            }
+            Path file = directory.replace(contentsOf(records));
+            out.printf(
+                    "%d records, %d of them corrupt, written to %s%n",
+                    records.size(), corrupt, file.getFileName());
+            return 0;
         }
-        Path file = StoreSalvager.replace(directory, records);
-        out.printf(
-                "%d records, %d of them corrupt, written to %s%n",
-                records.size(), corrupt, file.getFileName());
-        return 0;
     }
 
     private int restore(List<String> arguments) throws IOException {
@@ -111,27 +117,37 @@ public final class StoreTool {
         };
     }
 
-    private int restore(Path directory, Path backup, Optional<BackupKey> key) throws IOException {
+    private int restore(Path path, Path backup, Optional<BackupKey> key) throws IOException {
         var records = new ArrayList<StoredRecord>();
         try {
             BackupFile.read(backup, key, records::add);
         } catch (IOException e) {
             throw new IOException(backup + " cannot be restored: " + e.getMessage(), e);
         }
-        Path file = StoreSalvager.replace(directory, records);
-        out.printf("%d records restored to %s%n", records.size(), file.getFileName());
-        return 0;
-    }
-
-    private static void requireStore(Path directory) throws IOException {
-        if (!StoreSalvager.isStore(directory)) {
-            throw new IOException("there is no store in " + directory);
+        try (var directory = StoreDirectory.acquire(path)) {
+            Path file = directory.replace(contentsOf(records));
+            out.printf("%d records restored to %s%n", records.size(), file.getFileName());
+            return 0;
         }
     }
 
-    /** Prints the corrupt records and returns their number. */
+    private static Map<String, byte @Nullable []> contentsOf(List<StoredRecord> records) {
+        var contents = new LinkedHashMap<String, byte @Nullable []>();
+        records.forEach(record -> contents.put(record.name(), record.content()));
+        return contents;
+    }
+
+    private static StoreDirectory acquireExisting(Path path) throws IOException {
+        if (!StoreDirectory.containsStore(path)) {
+            throw new IOException("there is no store in " + path);
+        }
+        return StoreDirectory.acquire(path);
+    }
+
+    /** Prints the corrupt records that no salvage has quarantined, and returns their number. */
     private int reportCorrupt(List<StoredRecord> records) {
-        List<StoredRecord> corrupt = records.stream().filter(record -> !record.isIntact()).toList();
+        List<StoredRecord> corrupt =
+                records.stream().filter(each -> !each.isIntact() && !each.isQuarantined()).toList();
         corrupt.forEach(
                 record -> out.printf("corrupt: map %s, key %s%n", record.map(), record.key()));
         return corrupt.size();

@@ -40,7 +40,6 @@ class CorruptionTest {
     private final Map<String, String> written = new HashMap<>();
     private final Random random = new Random(1);
     private byte[] original = new byte[0];
-    private byte[] manifest = new byte[0];
     private Path file = Path.of("");
 
     @BeforeEach
@@ -56,9 +55,8 @@ class CorruptionTest {
                 store.commit(changes).toCompletableFuture().join();
             }
         }
-        file = file();
+        file = directory.resolve("store.db");
         original = Files.readAllBytes(file);
-        manifest = Files.readAllBytes(directory.resolve("store.mark"));
     }
 
     @Test
@@ -93,14 +91,19 @@ class CorruptionTest {
         }
     }
 
+    /** A disk can acknowledge a write and then lose it, which leaves a valid but old page. */
     @Test
-    void rejectsRolledBackFile() throws IOException {
+    void rejectsStalePage() throws IOException {
+        String previous = written.get("key7");
         try (var store = open()) {
-            put(store, "key1", "newer");
+            put(store, "key7", "?".repeat(previous.length()));
         }
-        Files.write(file, original);
+        byte[] stale = Files.readAllBytes(file);
+        int page = new String(original, StandardCharsets.ISO_8859_1).indexOf(previous) / PAGE;
+        System.arraycopy(original, page * PAGE, stale, page * PAGE, PAGE);
+        replaceDataFile(stale);
 
-        assertThat(openError()).contains("acknowledged commits are missing");
+        assertThat(openError()).contains("does not have the records of its last commit");
     }
 
     @Test
@@ -111,13 +114,36 @@ class CorruptionTest {
     }
 
     @Test
-    void rejectsMissingOrCorruptManifest() throws IOException {
-        Path manifest = directory.resolve("store.mark");
-        Files.write(manifest, new byte[600]);
-        assertThat(openError()).contains("store.mark is corrupt");
+    void rejectsDirectoryWithOtherStoreFiles() throws IOException {
+        Files.move(file, directory.resolve("store-0123456789abcdef.mv"));
+        Files.delete(directory.resolve("store.lock"));
 
-        Files.delete(manifest);
-        assertThat(openError()).contains("store.mark is missing");
+        assertThat(openError()).contains("cannot use store-0123456789abcdef.mv", "restore");
+        assertThat(file).doesNotExist();
+    }
+
+    @Test
+    void rejectsNewerFormat() throws IOException {
+        byte[] newer = original.clone();
+        newer[63]++; // the last byte of user_version in SQLite's header
+        replaceDataFile(newer);
+
+        assertThat(openError()).contains("unsupported store format 2");
+    }
+
+    @Test
+    void salvageKeepsCorruptValueQuarantined() throws IOException {
+        corruptValue("key7");
+        var out = new PrintStream(new ByteArrayOutputStream());
+        var tool = new StoreTool(out, out);
+
+        assertThat(tool.run(List.of("check", directory.toString()))).isEqualTo(3);
+        assertThat(tool.run(List.of("salvage", directory.toString()))).isZero();
+        assertThat(tool.run(List.of("check", directory.toString()))).isZero();
+
+        try (var store = open()) {
+            assertThat(store.map("m").corruptKeys()).containsExactly("key7");
+        }
     }
 
     @Test
@@ -125,12 +151,10 @@ class CorruptionTest {
         corruptValue("key7");
         try (var store = open()) {
             assertThat(store.map("m").corruptKeys()).containsExactly("key7");
-            assertThat(store.counters().quarantined.sum()).isEqualTo(1);
             assertThat(readValue(store, "key7")).isEqualTo("damaged");
         }
         try (var store = open()) {
             assertThat(readValue(store, "key7")).isEqualTo("damaged");
-            assertThat(store.counters().quarantined.sum()).isZero();
             put(store, "key7", "new");
             assertThat(readValue(store, "key7")).isEqualTo("new");
         }
@@ -145,9 +169,11 @@ class CorruptionTest {
     void hidesMapWithCorruptName() throws IOException {
         byte[] corrupt = original.clone();
         String text = new String(original, StandardCharsets.ISO_8859_1);
-        String last = "m\0" + Collections.max(written.keySet());
+        byte[] name =
+                ("m\0" + Collections.max(written.keySet())).getBytes(StandardCharsets.UTF_16BE);
+        String last = new String(name, StandardCharsets.ISO_8859_1);
         for (int at = text.indexOf(last); at >= 0; at = text.indexOf(last, at + 1)) {
-            corrupt[at] = '}'; // flips one bit and still sorts last
+            corrupt[at + 1] = '}'; // flips one bit and still sorts last
         }
         replaceDataFile(corrupt);
 
@@ -175,9 +201,9 @@ class CorruptionTest {
         assertThat(tool.run(List.of("salvage", directory.toString()))).isZero();
         assertThat(tool.run(List.of("check", directory.toString()))).isZero();
 
-        assertThat(file).hasBinaryContent(corrupt);
+        assertThat(previousFile(directory)).hasBinaryContent(corrupt);
         try (var store = open()) {
-            assertThat(store.map("m").size()).isPositive();
+            assertThat(store.map("m").size()).isBetween(written.size() * 3 / 4, written.size() - 1);
             written.keySet()
                     .forEach(
                             key ->
@@ -198,17 +224,15 @@ class CorruptionTest {
         assertThat(openError()).contains("cannot be read");
     }
 
-    /** Zeroes part of a page, so that only some records are unreadable. */
+    /** Zeroes the first page that has values, so that other records follow the damage. */
     private byte[] corruptSomeRecords() throws IOException {
-        for (int at = 2 * PAGE; at < original.length; at += PAGE) {
-            byte[] corrupt = original.clone();
-            Arrays.fill(corrupt, at + PAGE / 2, at + PAGE - 512, (byte) 0);
-            replaceDataFile(corrupt);
-            if (openError().contains("cannot read the records from")) {
-                return corrupt;
-            }
-        }
-        throw new AssertionError("no page with records was corrupted");
+        byte[] corrupt = original.clone();
+        String text = new String(original, StandardCharsets.ISO_8859_1);
+        // The first pages are the schema and the roots of the trees.
+        int at = text.indexOf(" of key", 5 * PAGE) / PAGE * PAGE;
+        Arrays.fill(corrupt, at, at + PAGE, (byte) 0);
+        replaceDataFile(corrupt);
+        return corrupt;
     }
 
     private void assertNoSilentCorruption(byte[] corrupt) throws IOException {
@@ -222,19 +246,17 @@ class CorruptionTest {
                 }
             }
         } catch (CorruptStoreException failure) {
-            assertThat(failure.problems()).isNotEmpty();
             assertThat(file).hasBinaryContent(corrupt);
         }
     }
 
-    /** Resets the directory to the original manifest and the given data file. */
+    /** Resets the directory to the given data file. */
     private void replaceDataFile(byte[] corrupt) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             for (Path other : files.toList()) {
                 Files.delete(other);
             }
         }
-        Files.write(directory.resolve("store.mark"), manifest);
         Files.write(file, corrupt);
     }
 
@@ -280,14 +302,12 @@ class CorruptionTest {
         return DurableStore.open(DurableStoreTest.settings(directory));
     }
 
-    private Path file() throws IOException {
-        return dataFiles(directory).getFirst();
-    }
-
-    /** Returns the data files in a directory. */
-    static List<Path> dataFiles(Path directory) throws IOException {
+    /** Returns the file that a salvage or restore has replaced. */
+    static Path previousFile(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(path -> path.toString().endsWith(".mv")).toList();
+            return files.filter(path -> path.getFileName().toString().matches("store-\\d+\\.db"))
+                    .findFirst()
+                    .orElseThrow();
         }
     }
 }

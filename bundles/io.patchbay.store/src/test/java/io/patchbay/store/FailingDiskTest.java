@@ -6,7 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.StoreException;
-import io.patchbay.store.file.LossyDisk;
+import io.patchbay.store.file.Databases;
+import io.patchbay.support.health.NodeHealth;
+import io.patchbay.support.health.ProblemKind;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -14,44 +16,52 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 class FailingDiskTest {
-    @TempDir Path directory;
+    @TempDir Path base;
 
+    private Path directory;
     private DurableStore store;
 
+    /** Fails the next commit, and hides the directory so that the store cannot recover yet. */
     @BeforeEach
-    void open() throws IOException {
-        LossyDisk.reset(); // also registers the file system
-        store = DurableStore.open(DurableStoreTest.settings(directory), LossyDisk.SCHEME);
+    void open() throws Exception {
+        directory = base.resolve("store");
+        store = DurableStore.open(DurableStoreTest.settings(directory));
         put("kept").toCompletableFuture().join();
-        store.backup(directory.resolve("backup")).toCompletableFuture().join();
-        LossyDisk.losePowerAfter(0);
+        store.backup(base.resolve("backup")).toCompletableFuture().join();
+        Databases.fillDisk(store.database());
+        Files.move(directory, base.resolve("hidden"));
+    }
+
+    private void repairDisk() throws IOException {
+        Files.move(base.resolve("hidden"), directory);
     }
 
     @AfterEach
     void close() {
         store.close();
-        LossyDisk.reset();
     }
 
     @Test
     void rejectsWritesButServesReadsAfterDiskFailure() {
         assertStopped(put("lost"));
         assertStopped(put("later"));
-        assertStopped(store.restore(directory.resolve("backup")));
+        assertStopped(store.restore(base.resolve("backup")));
 
-        assertThat(store.failure().orElseThrow())
-                .hasMessageContaining("cannot be written: simulated power loss");
+        assertThat(store.failure().orElseThrow()).hasMessageContaining("cannot be written");
+        assertThat(NodeHealth.problems())
+                .anyMatch(
+                        problem ->
+                                problem.kind() == ProblemKind.STORE_UNWRITABLE
+                                        && problem.message().contains("disk is full"));
         assertThat(store.map("m").get("kept")).isPresent();
         assertThat(store.map("m").get("lost")).isEmpty();
         assertThat(store.queuedBytes()).isZero();
@@ -61,7 +71,7 @@ class FailingDiskTest {
     void preservesAcknowledgedWritesAfterRestart() throws IOException {
         assertStopped(put("lost"));
         store.close();
-        LossyDisk.recover(CorruptionTest.dataFiles(directory).getFirst(), new Random(1));
+        repairDisk();
 
         try (var reopened = DurableStore.open(DurableStoreTest.settings(directory))) {
             assertThat(reopened.map("m").get("kept")).isPresent();
@@ -80,13 +90,13 @@ class FailingDiskTest {
                 .join();
         assertThat(store.map("m").get("kept")).isEmpty();
 
-        LossyDisk.losePowerAfter(Integer.MAX_VALUE);
+        repairDisk();
         await().atMost(Duration.ofSeconds(60)).until(() -> store.failure().isEmpty());
         put("next").toCompletableFuture().join();
+        assertThat(NodeHealth.problems())
+                .noneMatch(problem -> problem.message().contains(base.toString()));
         store.close();
-        LossyDisk.flushAll();
 
-        assertThat(CorruptionTest.dataFiles(directory)).hasSize(1);
         try (var reopened = DurableStore.open(DurableStoreTest.settings(directory))) {
             var keys = new ArrayList<String>();
             reopened.map("m").forEach("", (key, value) -> keys.add(key));
@@ -97,7 +107,7 @@ class FailingDiskTest {
 
     @Test
     void reportsDirectoryThatCannotBeCreated() throws IOException {
-        Path file = Files.createFile(directory.resolve("file"));
+        Path file = Files.createFile(base.resolve("file"));
 
         assertThatThrownBy(() -> DurableStore.open(DurableStoreTest.settings(file.resolve("data"))))
                 .isInstanceOf(IOException.class)
@@ -105,7 +115,9 @@ class FailingDiskTest {
     }
 
     @Test
-    void rejectsLockedStore() {
+    void rejectsLockedStore() throws IOException {
+        repairDisk();
+
         assertThatThrownBy(() -> DurableStore.open(DurableStoreTest.settings(directory)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(directory.toString())
@@ -117,7 +129,7 @@ class FailingDiskTest {
     }
 
     private static CompletionStage<Void> put(DurableStore store, String key) {
-        byte[] value = "1".getBytes(StandardCharsets.UTF_8);
+        byte[] value = new byte[10_000];
         return store.commit(List.of(Change.put("m", key, value)));
     }
 

@@ -48,6 +48,7 @@ class KillTest {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
                         "-Xmx256m",
+                        "-Djava.io.tmpdir=" + directory, // for the native library
                         "-cp",
                         System.getProperty("java.class.path"),
                         KillWriter.class.getName(),
@@ -88,7 +89,6 @@ class KillTest {
             }
             map.forEach("", (key, value) -> assertThat(submitted).containsKey(key));
         }
-        assertThat(CorruptionTest.dataFiles(store)).as("after round %d", round).hasSize(1);
     }
 
     /**

@@ -18,13 +18,11 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Measures heap use and write amplification. See {@code distribution/docs/guides/store.md} for
- * larger runs.
+ * Measures heap use and file size. See {@code distribution/docs/guides/store.md} for larger runs.
  */
 class ScaleTest {
     private static final Logger LOG = LoggerFactory.getLogger(ScaleTest.class);
     private static final int RECORDS = Integer.getInteger("scale.records", 20_000);
-    private static final int COMMITS = Integer.getInteger("scale.commits", 500);
     private static final int VALUE_BYTES = Integer.getInteger("scale.value.bytes", 200);
     private static final int CONCURRENCY = 64;
 
@@ -52,36 +50,38 @@ class ScaleTest {
     }
 
     @Test
-    void boundsWriteAmplification() throws IOException {
+    void returnsSpaceOfRemovedRecords() throws IOException {
+        fillAndClose();
+        long full;
         try (var store = open()) {
-            fill(store);
-
-            assertThat(writtenPerCommit(store, 1)).isLessThan(50_000);
-            assertThat(writtenPerCommit(store, CONCURRENCY)).isLessThan(15_000);
+            full = store.fileBytes();
+            assertThat(full).isLessThan(2 * store.liveBytes());
+            var removals = new ArrayList<Change>();
+            store.map("users")
+                    .forEach("", (key, value) -> removals.add(Change.remove("users", key)));
+            store.commit(removals).toCompletableFuture().join();
+        }
+        try (var store = open()) {
+            assertThat(store.fileBytes()).isLessThan(full / 10);
         }
     }
 
-    /** Returns the bytes written per single-record commit at the given concurrency. */
-    private long writtenPerCommit(DurableStore store, int concurrency) {
-        long before = store.ioStats().bytes.sum();
-        long start = System.nanoTime();
-        int commits = COMMITS * concurrency;
-        for (int i = 0; i < COMMITS; i++) {
+    @Test
+    void groupsConcurrentCommits() throws IOException {
+        try (var store = open()) {
+            // The listener runs on the writer thread, so all its commits wait for the same sync.
             var stages = new ArrayList<CompletableFuture<Void>>();
-            for (int j = 0; j < concurrency; j++) {
-                stages.add(put(store, random.nextInt(RECORDS)));
-            }
-            CompletableFuture.allOf(stages.toArray(CompletableFuture[]::new)).join();
+            store.listen(
+                    changes -> {
+                        while (stages.size() < CONCURRENCY) {
+                            stages.add(put(store, stages.size()));
+                        }
+                    });
+            put(store, 0).join();
+            stages.forEach(CompletableFuture::join);
+
+            assertThat(store.counters().syncs.sum()).isEqualTo(2);
         }
-        double seconds = (System.nanoTime() - start) / 1e9;
-        long bytesPerCommit = (store.ioStats().bytes.sum() - before) / commits;
-        LOG.info(
-                "{} records, {} commits in flight: {} bytes written per commit, {} commits/s",
-                RECORDS,
-                concurrency,
-                bytesPerCommit,
-                Math.round(commits / seconds));
-        return bytesPerCommit;
     }
 
     private void fillAndClose() throws IOException {

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.patchbay.store.file.StoreFiles;
+import io.patchbay.store.file.Database;
+import io.patchbay.store.file.StoreDirectory;
 import io.patchbay.store.file.StoredRecord;
 
 import org.junit.jupiter.api.Test;
@@ -22,8 +23,8 @@ class SmallHeapTest {
     @TempDir Path directory;
 
     @Test
-    void compactsAndRecoversWithoutCopyingAllRecords() throws Exception {
-        assertSucceeds("compact");
+    void writesAndRecoversWithoutCopyingAllRecords() throws Exception {
+        assertSucceeds("write");
         assertSucceeds("recover");
     }
 
@@ -53,14 +54,14 @@ class SmallHeapTest {
     public static void main(String[] arguments) throws IOException {
         // Like the router, keeps all records on the heap.
         var records = new ArrayList<StoredRecord>();
-        StoreFiles files = StoreFiles.open(Path.of(arguments[0]), "", records::add);
-        if (arguments[1].equals("compact")) {
+        Database database = StoreDirectory.acquire(Path.of(arguments[0])).open();
+        String incarnation = database.load(records::add);
+        if (arguments[1].equals("write")) {
             for (int i = 0; i < RECORDS; i++) {
                 var record = StoredRecord.of("m", "key" + i, new byte[200_000]);
                 records.add(record);
-                files.commit(Map.of(record.name(), record.content()));
+                database.commit(Map.of(record.name(), record.content()), incarnation);
             }
-            assertThat(files.compact()).isEmpty();
         }
         assertThat(records.size()).isEqualTo(RECORDS);
     }

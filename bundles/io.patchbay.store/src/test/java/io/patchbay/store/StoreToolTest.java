@@ -44,15 +44,36 @@ class StoreToolTest {
     @Test
     void restoresBackupAndKeepsOldFile() throws IOException {
         Path backup = backUpAndChange();
-        Path originalFile = CorruptionTest.dataFiles(directory).getFirst();
-        byte[] originalBytes = Files.readAllBytes(originalFile);
+        byte[] originalBytes = Files.readAllBytes(directory.resolve("store.db"));
 
         assertThat(run("restore", directory, backup, base.resolve("key"))).isZero();
 
-        assertThat(output()).contains("1 records restored to store-");
+        assertThat(output()).contains("1 records restored to store.db");
+        Path originalFile = CorruptionTest.previousFile(directory);
         assertThat(originalFile).hasBinaryContent(originalBytes);
         assertThat(value()).isEqualTo("1");
         assertThat(originalFile).hasBinaryContent(originalBytes);
+    }
+
+    /** The backup is from a router with the realm {@code shop}. Every version must read it. */
+    @Test
+    void restoresBackupOfFirstFormat() throws Exception {
+        Path backup = Path.of(getClass().getResource("/format-1.bak").toURI());
+
+        assertThat(run("restore", directory, backup)).isZero();
+
+        try (var store = open()) {
+            var values = new ArrayList<String>();
+            for (String map : store.maps()) {
+                store.map(map)
+                        .forEach(
+                                "",
+                                (key, value) ->
+                                        values.add(new String(value, StandardCharsets.UTF_8)));
+            }
+            assertThat(output()).contains(values.size() + " records restored");
+            assertThat(values).anyMatch(value -> value.contains("alice"));
+        }
     }
 
     @Test
@@ -63,6 +84,7 @@ class StoreToolTest {
         assertThat(run("restore", directory, backup, base.resolve("key"))).isZero();
 
         assertThat(value()).isEqualTo("1");
+        assertThat(directory.toFile().list()).containsExactlyInAnyOrder("store.db", "store.lock");
     }
 
     @Test

@@ -167,15 +167,15 @@ class DependencyDirectionTest {
                     .resideInAPackage("io.netty..");
 
     @ArchTest
-    static final ArchRule mvStoreStaysInTheStore =
+    static final ArchRule sqliteStaysInTheStore =
             noClasses()
                     .that()
-                    .resideOutsideOfPackages("io.patchbay.store..", "org.h2..")
+                    .resideOutsideOfPackages("io.patchbay.store..", "org.sqlite..")
                     .or()
                     .resideInAPackage("io.patchbay.store.replication..")
                     .should()
                     .dependOnClassesThat()
-                    .resideInAPackage("org.h2..");
+                    .resideInAPackage("org.sqlite..");
 
     /** The exceptions build patterns from constants and literals, or match no client data. */
     @ArchTest

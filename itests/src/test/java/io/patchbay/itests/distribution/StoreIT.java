@@ -10,12 +10,10 @@ import io.patchbay.itests.client.Format;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Tests the recovery, configuration and command-line tools of the store. */
 class StoreIT {
@@ -29,7 +27,7 @@ class StoreIT {
             router.terminate();
             assertThat(router.exitCode()).isZero();
             Path store = router.base().resolve("data/store");
-            Path file = dataFile(store);
+            Path file = store.resolve("store.db");
             byte[] intact = Files.readAllBytes(file);
             Files.write(file, new byte[intact.length]);
 
@@ -65,6 +63,14 @@ class StoreIT {
             router.awaitLog("Store of ", " records loaded");
             assertThat(router.metric("patchbay_store_file_bytes")).isPositive();
             assertThat(router.log()).doesNotContain("ERROR");
+            // The temporary directory may be read-only or noexec, and would collect stale copies.
+            Path maps = Path.of("/proc", Long.toString(router.handle().pid()), "maps");
+            if (Files.exists(maps)) {
+                assertThat(Files.readAllLines(maps))
+                        .filteredOn(line -> line.contains("libsqlitejdbc"))
+                        .isNotEmpty()
+                        .allMatch(line -> line.contains("/lib/native/"));
+            }
         }
     }
 
@@ -73,14 +79,13 @@ class StoreIT {
         try (var router = RouterProcess.in(folder)) {
             Files.writeString(router.etc(SETTINGS), "data.dir = data/records\n");
             router.start();
-            assertThat(router.base().resolve("data/records/store.mark")).exists();
+            assertThat(router.base().resolve("data/records/store.db")).exists();
             assertThat(router.base().resolve("data/store")).doesNotExist();
 
             Files.writeString(router.etc(SETTINGS), "write.queue.limit = 0\n");
             router.awaitLog("ERROR", "write.queue.limit = 0", "keeping the previous configuration");
             Files.writeString(router.etc(SETTINGS), "data.dir = data/others\n");
-            router.awaitLog(
-                    "WARN", SETTINGS, "[data.dir]", "after a restart");
+            router.awaitLog("WARN", SETTINGS, "[data.dir]", "after a restart");
             awaitReady(router); // components that depend on the store may still be starting
         }
     }
@@ -103,12 +108,6 @@ class StoreIT {
 
     private static void awaitReady(RouterProcess router) {
         eventually().until(() -> router.get("/ready").statusCode() == 204);
-    }
-
-    private static Path dataFile(Path store) throws IOException {
-        try (Stream<Path> files = Files.list(store)) {
-            return files.filter(path -> path.toString().endsWith(".mv")).findFirst().orElseThrow();
-        }
     }
 
     /** Runs {@code patchbay store} and returns its output. */

@@ -20,7 +20,9 @@ import java.util.stream.Stream;
  */
 public final class ToolCommands {
     private static final Tool STORE =
-            new Tool("io.patchbay.store.StoreTool", List.of("io/patchbay/io.patchbay.store"));
+            new Tool(
+                    "io.patchbay.store.StoreTool",
+                    List.of("io/patchbay/io.patchbay.store", "org/xerial/sqlite-jdbc"));
     private static final Tool CERTIFICATES =
             new Tool(
                     "io.patchbay.cluster.pki.CertificateTool",

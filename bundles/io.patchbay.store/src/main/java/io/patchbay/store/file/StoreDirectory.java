@@ -2,44 +2,40 @@ package io.patchbay.store.file;
 
 import io.patchbay.support.io.PrivateFiles;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.security.SecureRandom;
 import java.util.List;
-import java.util.Random;
+import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/**
- * The directory of the data files, locked exclusively until closed. Data files are named {@code
- * store-<number>.mv}. A file written by compaction or crash recovery gets the next number; any
- * other new file gets a random one.
- */
-final class StoreDirectory implements Closeable {
-    private static final Random RANDOM = new SecureRandom();
-    private static final String LOCK_FILE = "store.lock";
-    private static final String PREFIX = "store-";
-    private static final String SUFFIX = ".mv";
-    private static final String DATA_FILE_PATTERN = PREFIX + "[0-9a-f]{16}" + SUFFIX;
+/** The directory of a store, locked against other processes until closed. All methods block. */
+public final class StoreDirectory implements Closeable {
+    private static final String DATABASE_FILE = "store.db";
 
-    /**
-     * The largest difference between the number of the current file and that of a leftover file.
-     * Compaction of file n writes n + 1, and recovery also uses n + 2.
-     */
-    private static final int CLEANUP_RANGE = 2;
+    /** Is empty until the database has been created, which tells a lost database from a new one. */
+    private static final String LOCK_FILE = "store.lock";
+
+    /** Closing a database frees its log, which must not be mistaken for a disk that has room. */
+    private static final long MIN_FREE_BYTES = 2L * Database.LOG_BYTES;
 
     private final Path path;
-    private final String scheme;
+    private final Path file;
     private final FileChannel lock;
 
-    private StoreDirectory(Path path, String scheme, FileChannel lock) {
+    private StoreDirectory(Path path, FileChannel lock) {
         this.path = path;
-        this.scheme = scheme;
+        this.file = path.resolve(DATABASE_FILE);
         this.lock = lock;
     }
 
@@ -47,14 +43,13 @@ final class StoreDirectory implements Closeable {
      * Locks the directory.
      *
      * @param path the directory, which is created if necessary
-     * @param scheme an H2 file system prefix, used by tests to simulate a disk
      * @throws IOException if the directory is not accessible or already locked
      */
-    static StoreDirectory acquire(Path path, String scheme) throws IOException {
+    public static StoreDirectory acquire(Path path) throws IOException {
         FileChannel lock = openLock(path);
         try {
             if (lock.tryLock() != null) {
-                return new StoreDirectory(path, scheme, lock);
+                return new StoreDirectory(path, lock);
             }
         } catch (OverlappingFileLockException lockedByThisProcess) {
             // Reported below.
@@ -73,66 +68,102 @@ final class StoreDirectory implements Closeable {
         }
     }
 
-    /** Returns whether the directory contains a manifest or a data file. */
-    static boolean containsStore(Path path) throws IOException {
+    /** Returns whether the directory has, or has had, a store in any format. */
+    public static boolean containsStore(Path path) throws IOException {
         return Files.isDirectory(path)
-                && (Files.exists(path.resolve(ManifestFile.FILE_NAME))
-                        || !dataFiles(path).isEmpty());
+                && (path.resolve(LOCK_FILE).toFile().length() > 0 || !dataFiles(path).isEmpty());
     }
 
-    static long randomId() {
-        return RANDOM.nextLong();
-    }
-
-    static String hex(long number) {
-        return "%016x".formatted(number);
-    }
-
-    Path path() {
-        return path;
-    }
-
-    Path file(long number) {
-        return path.resolve(PREFIX + hex(number) + SUFFIX);
-    }
-
-    /** Returns the file name to pass to MVStore. */
-    String mvStoreName(long number) {
-        return scheme + file(number);
-    }
-
-    /** Returns a view of this directory on the real file system. */
-    StoreDirectory withoutScheme() {
-        return new StoreDirectory(path, "", lock);
-    }
-
-    /** Deletes files left over from completed or interrupted compactions and recoveries. */
-    void deleteObsoleteFiles(long current) throws IOException {
-        for (long candidate = current - CLEANUP_RANGE;
-                candidate <= current + CLEANUP_RANGE;
-                candidate++) {
-            if (candidate != current) {
-                Files.deleteIfExists(file(candidate));
-            }
+    private static List<String> dataFiles(Path path) throws IOException {
+        try (Stream<Path> files = Files.list(path)) {
+            return files.map(each -> each.getFileName().toString())
+                    .filter(name -> name.startsWith("store.") || name.startsWith("store-"))
+                    .filter(name -> !name.equals(LOCK_FILE))
+                    .sorted()
+                    .toList();
         }
     }
 
-    /** Returns the numbers of all data files. */
-    List<Long> fileNumbers() throws IOException {
-        return dataFiles(path).stream().map(StoreDirectory::parseFileNumber).toList();
+    /**
+     * Opens the database, or creates it if the directory has never had a store.
+     *
+     * @throws CorruptStoreException if the database is missing or unreadable
+     */
+    public Database open() throws IOException {
+        if (!containsStore(path)) {
+            replace(Map.of());
+        }
+        if (Files.notExists(file)) {
+            List<String> others = dataFiles(path);
+            String problem = DATABASE_FILE + " is missing";
+            if (!others.isEmpty()) {
+                problem += ", and this version cannot use " + String.join(", ", others);
+            }
+            throw new CorruptStoreException(path, problem);
+        }
+        return Database.open(file);
     }
 
-    private static long parseFileNumber(Path file) {
-        String name = file.getFileName().toString();
-        return Long.parseUnsignedLong(
-                name.substring(PREFIX.length(), name.length() - SUFFIX.length()), 16);
+    /**
+     * Opens the database again after a failed commit.
+     *
+     * @throws IOException if it is not accessible, or if the next commits would fill the disk
+     */
+    public Database reopen() throws IOException {
+        long free = Files.getFileStore(path).getUsableSpace();
+        if (free < MIN_FREE_BYTES) {
+            throw new IOException(
+                    "no space left in %s: %d bytes are free, but recovery needs at least %d"
+                            .formatted(path, free, MIN_FREE_BYTES));
+        }
+        try {
+            return Database.open(file);
+        } catch (CorruptStoreException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
-    private static List<Path> dataFiles(Path path) throws IOException {
-        try (Stream<Path> files = Files.list(path)) {
-            return files.filter(file -> file.getFileName().toString().matches(DATA_FILE_PATTERN))
-                    .sorted()
-                    .toList();
+    /**
+     * Visits every readable record, including corrupt ones.
+     *
+     * @return a description of each part that cannot be read
+     */
+    public List<String> salvage(Consumer<StoredRecord> visitor) throws IOException {
+        if (file.toFile().length() == 0) {
+            return List.of(DATABASE_FILE + " is missing or empty");
+        }
+        return Database.salvage(file, visitor);
+    }
+
+    /**
+     * Replaces the database with one that has the given contents and a new incarnation. The
+     * previous files are kept as {@code store-<time>.db} and its log.
+     *
+     * @return the database file
+     */
+    public Path replace(Map<String, byte @Nullable []> contents) throws IOException {
+        Path temporary = path.resolve("new.db");
+        try {
+            Files.deleteIfExists(temporary);
+            Database.create(temporary, contents);
+            // The log must not be applied to the new file. A crash in between leaves no database,
+            // so the store does not open.
+            Path previous = path.resolve("store-" + System.currentTimeMillis() + ".db");
+            moveIfExists(file, previous);
+            moveIfExists(Database.logOf(file), Database.logOf(previous));
+            PrivateFiles.syncDirectory(path);
+            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+            PrivateFiles.syncDirectory(path);
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
+        lock.write(ByteBuffer.wrap(new byte[] {'\n'}), 0);
+        return file;
+    }
+
+    private static void moveIfExists(Path source, Path target) throws IOException {
+        if (Files.exists(source)) {
+            Files.move(source, target);
         }
     }
 

@@ -13,11 +13,6 @@ import java.util.zip.CRC32C;
  * @param content the CRC32C followed by the value; must not be modified
  */
 public record StoredRecord(String name, byte[] content) {
-    /**
-     * The internal map of corrupt contents by full name. Its name is not valid for ordinary maps.
-     */
-    public static final String QUARANTINE = "~quarantine";
-
     private static final char SEPARATOR = '\0';
     private static final int CHECKSUM_BYTES = Integer.BYTES;
 
@@ -53,26 +48,19 @@ public record StoredRecord(String name, byte[] content) {
         return Arrays.copyOfRange(content, CHECKSUM_BYTES, content.length);
     }
 
-    /** Returns the quarantine entry for this corrupt record. */
+    /** Returns the marker that replaces this corrupt record, so that it is not taken as deleted. */
     public StoredRecord quarantined() {
-        return of(QUARANTINE, name, content);
+        return new StoredRecord(name, new byte[0]);
     }
 
-    /** Returns the approximate size of the name and content. */
-    public long estimatedBytes() {
-        return (long) name.length() + content.length;
+    /** Returns whether this is the marker of a corrupt record. It is not {@link #isIntact()}. */
+    public boolean isQuarantined() {
+        return content.length == 0;
     }
 
-    /** Returns a 64-bit hash of the stored checksum, for use in digests. */
-    static long fingerprint(byte[] content) {
-        long mixed = content.length < CHECKSUM_BYTES ? 1 : storedChecksum(content);
-        mixed = (mixed ^ (mixed >>> 33)) * 0xff51afd7ed558ccdL;
-        mixed = (mixed ^ (mixed >>> 33)) * 0xc4ceb9fe1a85ec53L;
-        return mixed ^ (mixed >>> 33);
-    }
-
-    private static int storedChecksum(byte[] content) {
-        return ByteBuffer.wrap(content).getInt();
+    /** Returns the checksum at the start of a content, or 0 if the content is too short. */
+    static int storedChecksum(byte[] content) {
+        return content.length < CHECKSUM_BYTES ? 0 : ByteBuffer.wrap(content).getInt();
     }
 
     private static int checksum(String name, byte[] content) {

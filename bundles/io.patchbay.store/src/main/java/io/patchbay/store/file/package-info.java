@@ -1,7 +1,8 @@
 /**
- * The on-disk format of the store, with integrity checks and recovery.
+ * The on-disk format of the store, an SQLite database with integrity checks.
  *
- * <p>Private to its bundle; depends only on the JDK and MVStore, so that offline tools can use it.
+ * <p>Private to its bundle; depends only on the JDK, SQLite and the support bundle, so that offline
+ * tools can use it.
  */
 @NullMarked
 package io.patchbay.store.file;
