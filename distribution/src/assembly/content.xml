@@ -100,6 +100,7 @@
       <useProjectArtifact>false</useProjectArtifact>
       <includes>
         <include>io.patchbay:io.patchbay.cli</include>
+        <include>io.patchbay:io.patchbay.serializer.json</include>
         <include>io.patchbay:io.patchbay.support</include>
         <include>io.patchbay:io.patchbay.pki</include>
         <include>info.picocli:picocli</include>

@@ -43,6 +43,10 @@ class DependencyDirectionTest {
     /** Not a bundle. It validates the configuration with classes of the launcher. */
     private static final String CLI = "io.patchbay.cli";
 
+    /** Besides the launcher, the command line needs the serializer for its WAMP sessions. */
+    private static final List<String> CLI_DEPENDENCIES =
+            List.of(LAUNCHER, "io.patchbay.serializer.json");
+
     /** Bundles that other bundles may depend on. Each may depend on those listed before it. */
     private static final List<String> SHARED_LAYERS =
             List.of(
@@ -295,7 +299,7 @@ class DependencyDirectionTest {
                         .filter(other -> !List.of(WAMP, API).contains(other))
                         .filter(other -> !layers.contains(other))
                         .filter(other -> !(bundle.equals(LAUNCHER) && other.equals(DEPLOYER)))
-                        .filter(other -> !(bundle.equals(CLI) && other.equals(LAUNCHER)))
+                        .filter(other -> !(bundle.equals(CLI) && CLI_DEPENDENCIES.contains(other)))
                         .toList();
         return noClasses()
                 .that(DescribedPredicate.describe(bundle, type -> bundleOf(type).equals(bundle)))

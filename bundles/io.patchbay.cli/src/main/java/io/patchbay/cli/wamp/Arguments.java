@@ -1,9 +1,18 @@
 package io.patchbay.cli.wamp;
 
+import io.patchbay.cli.command.CommandException;
 import io.patchbay.cli.command.Values;
+import io.patchbay.json.InvalidJsonException;
+import io.patchbay.json.Json;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.format.Format;
+import io.patchbay.wamp.format.ValueWriter;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -17,11 +26,26 @@ public record Arguments(List<?> args, Map<?, ?> kwargs) {
         return new Arguments(Collections.singletonList(value), Map.of());
     }
 
-    /** Returns the payload that starts at an index of a message. */
-    static Arguments at(List<?> message, int index) {
-        return new Arguments(
-                Values.array(message.size() > index ? message.get(index) : null),
-                Values.object(message.size() > index + 1 ? message.get(index + 1) : null));
+    /** Returns a received payload as plain JSON values, in which binary values remain strings. */
+    static Arguments from(Payload payload) {
+        ValueWriter writer = WampSession.JSON.newWriter();
+        writer.beginList(payload.count());
+        Format format = payload.format();
+        payload.writeTo(writer, format == null ? null : format.newReader());
+        writer.endList();
+        try {
+            List<?> parts =
+                    Values.array(Json.read(Arrays.copyOf(writer.buffer(), writer.length())));
+            return new Arguments(
+                    Values.array(parts.isEmpty() ? null : parts.getFirst()),
+                    Values.object(parts.size() < 2 ? null : parts.get(1)));
+        } catch (InvalidJsonException e) {
+            throw CommandException.failure("the router sent an invalid message: " + e);
+        }
+    }
+
+    Payload toPayload() {
+        return Payload.of(new ArrayList<>(args), Dict.copyOf(kwargs).asMap());
     }
 
     Map<String, Object> toJson() {

@@ -4,30 +4,33 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.cli.command.CommandException;
 import io.patchbay.cli.command.Environment;
 import io.patchbay.cli.command.ExitCode;
-import io.patchbay.cli.command.Values;
-import io.patchbay.json.InvalidJsonException;
-import io.patchbay.json.Json;
-
-import org.jspecify.annotations.Nullable;
+import io.patchbay.serializer.json.JsonSerializer;
+import io.patchbay.support.client.WampClient;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.codec.CodecCache;
+import io.patchbay.wamp.codec.MessageCodec;
+import io.patchbay.wamp.format.Format;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.function.LongFunction;
 
 import javax.net.ssl.SSLContext;
 
@@ -38,26 +41,7 @@ import javax.net.ssl.SSLContext;
  * or the loss of the session.
  */
 public final class WampSession implements AutoCloseable {
-    private static final int HELLO = 1;
-    private static final int WELCOME = 2;
-    private static final int ABORT = 3;
-    private static final int CHALLENGE = 4;
-    private static final int AUTHENTICATE = 5;
-    private static final int GOODBYE = 6;
-    private static final int ERROR = 8;
-    private static final int PUBLISH = 16;
-    private static final int PUBLISHED = 17;
-    private static final int SUBSCRIBE = 32;
-    private static final int SUBSCRIBED = 33;
-    private static final int UNSUBSCRIBED = 35;
-    private static final int EVENT = 36;
-    private static final int CALL = 48;
-    private static final int RESULT = 50;
-    private static final int REGISTER = 64;
-    private static final int REGISTERED = 65;
-    private static final int UNREGISTERED = 67;
-    private static final int INVOCATION = 68;
-    private static final int YIELD = 70;
+    static final Format JSON = new JsonSerializer();
 
     private static final int MAX_INVOCATIONS = 64;
     private static final Duration GOODBYE_TIMEOUT = Duration.ofSeconds(2);
@@ -87,17 +71,19 @@ public final class WampSession implements AutoCloseable {
 
     private final WampTransport transport;
     private final Duration timeout;
-    private final Map<Long, Request> requests = new ConcurrentHashMap<>();
-    private final Map<Long, Consumer<List<?>>> subscriptions = new ConcurrentHashMap<>();
-    private final Map<Long, Consumer<List<?>>> registrations = new ConcurrentHashMap<>();
+    private final Credentials credentials;
+
+    /** Guarded by its own lock. */
+    private final WampClient client = new WampClient(Runnable::run);
+
+    /** Guarded by its own lock. */
+    private final MessageCodec encoder = new CodecCache().of(JSON);
+
     private final Semaphore invocationPermits = new Semaphore(MAX_INVOCATIONS);
-    private final CompletableFuture<List<?>> welcome = new CompletableFuture<>();
+    private final CompletableFuture<Message> welcome = new CompletableFuture<>();
 
     /** Fails with the reason for which the session has ended. */
-    private final CompletableFuture<Void> ended = new CompletableFuture<>();
-
-    private long lastRequestId;
-    private volatile boolean isLeaving;
+    private final CompletableFuture<Message> ended = new CompletableFuture<>();
 
     /**
      * Handles invocations, concurrently. Throws {@link WampErrorException} to respond with an
@@ -109,20 +95,14 @@ public final class WampSession implements AutoCloseable {
                 throws IOException, InterruptedException;
     }
 
-    /**
-     * A pending request, whose handler receives its EVENT, INVOCATION or progressive RESULT
-     * messages.
-     */
-    private record Request(CompletableFuture<List<?>> response, Consumer<List<?>> handler) {}
-
-    private WampSession(WampTransport transport, Duration timeout) {
+    private WampSession(WampTransport transport, Credentials credentials, Duration timeout) {
         this.transport = transport;
+        this.credentials = credentials;
         this.timeout = timeout;
     }
 
     private static Object features(String... names) {
-        return Map.of(
-                "features", Stream.of(names).collect(Collectors.toMap(name -> name, name -> true)));
+        return WampClient.role(List.of(names));
     }
 
     /**
@@ -137,14 +117,16 @@ public final class WampSession implements AutoCloseable {
             Credentials credentials,
             Duration timeout)
             throws IOException, InterruptedException {
-        var session = new WampSession(WampTransport.connect(url, tls), timeout);
+        var session = new WampSession(WampTransport.connect(url, tls), credentials, timeout);
         var details = new HashMap<>(credentials.hello());
         details.put("roles", ROLES);
         details.put("x_close_reason", true); // RawSocket has no close frame that could tell it
         details.put("agent", "patchbay-cli/" + Environment.version());
         try {
-            Thread.ofPlatform().daemon().name("wamp-reader").start(() -> session.read(credentials));
-            session.send(HELLO, realm, details);
+            var hello = new Message.Hello(Uri.of(realm), Dict.copyOf(details));
+            session.runLocked(
+                    () -> session.client.join(hello, session::send, session.new Handshake()));
+            Thread.ofPlatform().daemon().name("wamp-reader").start(session::read);
             session.await(session.welcome);
             return session;
         } catch (IOException | InterruptedException | RuntimeException e) {
@@ -153,54 +135,114 @@ public final class WampSession implements AutoCloseable {
         }
     }
 
+    private final class Handshake implements WampClient.SessionHandler {
+        @Override
+        public String onChallenge(Message.Challenge challenge) {
+            return credentials.sign(challenge.method(), challenge.extra().asMap());
+        }
+
+        @Override
+        public void onWelcome(Message.Welcome message) {
+            welcome.complete(message);
+        }
+
+        @Override
+        public void onAbort(Message.Abort abort) {
+            throw reason(abort.reason(), abort.details(), abort.payload());
+        }
+
+        @Override
+        public void onGoodbye(Message.Goodbye goodbye) {
+            String text = reason(goodbye.reason(), goodbye.details(), Payload.EMPTY).getMessage();
+            throw new CommandException(
+                    ExitCode.UNREACHABLE, "the router closed the session: " + text);
+        }
+    }
+
+    private static WampErrorException reason(Uri uri, Dict details, Payload payload) {
+        Object text = details.get("message");
+        return new WampErrorException(
+                uri.toString(), text == null ? Arguments.from(payload) : Arguments.of(text));
+    }
+
+    /** The response to a request, and the handler of the entry that the request may create. */
+    private static class Request implements WampClient.ResponseHandler, WampClient.EntryHandler {
+        private final CompletableFuture<Message> response = new CompletableFuture<>();
+
+        @Override
+        public void onResponse(Message message) {
+            if (message instanceof Message.Error error) {
+                response.completeExceptionally(
+                        new WampErrorException(
+                                error.error().toString(), Arguments.from(error.payload())));
+            } else {
+                response.complete(message);
+            }
+        }
+
+        @Override
+        public void onRevoked(Dict details) {
+            throw new WampErrorException(
+                    details.string("reason", ""), Arguments.of("revoked by the router"));
+        }
+    }
+
     public Arguments call(
             String procedure, Map<?, ?> options, Arguments arguments, Consumer<Arguments> progress)
             throws IOException, InterruptedException {
-        return Arguments.at(
-                request(
-                        part -> progress.accept(Arguments.at(part, 3)),
-                        CALL,
-                        options,
-                        procedure,
-                        arguments.args(),
-                        arguments.kwargs()),
-                3);
+        var request =
+                new Request() {
+                    @Override
+                    public void onProgress(Message.Result result) {
+                        progress.accept(Arguments.from(result.payload()));
+                    }
+                };
+        Payload payload = arguments.toPayload();
+        LongFunction<Message.Request> call =
+                id -> new Message.Call(id, Dict.copyOf(options), Uri.of(procedure), payload);
+        var result = (Message.Result) await(() -> client.request(call, request), request);
+        return Arguments.from(result.payload());
     }
 
     /** Publishes an event, waits for the acknowledgement and returns the publication ID. */
     public long publish(String topic, Map<?, ?> options, Arguments arguments)
             throws IOException, InterruptedException {
-        Map<String, @Nullable Object> acknowledged = Values.object(options);
-        acknowledged.put("acknowledge", true);
-        return id(
-                request(
-                        none -> {},
-                        PUBLISH,
-                        acknowledged,
-                        topic,
-                        arguments.args(),
-                        arguments.kwargs()),
-                2);
+        Dict acknowledged = Dict.copyOf(options).with("acknowledge", true);
+        LongFunction<Message.Request> publish =
+                id -> new Message.Publish(id, acknowledged, Uri.of(topic), arguments.toPayload());
+        var request = new Request();
+        Message response = await(() -> client.request(publish, request), request);
+        return ((Message.Published) response).publication();
     }
 
     /** Subscribes with a handler that receives the details and the payload of each event. */
     public void subscribe(String topic, Map<?, ?> options, BiConsumer<Map<?, ?>, Arguments> handler)
             throws IOException, InterruptedException {
-        request(
-                event -> handler.accept(Values.object(event.get(3)), Arguments.at(event, 4)),
-                SUBSCRIBE,
-                options,
-                topic);
+        var request =
+                new Request() {
+                    @Override
+                    public void onEvent(Message.Event event) {
+                        handler.accept(event.details().asMap(), Arguments.from(event.payload()));
+                    }
+                };
+        LongFunction<Message.Request> subscribe =
+                id -> new Message.Subscribe(id, Dict.copyOf(options), Uri.of(topic));
+        await(() -> client.request(subscribe, request, request), request);
     }
 
     /** Registers a procedure. The last argument runs after each response has been sent. */
     public void register(String procedure, Map<?, ?> options, Callee callee, Runnable onResponse)
             throws IOException, InterruptedException {
-        request(
-                invocation -> startInvocation(invocation, callee, onResponse),
-                REGISTER,
-                options,
-                procedure);
+        var request =
+                new Request() {
+                    @Override
+                    public void onInvocation(Message.Invocation invocation) {
+                        startInvocation(invocation, callee, onResponse);
+                    }
+                };
+        LongFunction<Message.Request> register =
+                id -> new Message.Register(id, Dict.copyOf(options), Uri.of(procedure));
+        await(() -> client.request(register, request, request), request);
     }
 
     /** Blocks until a future completes, and throws if the session ends first. */
@@ -208,21 +250,25 @@ public final class WampSession implements AutoCloseable {
         get(CompletableFuture.anyOf(done, ended), Duration.ZERO);
     }
 
-    private List<?> request(Consumer<List<?>> handler, int type, Object... fields)
+    /** Sends a request and waits for its response. */
+    private Message await(Runnable sender, Request request)
             throws IOException, InterruptedException {
-        var request = new Request(new CompletableFuture<>(), handler);
-        synchronized (this) { // request IDs must be sent in order
-            requests.put(++lastRequestId, request);
-            if (ended.isDone()) {
-                get(ended, Duration.ZERO);
-            }
-            send(Stream.concat(Stream.of(type, lastRequestId), Stream.of(fields)).toArray());
-        }
+        runLocked(sender);
         return await(request.response);
     }
 
-    private List<?> await(CompletableFuture<List<?>> response) throws InterruptedException {
-        return get(response, timeout);
+    private void runLocked(Runnable action) throws IOException {
+        try {
+            synchronized (client) {
+                action.run();
+            }
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    private Message await(CompletableFuture<Message> response) throws InterruptedException {
+        return (Message) get(CompletableFuture.anyOf(response, ended), timeout);
     }
 
     private static <T> T get(CompletableFuture<T> future, Duration limit)
@@ -243,113 +289,45 @@ public final class WampSession implements AutoCloseable {
         }
     }
 
-    private void send(Object... message) throws IOException {
-        transport.send(Json.write(List.of(message)));
+    private boolean send(Message.ToRouter message) {
+        synchronized (encoder) {
+            try {
+                encoder.encode(message);
+                transport.send(encoder.toBytes());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e.getMessage(), e);
+            }
+        }
+        return true;
     }
 
-    private void read(Credentials credentials) {
+    private void read() {
+        MessageCodec decoder = new CodecCache().of(JSON);
         try {
             while (true) {
-                dispatch(Values.array(Json.read(transport.receive())), credentials);
+                byte[] bytes = transport.receive(); // a new array, so payloads need no copy
+                Message message = decoder.decodeTrusted(bytes, 0, bytes.length);
+                runLocked(() -> client.receive(message));
             }
         } catch (IOException | InterruptedException e) {
-            end(
+            String detail = e.getMessage() == null ? "" : ": " + e.getMessage();
+            ended.completeExceptionally(
                     new CommandException(
                             ExitCode.UNREACHABLE,
-                            "the connection to the router was closed"
-                                    + (e.getMessage() == null ? "" : ": " + e.getMessage())));
+                            "the connection to the router was closed" + detail));
         } catch (CommandException | WampErrorException | ConfigException e) {
-            end(e);
-        } catch (InvalidJsonException | RuntimeException e) {
-            end(CommandException.failure("the router sent an invalid message: " + e));
+            ended.completeExceptionally(e);
+        } catch (RuntimeException e) {
+            ended.completeExceptionally(
+                    CommandException.failure("the router sent an invalid message: " + e));
         }
     }
 
-    private void end(RuntimeException reason) {
-        ended.completeExceptionally(reason);
-        welcome.completeExceptionally(reason);
-        requests.values().forEach(request -> request.response.completeExceptionally(reason));
-    }
-
-    private void dispatch(List<?> message, Credentials credentials) throws IOException {
-        switch ((int) id(message, 0)) {
-            case WELCOME -> welcome.complete(message);
-            case CHALLENGE ->
-                    send(
-                            AUTHENTICATE,
-                            credentials.sign(Values.text(message.get(1)), message.get(2)),
-                            Map.of());
-            case ABORT -> throw reason(message);
-            case GOODBYE -> {
-                if (!isLeaving) {
-                    send(GOODBYE, Map.of(), "wamp.close.goodbye_and_out");
-                }
-                throw new CommandException(
-                        ExitCode.UNREACHABLE,
-                        "the router closed the session: " + reason(message).getMessage());
-            }
-            case ERROR ->
-                    take(message, 2)
-                            .response
-                            .completeExceptionally(
-                                    new WampErrorException(
-                                            Values.text(message.get(4)), Arguments.at(message, 5)));
-            case SUBSCRIBED -> confirm(message, subscriptions);
-            case REGISTERED -> confirm(message, registrations);
-            case PUBLISHED -> take(message, 1).response.complete(message);
-            case RESULT -> {
-                if (Boolean.TRUE.equals(Values.get(message.get(2), "progress"))) {
-                    Objects.requireNonNull(requests.get(id(message, 1)), "unknown request")
-                            .handler
-                            .accept(message);
-                } else {
-                    take(message, 1).response.complete(message);
-                }
-            }
-            case EVENT -> subscriptions.getOrDefault(id(message, 1), event -> {}).accept(message);
-            case INVOCATION ->
-                    Objects.requireNonNull(
-                                    registrations.get(id(message, 2)), "unknown registration")
-                            .accept(message);
-            case UNSUBSCRIBED, UNREGISTERED ->
-                    throw new WampErrorException(
-                            Values.text(Values.get(message.get(2), "reason")),
-                            Arguments.of("revoked by the router"));
-            default -> {} // such as INTERRUPT, which this client does not announce
-        }
-    }
-
-    private static WampErrorException reason(List<?> message) {
-        Object text = Values.get(message.get(1), "message");
-        return new WampErrorException(
-                Values.text(message.get(2)),
-                text == null ? Arguments.at(message, 3) : Arguments.of(text));
-    }
-
-    private static long id(List<?> message, int index) {
-        return ((Number) message.get(index)).longValue();
-    }
-
-    private Request take(List<?> message, int index) {
-        return Objects.requireNonNull(requests.remove(id(message, index)), "unknown request");
-    }
-
-    /** Installs the handler before the next message is read, which may already need it. */
-    private void confirm(List<?> message, Map<Long, Consumer<List<?>>> handlers) {
-        Request request = take(message, 1);
-        handlers.put(id(message, 2), request.handler);
-        request.response.complete(message);
-    }
-
-    private void startInvocation(List<?> invocation, Callee callee, Runnable onResponse) {
+    private void startInvocation(
+            Message.Invocation invocation, Callee callee, Runnable onResponse) {
         if (!invocationPermits.tryAcquire()) {
-            respond(
-                    invocation,
-                    (details, arguments) -> {
-                        throw new WampErrorException(
-                                "wamp.error.unavailable",
-                                Arguments.of("too many concurrent invocations"));
-                    });
+            Payload reason = Payload.of("too many concurrent invocations");
+            send(WampClient.invocationError(invocation.request(), WampError.UNAVAILABLE, reason));
             return;
         }
         Thread.ofPlatform()
@@ -359,42 +337,29 @@ public final class WampSession implements AutoCloseable {
                             try {
                                 respond(invocation, callee);
                                 onResponse.run();
+                            } catch (UncheckedIOException e) {
+                                String message = "cannot send a response: " + e.getMessage();
+                                ended.completeExceptionally(
+                                        new CommandException(ExitCode.UNREACHABLE, message));
                             } finally {
                                 invocationPermits.release();
                             }
                         });
     }
 
-    private void respond(List<?> invocation, Callee callee) {
-        long request = id(invocation, 1);
+    /** Responds outside the client's lock, so that a slow connection does not stop the reader. */
+    private void respond(Message.Invocation invocation, Callee callee) {
+        long request = invocation.request();
         try {
-            try {
-                Arguments result =
-                        callee.invoke(
-                                Values.object(invocation.get(3)), Arguments.at(invocation, 4));
-                send(YIELD, request, Map.of(), result.args(), result.kwargs());
-            } catch (WampErrorException e) {
-                send(
-                        ERROR,
-                        INVOCATION,
-                        request,
-                        Map.of(),
-                        e.uri(),
-                        e.arguments().args(),
-                        e.arguments().kwargs());
-            } catch (IOException | InterruptedException | RuntimeException e) {
-                send(
-                        ERROR,
-                        INVOCATION,
-                        request,
-                        Map.of(),
-                        "wamp.error.runtime_error",
-                        List.of(String.valueOf(e.getMessage())));
-            }
-        } catch (IOException e) {
-            end(
-                    new CommandException(
-                            ExitCode.UNREACHABLE, "cannot send a response: " + e.getMessage()));
+            Arguments result =
+                    callee.invoke(
+                            invocation.details().asMap(), Arguments.from(invocation.payload()));
+            send(new Message.Yield(request, Dict.EMPTY, result.toPayload()));
+        } catch (WampErrorException e) {
+            send(WampClient.invocationError(request, Uri.of(e.uri()), e.arguments().toPayload()));
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            Payload reason = Payload.of(String.valueOf(e.getMessage()));
+            send(WampClient.invocationError(request, Uri.of("wamp.error.runtime_error"), reason));
         }
     }
 
@@ -404,10 +369,9 @@ public final class WampSession implements AutoCloseable {
      */
     @Override
     public void close() throws IOException {
-        isLeaving = true;
         try (transport) {
             if (!ended.isDone()) {
-                send(GOODBYE, Map.of(), "wamp.close.normal");
+                runLocked(() -> client.leave(Uri.of("wamp.close.normal")));
                 ended.handle((none, reason) -> true)
                         .completeOnTimeout(false, GOODBYE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                         .join();

@@ -6,10 +6,10 @@ import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.RouterHost;
+import io.patchbay.support.client.WampClient;
 import io.patchbay.support.memory.SizeEstimator;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.ToClient;
 import io.patchbay.wamp.Payload;
@@ -33,6 +33,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 
@@ -44,14 +45,22 @@ final class LocalClient extends InProcessSession implements LocalSession {
     private static final Logger LOG = LoggerFactory.getLogger(LocalClient.class);
     private static final Uri RUNTIME_ERROR = Uri.of("wamp.error.runtime_error");
 
+    /** Answers the requests that the router will not answer. */
+    private static final Message.Error SESSION_CLOSED =
+            new Message.Error(
+                    0,
+                    0,
+                    Dict.EMPTY,
+                    WampError.CANCELED,
+                    Payload.of("the session has left its realm"));
+
     /** The estimated size of an invocation's futures and tasks. */
     private static final int INVOCATION_BYTES = 1024;
 
-    private final Map<Long, CompletableFuture<Message>> requests = new HashMap<>();
-    private final Map<Long, OngoingCall> calls = new HashMap<>();
+    private final WampClient client = new WampClient(session.loop()::execute);
+
+    /** The router has one subscription per pattern, which several handlers may share. */
     private final Map<Long, List<Listener>> subscriptions = new HashMap<>();
-    private final Map<Long, CallHandler> registrations = new HashMap<>();
-    private final Map<Long, CompletionStage<Payload>> invocations = new HashMap<>();
 
     /**
      * The conditional publications that wait because of back-pressure. Their caller bounds them.
@@ -59,12 +68,12 @@ final class LocalClient extends InProcessSession implements LocalSession {
     private final Queue<Runnable> deferred = new ArrayDeque<>(0);
 
     private int pauses;
-    private long lastRequest;
     private volatile boolean hasEnded;
 
     /** Creates a client. Its requests are queued on the event loop behind the join. Thread-safe. */
-    LocalClient(RouterHost host, EventLoopExecutor loop, Realm realm, ClientInfo client) {
-        super(host, loop, realm, client);
+    LocalClient(RouterHost host, EventLoopExecutor loop, Realm realm, ClientInfo info) {
+        super(host, loop, realm, info);
+        client.open(session.id(), this::sendToRouter);
     }
 
     @Override
@@ -83,13 +92,26 @@ final class LocalClient extends InProcessSession implements LocalSession {
         return call;
     }
 
+    /** A request whose future fails with a {@link WampException} if the router rejects it. */
+    private static class Request implements WampClient.ResponseHandler {
+        final CompletableFuture<Message> response = new CompletableFuture<>();
+
+        @Override
+        public void onResponse(Message message) {
+            if (message instanceof Message.Error error) {
+                response.completeExceptionally(
+                        new WampException(error.error(), error.payload().detach()));
+            } else {
+                response.complete(message.detach());
+            }
+        }
+    }
+
     /**
      * A cancellable call with progressive results. All state except the result is confined to the
      * event loop.
      */
-    private final class OngoingCall implements Call {
-
-        private final CompletableFuture<Message> response = new CompletableFuture<>();
+    private final class OngoingCall extends Request implements Call {
         private final CompletionStage<Result> result = response.thenApply(OngoingCall::result);
         private final ProgressHandler progressHandler;
         private long request;
@@ -104,14 +126,27 @@ final class LocalClient extends InProcessSession implements LocalSession {
         }
 
         void start(Uri procedure, Dict options, Payload payload) {
-            LongFunction<Message> message =
+            LongFunction<Message.Request> message =
                     id -> {
                         request = id;
-                        calls.put(id, this);
                         return new Message.Call(id, options, procedure, payload);
                     };
-            send(message, response);
-            response.whenComplete((done, failure) -> calls.remove(request));
+            send(this, call -> client.request(charged(message), call));
+        }
+
+        @Override
+        public void onProgress(Message.Result progress) {
+            try {
+                progressHandler.onProgress(progress.details(), progress.payload().detach());
+            } catch (RuntimeException e) {
+                PluginGuard.logFailure(
+                        LOG,
+                        "Progress handler of in-process session "
+                                + id()
+                                + " failed; the call continues",
+                        null,
+                        e);
+            }
         }
 
         @Override
@@ -143,19 +178,21 @@ final class LocalClient extends InProcessSession implements LocalSession {
     public CompletionStage<Long> publishIf(
             BooleanSupplier condition, Uri topic, Dict options, Payload payload) {
         Dict acknowledged = options.with("acknowledge", true);
-        LongFunction<Message> message =
+        LongFunction<Message.Request> message =
                 id -> {
                     if (!condition.getAsBoolean()) {
                         throw new CancellationException();
                     }
                     return new Message.Publish(id, acknowledged, topic, payload);
                 };
-        var response = new CompletableFuture<Message>();
-        CompletionStage<Long> result = response.thenApply(LocalClient::publicationId);
+        var request = new Request();
+        CompletionStage<Long> result = request.response.thenApply(LocalClient::publicationId);
+        Runnable publish =
+                () -> send(request, handler -> client.request(charged(message), handler));
         session.loop()
                 .execute(
                         () -> {
-                            deferred.add(() -> send(message, response));
+                            deferred.add(publish);
                             sendDeferred();
                         });
         return result;
@@ -174,8 +211,16 @@ final class LocalClient extends InProcessSession implements LocalSession {
 
     @Override
     public CompletionStage<Handle> subscribe(Uri topic, Dict options, EventHandler handler) {
-        return request(
-                id -> new Message.Subscribe(id, options, topic),
+        var entry =
+                new WampClient.EntryHandler() {
+                    @Override
+                    public void onEvent(Message.Event event) {
+                        deliver(event);
+                    }
+                };
+        LongFunction<Message.Request> message = id -> new Message.Subscribe(id, options, topic);
+        return submit(
+                request -> client.request(charged(message), entry, request),
                 response -> subscribed((Message.Subscribed) response, handler));
     }
 
@@ -202,19 +247,21 @@ final class LocalClient extends InProcessSession implements LocalSession {
 
         @Override
         public CompletionStage<Void> release() {
-            var response = new CompletableFuture<Message>();
-            CompletionStage<Void> released = response.thenAccept(done -> removeListener(this));
-            session.loop().execute(() -> unsubscribe(this, response));
+            var request = new Request();
+            CompletionStage<Void> released =
+                    request.response.thenAccept(done -> removeListener(this));
+            session.loop().execute(() -> send(request, this::unsubscribe));
             return released;
         }
-    }
 
-    private void unsubscribe(Listener listener, CompletableFuture<Message> response) {
-        boolean isShared = listeners(listener.id).stream().anyMatch(other -> other != listener);
-        if (isShared) {
-            response.complete(new Message.Unsubscribed(0, Dict.EMPTY));
-        } else {
-            send(id -> new Message.Unsubscribe(id, listener.id), response);
+        private void unsubscribe(Request request) {
+            boolean isShared = listeners(id).stream().anyMatch(other -> other != this);
+            if (isShared) {
+                request.onResponse(new Message.Unsubscribed(0, Dict.EMPTY));
+            } else {
+                chargeRates(Payload.EMPTY);
+                client.unsubscribe(id, request);
+            }
         }
     }
 
@@ -231,14 +278,20 @@ final class LocalClient extends InProcessSession implements LocalSession {
 
     @Override
     public CompletionStage<Handle> register(Uri procedure, Dict options, CallHandler handler) {
-        return request(
-                id -> new Message.Register(id, options, procedure),
-                response -> registered((Message.Registered) response, handler));
+        var entry =
+                new WampClient.EntryHandler() {
+                    @Override
+                    public void onInvocation(Message.Invocation invocation) {
+                        invoke(handler, invocation);
+                    }
+                };
+        LongFunction<Message.Request> message = id -> new Message.Register(id, options, procedure);
+        return submit(
+                request -> client.request(charged(message), entry, request),
+                response -> registered(((Message.Registered) response).registration()));
     }
 
-    private Handle registered(Message.Registered response, CallHandler handler) {
-        long registration = response.registration();
-        registrations.put(registration, handler);
+    private Handle registered(long registration) {
         return new Handle() {
             @Override
             public long id() {
@@ -247,48 +300,67 @@ final class LocalClient extends InProcessSession implements LocalSession {
 
             @Override
             public CompletionStage<Void> release() {
-                return request(id -> new Message.Unregister(id, registration), Function.identity())
-                        .thenAccept(done -> registrations.remove(registration));
+                Consumer<Request> unregister =
+                        request -> {
+                            chargeRates(Payload.EMPTY);
+                            client.unregister(registration, request);
+                        };
+                return submit(unregister, Function.identity()).thenAccept(done -> {});
             }
         };
     }
 
+    private <T> CompletionStage<T> request(
+            LongFunction<Message.Request> message, Function<Message, T> onResponse) {
+        return submit(request -> client.request(charged(message), request), onResponse);
+    }
+
     /**
+     * @param sender passes the request to the client, on the event loop
      * @param onResponse maps the response on the event loop, before any later message is handled
      */
-    private <T> CompletionStage<T> request(
-            LongFunction<Message> message, Function<Message, T> onResponse) {
-        var response = new CompletableFuture<Message>();
-        CompletionStage<T> result = response.thenApply(onResponse);
-        session.loop().execute(() -> send(message, response));
+    private <T> CompletionStage<T> submit(
+            Consumer<Request> sender, Function<Message, T> onResponse) {
+        var request = new Request();
+        CompletionStage<T> result = request.response.thenApply(onResponse);
+        session.loop().execute(() -> send(request, sender));
         return result;
     }
 
-    private void send(LongFunction<Message> message, CompletableFuture<Message> response) {
-        if (!session.isOpen()) {
-            response.completeExceptionally(sessionClosed());
+    private void send(Request request, Consumer<Request> sender) {
+        if (hasEnded || !session.isOpen()) {
+            request.onResponse(SESSION_CLOSED);
             return;
         }
-        long request = Ids.next(lastRequest);
         try {
-            Message created = message.apply(request);
-            chargeRates(created);
-            lastRequest = request;
-            requests.put(request, response);
-            member.handle(created);
+            sender.accept(request);
         } catch (RuntimeException e) {
-            requests.remove(request);
-            response.completeExceptionally(e);
+            request.response.completeExceptionally(e);
         }
     }
 
+    private boolean sendToRouter(Message.ToRouter message) {
+        if (session.isOpen()) {
+            member.handle(message);
+        }
+        return true;
+    }
+
+    /** Charges a request when it is created, so that a refused one uses no request ID. */
+    private LongFunction<Message.Request> charged(LongFunction<Message.Request> factory) {
+        return id -> {
+            Message.Request request = factory.apply(id);
+            chargeRates(request instanceof Message.WithPayload m ? m.payload() : Payload.EMPTY);
+            return request;
+        };
+    }
+
     /** Refuses a request that exceeds a rate limit, because this client cannot be paused. */
-    private void chargeRates(Message request) {
+    private void chargeRates(Payload payload) {
         if (!session.quota().isRateLimited()) {
             return;
         }
-        int bytes = request instanceof Message.WithPayload carrier ? size(carrier.payload()) : 0;
-        String refusal = session.quota().acquireRequest(bytes);
+        String refusal = session.quota().acquireRequest(size(payload));
         if (refusal != null) {
             session.counters().rejected(WampException.QUOTA_EXCEEDED);
             throw new WampException(WampException.QUOTA_EXCEEDED, Payload.of(refusal));
@@ -301,54 +373,8 @@ final class LocalClient extends InProcessSession implements LocalSession {
 
     @Override
     public boolean send(ToClient message) {
-        switch (message) {
-            case Message.Result m when m.details().bool("progress", false) -> deliver(m);
-            case Message.Result m -> complete(m.request(), m.detach());
-            case Message.Error m -> fail(m);
-            case Message.Published m -> complete(m.request(), m);
-            case Message.Subscribed m -> complete(m.request(), m);
-            case Message.Unsubscribed m -> complete(m.request(), m);
-            case Message.Registered m -> complete(m.request(), m);
-            case Message.Unregistered m -> complete(m.request(), m);
-            case Message.Event m -> deliver(m);
-            case Message.Invocation m -> invoke(m);
-            case Message.Interrupt m -> interrupt(m.request());
-            default -> {} // only relevant to network clients
-        }
+        client.receive(message);
         return true;
-    }
-
-    private void complete(long request, Message response) {
-        CompletableFuture<Message> future = requests.remove(request);
-        if (future != null) {
-            future.complete(response);
-        }
-    }
-
-    private void fail(Message.Error error) {
-        CompletableFuture<Message> future = requests.remove(error.request());
-        if (future != null) {
-            future.completeExceptionally(
-                    new WampException(error.error(), error.payload().detach()));
-        }
-    }
-
-    private void deliver(Message.Result result) {
-        OngoingCall call = calls.get(result.request());
-        if (call == null) {
-            return;
-        }
-        try {
-            call.progressHandler.onProgress(result.details(), result.payload().detach());
-        } catch (RuntimeException e) {
-            PluginGuard.logFailure(
-                    LOG,
-                    "Progress handler of in-process session "
-                            + id()
-                            + " failed; the call continues",
-                    null,
-                    e);
-        }
     }
 
     private void deliver(Message.Event event) {
@@ -373,8 +399,7 @@ final class LocalClient extends InProcessSession implements LocalSession {
      * dealer rejects further calls when the session's memory budget is exhausted, which bounds any
      * queue behind the handler.
      */
-    private void invoke(Message.Invocation invocation) {
-        CallHandler handler = registrations.get(invocation.registration());
+    private void invoke(CallHandler handler, Message.Invocation invocation) {
         long request = invocation.request();
         Dict details = invocation.details();
         Payload payload = invocation.payload().detach();
@@ -385,29 +410,15 @@ final class LocalClient extends InProcessSession implements LocalSession {
     }
 
     private void invoke(
-            long request,
-            long bytes,
-            @Nullable CallHandler handler,
-            Dict details,
-            Payload payload) {
+            long request, long bytes, CallHandler handler, Dict details, Payload payload) {
         try {
-            if (handler == null) {
-                throw new WampException(WampError.NO_SUCH_PROCEDURE, Payload.EMPTY);
-            }
             CompletionStage<Payload> response = handler.onCall(details, payload);
-            invocations.put(request, response);
+            client.addInvocation(request, options -> response.toCompletableFuture().cancel(false));
             response.whenComplete(
                     (result, failure) ->
                             session.loop().execute(() -> respond(request, bytes, result, failure)));
         } catch (RuntimeException e) {
             respond(request, bytes, null, e);
-        }
-    }
-
-    private void interrupt(long invocation) {
-        CompletionStage<Payload> response = invocations.get(invocation);
-        if (response != null) {
-            response.toCompletableFuture().cancel(false);
         }
     }
 
@@ -417,27 +428,27 @@ final class LocalClient extends InProcessSession implements LocalSession {
             @Nullable Payload result,
             @Nullable Throwable failure) {
         session.memory().release(chargedBytes);
-        invocations.remove(invocation);
+        client.removeInvocation(invocation);
         if (!session.isOpen()) {
             return;
         }
         if (result == null) {
-            member.handle(error(invocation, failure));
+            client.send(error(invocation, failure));
         } else {
-            member.handle(new Message.Yield(invocation, Dict.EMPTY, result));
+            client.send(new Message.Yield(invocation, Dict.EMPTY, result));
         }
     }
 
     private static Message.Error error(long invocation, @Nullable Throwable failure) {
         Throwable cause = WampException.unwrap(failure);
         if (cause instanceof WampException wamp) {
-            return error(invocation, wamp.error(), wamp.payload());
+            return WampClient.invocationError(invocation, wamp.error(), wamp.payload());
         }
         if (cause instanceof CancellationException) {
-            return error(invocation, WampError.CANCELED, Payload.EMPTY);
+            return WampClient.invocationError(invocation, WampError.CANCELED, Payload.EMPTY);
         }
         if (cause instanceof DecodeLimitException) {
-            return error(
+            return WampClient.invocationError(
                     invocation,
                     WampError.PAYLOAD_SIZE_EXCEEDED,
                     Payload.of("the decoded arguments are too large"));
@@ -447,11 +458,8 @@ final class LocalClient extends InProcessSession implements LocalSession {
                 "In-process procedure failed; returning wamp.error.runtime_error to the caller",
                 null,
                 cause);
-        return error(invocation, RUNTIME_ERROR, Payload.of("the procedure failed"));
-    }
-
-    private static Message.Error error(long invocation, Uri error, Payload payload) {
-        return new Message.Error(Message.INVOCATION, invocation, Dict.EMPTY, error, payload);
+        return WampClient.invocationError(
+                invocation, RUNTIME_ERROR, Payload.of("the procedure failed"));
     }
 
     @Override
@@ -461,8 +469,9 @@ final class LocalClient extends InProcessSession implements LocalSession {
 
     @Override
     public Optional<CompletionStage<?>> backPressure(long request) {
-        OngoingCall call = calls.get(request);
-        return call == null ? Optional.empty() : call.progressHandler.backPressure();
+        return client.findRequest(request) instanceof OngoingCall call
+                ? call.progressHandler.backPressure()
+                : Optional.empty();
     }
 
     /** Defers only conditional publications, because nothing bounds the other requests. */
@@ -505,22 +514,15 @@ final class LocalClient extends InProcessSession implements LocalSession {
         session.loop().execute(this::end);
     }
 
-    /** Not a constant, whose stack trace would retain the bundle that first opened a session. */
-    private static WampException sessionClosed() {
-        return new WampException(WampError.CANCELED, Payload.of("the session has left its realm"));
-    }
-
     private void end() {
         if (hasEnded) {
             return;
         }
         hasEnded = true;
         member.end();
-        requests.values().forEach(future -> future.completeExceptionally(sessionClosed()));
-        requests.clear();
+        client.close().forEach(request -> request.onResponse(SESSION_CLOSED));
         sendDeferred();
         subscriptions.clear();
-        registrations.clear();
         releaseLoop();
     }
 }

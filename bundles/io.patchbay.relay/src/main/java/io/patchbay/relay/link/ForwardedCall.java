@@ -1,5 +1,6 @@
 package io.patchbay.relay.link;
 
+import io.patchbay.support.client.WampClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
@@ -12,7 +13,7 @@ import java.util.concurrent.Executor;
  * An invocation received from one router and forwarded as a call to the other. Confined to the
  * link's event loop.
  */
-final class ForwardedCall {
+final class ForwardedCall implements WampClient.ResponseHandler, WampClient.InterruptHandler {
     private static final String KILL = "kill";
     private static final Dict KILL_NO_WAIT = Dict.of("mode", "killnowait");
 
@@ -35,11 +36,17 @@ final class ForwardedCall {
         this.loop = loop;
     }
 
-    /** Sets the CALL.Request ID used on the target router. */
-    void setCallId(long id) {
-        callId = id;
+    /** Sends the call, or returns {@code false} if it exceeds the target router's size limit. */
+    boolean send(Dict options, Uri procedure, Payload payload) {
+        return target.request(
+                id -> {
+                    callId = id;
+                    return new Message.Call(id, options, procedure, payload);
+                },
+                this);
     }
 
+    /** Returns the CALL.Request ID on the target router, or 0 if the call has not been sent. */
     long callId() {
         return callId;
     }
@@ -49,10 +56,22 @@ final class ForwardedCall {
         return isDone;
     }
 
-    void forwardResult(Message.Result result, boolean isProgress) {
-        if (!isProgress) {
-            complete();
+    @Override
+    public void onResponse(Message response) {
+        complete();
+        if (response instanceof Message.Error error) {
+            forwardError(error);
+        } else {
+            forwardResult((Message.Result) response);
         }
+    }
+
+    @Override
+    public void onProgress(Message.Result result) {
+        forwardResult(result);
+    }
+
+    private void forwardResult(Message.Result result) {
         Dict options = ForwardingOptions.forResponse(result.details());
         if (!source.send(new Message.Yield(invocationId, options, result.payload()))) {
             complete();
@@ -62,8 +81,7 @@ final class ForwardedCall {
         }
     }
 
-    void forwardError(Message.Error error) {
-        complete();
+    private void forwardError(Message.Error error) {
         Dict details = ForwardingOptions.forResponse(error.details());
         if (!sendError(details, error.error(), error.payload())) {
             sendError(
@@ -81,12 +99,13 @@ final class ForwardedCall {
      * Forwards an INTERRUPT as CANCEL. Fails the call locally if it is still buffered or the target
      * does not support canceling.
      */
-    void interrupt(Dict options) {
+    @Override
+    public void onInterrupt(Dict options) {
         if (callId != 0 && target.supportsCancel()) {
             boolean isKill = KILL.equals(options.string("mode"));
             target.send(new Message.Cancel(callId, isKill ? Dict.of("mode", KILL) : KILL_NO_WAIT));
         } else {
-            target.removeCall(callId);
+            target.removeRequest(callId);
             reject(WampError.CANCELED, "the call was canceled");
         }
     }
@@ -100,7 +119,7 @@ final class ForwardedCall {
     /** Cancels the call because the source router has disconnected. */
     void cancel() {
         isDone = true;
-        target.removeCall(callId);
+        target.removeRequest(callId);
         target.send(new Message.Cancel(callId, KILL_NO_WAIT));
     }
 

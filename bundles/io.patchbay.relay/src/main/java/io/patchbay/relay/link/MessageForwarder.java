@@ -105,7 +105,7 @@ final class MessageForwarder {
     }
 
     private boolean isDuplicate(long publication) {
-        if (!source.hasMultipleSubscriptions()) {
+        if (source.subscriptionCount() < 2) {
             return false;
         }
         int slot = (int) (publication & DEDUPLICATION_SLOTS - 1);
@@ -130,8 +130,7 @@ final class MessageForwarder {
     void forwardInvocation(Uri pattern, MatchPolicy match, Message.Invocation invocation) {
         Dict details = invocation.details();
         Uri procedure = resolveUri(pattern, match, details, "procedure");
-        ForwardedCall existing = source.findInvocation(invocation.request());
-        if (existing != null) {
+        if (source.findInvocation(invocation.request()) instanceof ForwardedCall existing) {
             continueProgressiveCall(existing, procedure, invocation);
             return;
         }
@@ -172,7 +171,7 @@ final class MessageForwarder {
             return; // canceled while buffered
         }
         traffic.calls.increment();
-        if (!target.call(call, options, procedure, payload)) {
+        if (!call.send(options, procedure, payload)) {
             call.reject(
                     WampError.PAYLOAD_SIZE_EXCEEDED,
                     "the call exceeds the remote router's maximum message size");

@@ -74,11 +74,14 @@ final class MetaApiWatcher {
 
     /** Subscribes to a meta event, whose arguments are a session ID and the entry or its ID. */
     private void subscribe(String name, BiConsumer<Boolean, Object> handler) {
-        RelayClient.EntryHandler onEvent =
-                event -> {
-                    List<Object> args = event.payload().args();
-                    if (args.size() > 1) {
-                        handler.accept(!args.get(0).equals(client.sessionId()), args.get(1));
+        var onEvent =
+                new RelayClient.EntryHandler() {
+                    @Override
+                    public void onEvent(Message.Event event) {
+                        List<Object> args = event.payload().args();
+                        if (args.size() > 1) {
+                            handler.accept(!args.get(0).equals(client.sessionId()), args.get(1));
+                        }
                     }
                 };
         client.subscribe(Uri.of(kind.metaPrefix + name), onEvent, this::checkResponse);

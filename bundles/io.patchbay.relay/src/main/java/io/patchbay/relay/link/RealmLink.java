@@ -53,8 +53,8 @@ public final class RealmLink {
     private final RelayCounters counters = new RelayCounters();
     private final ProblemReporter problems = new ProblemReporter();
     private final RejectionLog rejectionLog;
-    private final RelayClient localClient = new RelayClient();
-    private final RelayClient remoteClient = new RelayClient();
+    private final RelayClient localClient;
+    private final RelayClient remoteClient;
     private final OfflineBuffer offlineBuffer;
     private final RelayElection election;
     private final RouteMirrors mirrors;
@@ -101,6 +101,8 @@ public final class RealmLink {
         this.name = relay.name() + " (" + realm.uri() + ")";
         this.rejectionLog = new RejectionLog(name);
         this.offlineBuffer = new OfflineBuffer(relay.outage().maxBytes());
+        this.localClient = new RelayClient(loop);
+        this.remoteClient = new RelayClient(loop);
         long id = Ids.random();
         this.election =
                 new RelayElection(
@@ -174,7 +176,9 @@ public final class RealmLink {
             CryptosignSigner signer = key == null ? null : new CryptosignSigner(key, relay.base());
             Function<Connection, ConnectionHandler> onOpen =
                     connection ->
-                            onConnected(new RemoteSession(connection, serializer, signer, this));
+                            onConnected(
+                                    new RemoteSession(
+                                            connection, serializer, signer, remoteClient, this));
             ClientTransport transport = context.transport();
             transport.connect(
                     relay.connectOptions(), serializer, loop, onOpen, this::onConnectFailed);
@@ -184,11 +188,12 @@ public final class RealmLink {
     }
 
     private ConnectionHandler onConnected(RemoteSession newSession) {
-        remoteSession = newSession;
-        if (isStopped) {
+        // An attempt that began before a restart of the link can overlap with the next one.
+        if (isStopped || remoteSession != null) {
             newSession.close();
         } else {
-            newSession.sendHello(realm, context.agent());
+            remoteSession = newSession;
+            newSession.join(realm, context.agent());
         }
         return newSession;
     }
@@ -202,9 +207,9 @@ public final class RealmLink {
      *
      * @param welcome {@code WELCOME.Details}
      */
-    void onRemoteJoined(RemoteSession source, long id, Dict welcome) {
+    void onRemoteJoined(Dict welcome) {
         Dict features = welcome.dict("roles").dict("dealer").dict("features");
-        remoteClient.open(id, features.bool("call_canceling", false), source);
+        remoteClient.setSupportsCancel(features.bool("call_canceling", false));
         counters.connects.increment();
         cancel(outageTimer);
         outageTimer = null;
@@ -218,10 +223,6 @@ public final class RealmLink {
             remoteSession.setReading(false);
         }
         election.start(isNew);
-    }
-
-    void onRemoteMessage(Message message) {
-        remoteClient.receive(message);
     }
 
     void onRemoteDrained() {
@@ -282,7 +283,6 @@ public final class RealmLink {
         if (opened != null) {
             localClient.open(
                     opened.id(),
-                    true,
                     message -> {
                         opened.send(message);
                         return true;

@@ -186,7 +186,7 @@ final class RelayElection {
         }
 
         @Override
-        public void onRevoked() {
+        public void onRevoked(Dict details) {
             isTopicUnavailable = true;
         }
     }

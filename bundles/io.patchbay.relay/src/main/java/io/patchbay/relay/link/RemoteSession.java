@@ -5,6 +5,7 @@ import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.relay.spec.RealmSpec;
+import io.patchbay.support.client.WampClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
@@ -12,6 +13,7 @@ import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.codec.CodecCache;
 import io.patchbay.wamp.codec.MessageCodec;
+import io.patchbay.wamp.codec.ProtocolViolationException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,8 +24,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** A WAMP client session on the remote router. Confined to the link's event loop. */
-final class RemoteSession implements ConnectionHandler, RelayClient.MessageSender {
+/**
+ * Connects a {@link RelayClient} to the remote router for one session. Confined to the link's event
+ * loop.
+ */
+final class RemoteSession implements ConnectionHandler, WampClient.SessionHandler {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteSession.class);
 
     private static final List<String> PUBSUB =
@@ -56,8 +61,12 @@ final class RemoteSession implements ConnectionHandler, RelayClient.MessageSende
     private final Connection connection;
     private final MessageCodec codec;
     private final @Nullable CryptosignSigner signer;
+    private final RelayClient client;
     private final RealmLink link;
-    private boolean isEstablished;
+
+    /** Whether the client, which is reused for the next connection, belongs to this one. */
+    private boolean isAttached;
+
     private String closeReason = "the connection was lost";
 
     /**
@@ -69,21 +78,20 @@ final class RemoteSession implements ConnectionHandler, RelayClient.MessageSende
             Connection connection,
             Serializer serializer,
             @Nullable CryptosignSigner signer,
+            RelayClient client,
             RealmLink link) {
         this.connection = connection;
         this.codec = new CodecCache().of(serializer);
         this.signer = signer;
+        this.client = client;
         this.link = link;
     }
 
     private static Map<String, Object> features(List<String> common, String... specific) {
-        var features = new LinkedHashMap<String, Object>();
-        Stream.concat(common.stream(), Stream.of(specific))
-                .forEach(name -> features.put(name, true));
-        return Map.of("features", features);
+        return WampClient.role(Stream.concat(common.stream(), Stream.of(specific)).toList());
     }
 
-    void sendHello(RealmSpec realm, String agent) {
+    void join(RealmSpec realm, String agent) {
         var details = new LinkedHashMap<String, Object>();
         details.put("roles", ROLES);
         details.put("agent", agent);
@@ -93,11 +101,11 @@ final class RemoteSession implements ConnectionHandler, RelayClient.MessageSende
             details.put("authmethods", List.of("cryptosign"));
             details.put("authextra", Map.of("pubkey", realm.cryptosign().get().pubkey()));
         }
-        send(new Message.Hello(realm.uri(), Dict.of(details)));
+        isAttached = true;
+        client.join(new Message.Hello(realm.uri(), Dict.of(details)), this::send, this);
     }
 
-    @Override
-    public boolean send(Message.ToRouter message) {
+    private boolean send(Message.ToRouter message) {
         if (!codec.tryEncode(message, connection.maxMessageBytes())) {
             return false;
         }
@@ -122,15 +130,8 @@ final class RemoteSession implements ConnectionHandler, RelayClient.MessageSende
     @Override
     public void receive(byte[] data, int offset, int length) {
         try {
-            Message message = codec.decode(data, offset, length);
-            if (message instanceof Message.Goodbye goodbye) {
-                closeReason = "the remote router sent GOODBYE: " + goodbye.reason();
-                send(new Message.Goodbye(Dict.EMPTY, WampError.GOODBYE_AND_OUT));
-                connection.close(CloseReason.NORMAL);
-            } else if (isEstablished) {
-                link.onRemoteMessage(message);
-            } else {
-                handleHandshake(message);
+            if (isAttached) {
+                client.receive(codec.decode(data, offset, length));
             }
         } catch (RuntimeException e) {
             LOG.debug("Failed to process a message from the remote router", e);
@@ -138,36 +139,50 @@ final class RemoteSession implements ConnectionHandler, RelayClient.MessageSende
         }
     }
 
-    private void handleHandshake(Message message) {
-        switch (message) {
-            case Message.Challenge m when signer != null && m.method().equals("cryptosign") ->
-                    send(new Message.Authenticate(signer.signChallenge(m.extra()), Dict.EMPTY));
-            case Message.Welcome m -> {
-                isEstablished = true;
-                link.onRemoteJoined(this, m.session(), m.details());
-            }
-            case Message.Abort m -> {
-                String detail = m.reason() + " " + m.details().string("message", "");
-                closeReason = "the remote router rejected the session: " + detail;
-                connection.close(CloseReason.NORMAL);
-            }
-            default -> abort("received message type " + message.type() + " before WELCOME");
+    @Override
+    public String onChallenge(Message.Challenge challenge) {
+        if (signer == null || !challenge.method().equals("cryptosign")) {
+            throw new ProtocolViolationException("received a CHALLENGE for a method not offered");
         }
+        return signer.signChallenge(challenge.extra());
+    }
+
+    @Override
+    public void onWelcome(Message.Welcome welcome) {
+        link.onRemoteJoined(welcome.details());
+    }
+
+    @Override
+    public void onAbort(Message.Abort abort) {
+        String detail = abort.reason() + " " + abort.details().string("message", "");
+        closeReason = "the remote router rejected the session: " + detail;
+        disconnect(CloseReason.NORMAL);
+    }
+
+    @Override
+    public void onGoodbye(Message.Goodbye goodbye) {
+        closeReason = "the remote router sent GOODBYE: " + goodbye.reason();
+        disconnect(CloseReason.NORMAL);
     }
 
     private void abort(String reason) {
         closeReason = reason;
         Dict details = Dict.of("message", "the relay received an invalid message");
         send(new Message.Abort(details, WampError.PROTOCOL_VIOLATION, Payload.EMPTY));
-        connection.close(CloseReason.PROTOCOL_VIOLATION);
+        disconnect(CloseReason.PROTOCOL_VIOLATION);
     }
 
     /** Sends GOODBYE if the session is established and closes the connection. */
     void close() {
-        if (isEstablished) {
-            send(new Message.Goodbye(Dict.EMPTY, WampError.CLOSE_REALM));
+        if (isAttached) {
+            client.leave(WampError.CLOSE_REALM);
         }
-        connection.close(CloseReason.NORMAL);
+        disconnect(CloseReason.NORMAL);
+    }
+
+    private void disconnect(CloseReason reason) {
+        isAttached = false;
+        connection.close(reason);
     }
 
     @Override
@@ -187,6 +202,7 @@ final class RemoteSession implements ConnectionHandler, RelayClient.MessageSende
 
     @Override
     public void closed() {
+        isAttached = false;
         link.onRemoteClosed(this, closeReason);
     }
 }

@@ -124,7 +124,7 @@ final class RouteMirror {
             client().request(this::createRequest, this, this::onResponse);
         }
 
-        private Message.ToRouter createRequest(long request) {
+        private Message.Request createRequest(long request) {
             var options = new LinkedHashMap<String, Object>();
             if (entry.match() != MatchPolicy.EXACT) {
                 options.put("match", entry.match().wireName());
@@ -158,9 +158,9 @@ final class RouteMirror {
             isRemoved = true;
             if (id != 0 && client().isOpen()) {
                 if (kind == MirroredEntryKind.REGISTRATION) {
-                    client().unregister(id);
+                    client().unregister(id, response -> {});
                 } else {
-                    client().unsubscribe(id);
+                    client().unsubscribe(id, response -> {});
                 }
             }
         }
@@ -176,7 +176,7 @@ final class RouteMirror {
         }
 
         @Override
-        public void onRevoked() {
+        public void onRevoked(Dict details) {
             id = 0;
             isRejected = true;
         }
