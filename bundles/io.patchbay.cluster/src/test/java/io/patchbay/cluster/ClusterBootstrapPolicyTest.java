@@ -121,7 +121,7 @@ class ClusterBootstrapPolicyTest {
         ClusterNodeFixture b = start("b", "seeds", a.address());
         a.awaitReachable(b);
 
-        a.claim(Claim.LEGACY);
+        a.claim(new Claim(State.ESTABLISHED, "000000000000-0000000000000000"));
         b.claim(new Claim(State.ESTABLISHED, "000000000001-0000000000000001"));
 
         await().atMost(ClusterNodeFixture.TIMEOUT).until(() -> b.rejectedCount(Reason.CLUSTER) > 0);

@@ -498,24 +498,6 @@ class PartitionMergeIT {
     }
 
     @Test
-    void doesNotAdoptOrphansOfEarlierVersions() {
-        a.records
-                .store()
-                .commit(
-                        List.of(
-                                declaration(
-                                        RecordId.user(OTHER, "ghost"), Map.of("username", "ghost")),
-                                declaration(
-                                        RecordId.user(REALM, "member"),
-                                        Map.of("username", "member", "groups", List.of("gone")))));
-        a.await(a.realms.create(Map.of("uri", "other")));
-        a.await(a.groups.add(REALM, Map.of("name", "gone")));
-
-        assertThat(a.users.list(OTHER, "", 10)).isEmpty();
-        assertThat(a.users.get(REALM, "member")).containsEntry("groups", List.of());
-    }
-
-    @Test
     void keepsRestoredChildrenThatArriveBeforeTheirRealm() {
         IntStream.range(0, 30).forEach(i -> addUser(a, "user" + i, Map.of()));
         var backup = new ArrayList<Change>();

@@ -85,7 +85,7 @@ public final class BridgeRecordCodec {
 
     private static List<RecordHeader> readHeaders(@Nullable Object headers) {
         if (!(headers instanceof List<?> list)) {
-            return RecordFields.toHeaders(headers); // earlier versions wrote an object
+            return List.of();
         }
         return list.stream()
                 .map(header -> JsonValues.toMap(header))

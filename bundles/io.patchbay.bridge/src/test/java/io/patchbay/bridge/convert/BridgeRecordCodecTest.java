@@ -31,18 +31,4 @@ class BridgeRecordCodecTest {
             assertThat(RecordFields.toHeaders(RecordFields.toList(headers))).isEqualTo(headers);
         }
     }
-
-    @Test
-    void readsDeadLetterWithHeaderObject() throws Exception {
-        String json =
-                """
-                {"id":"1","topic":"t","key":"k","headers":{"a":"b"},"timestamp":5,"payload":"eA=="}
-                """;
-
-        BridgeRecord record = BridgeRecordCodec.read(json.getBytes(UTF_8));
-
-        assertThat(record.key()).asString(UTF_8).isEqualTo("k");
-        assertThat(record.headers()).containsExactly(RecordHeader.of("a", "b"));
-        assertThat(record.payload()).asString(UTF_8).isEqualTo("x");
-    }
 }

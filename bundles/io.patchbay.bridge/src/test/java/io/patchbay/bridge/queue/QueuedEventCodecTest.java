@@ -46,27 +46,4 @@ class QueuedEventCodecTest {
         assertThat(event.payload().args().toArray()).isEqualTo(args.toArray());
         assertThat(event.details()).isEqualTo(Dict.of("x_a", "\0!"));
     }
-
-    @Test
-    void readsJsonFormatOfEarlierVersions() throws IOException {
-        var bytes = new ByteSink();
-        bytes.putLong(2);
-        bytes.putLong(1);
-        for (String field : List.of("t", "{\"x_a\":1}")) {
-            bytes.putInt(field.length());
-            bytes.putAscii(field);
-        }
-        bytes.put(2);
-        bytes.putInt(0);
-        bytes.putAscii("[[\"\\u0000AQ==\",\"\\u0000\\u0001\"],{\"k\":2}]");
-
-        QueuedEvent event =
-                new QueuedEventCodec(name -> Optional.empty())
-                        .read(Arrays.copyOf(bytes.array(), bytes.length()))
-                        .orElseThrow();
-
-        assertThat(event.details()).isEqualTo(Dict.of("x_a", 1L));
-        assertThat(event.payload().args()).containsExactly(new byte[] {1}, "\0\1");
-        assertThat(event.payload().kwargs()).isEqualTo(Map.of("k", 2L));
-    }
 }

@@ -86,10 +86,10 @@ public record HandshakeRequest(
                 claimOf(message));
     }
 
-    /** Reads a peer's cluster identity. Versions that predate cluster IDs send none. */
+    /** Reads a peer's cluster identity. */
     public static Claim claimOf(ControlMessage message) throws HandshakeRejectedException {
         try {
-            return message.has("identity") ? Claim.decode(message.get("identity")) : Claim.LEGACY;
+            return Claim.decode(message.get("identity"));
         } catch (IllegalArgumentException e) {
             throw Reason.MALFORMED.exception("malformed cluster identity");
         }

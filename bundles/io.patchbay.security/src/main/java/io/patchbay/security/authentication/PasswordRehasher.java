@@ -27,9 +27,7 @@ public record PasswordRehasher(
         RealmRecord stored = repository.realm(realm).orElse(null);
         Map<String, Object> previous = credentialOwner.passwordHash();
         PasswordRecord current = PasswordRecord.of(previous);
-        if (stored == null
-                || (RealmPasswordHasher.options(stored).matches(current)
-                        && !current.lacksAutobahnKeys())) {
+        if (stored == null || RealmPasswordHasher.options(stored).matches(current)) {
             return;
         }
         String username = credentialOwner.username();

@@ -13,7 +13,7 @@ import java.util.Map;
 
 /**
  * A record with its merge metadata. The encoding is the byte 1, a JSON header, a line feed and the
- * payload. A record from an earlier version is just its payload.
+ * payload. A value without a header counts as the first generation, with no history.
  *
  * @param lineage the incarnations of the record and its parents
  * @param targets the generation of the group or realm that each fact refers to, unless it is 0

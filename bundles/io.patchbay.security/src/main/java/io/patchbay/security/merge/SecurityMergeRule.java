@@ -2,9 +2,7 @@ package io.patchbay.security.merge;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.security.merge.RecordEnvelope.Lineage;
-import io.patchbay.security.record.GrantRecord;
 import io.patchbay.security.record.RecordId;
-import io.patchbay.security.record.RecordJsonCodec;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.UserRevision;
 import io.patchbay.spi.store.MergeRule;
@@ -20,7 +18,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * Resolves concurrent changes to a security record in favor of revocation. Only the newest
@@ -74,7 +71,6 @@ public final class SecurityMergeRule implements MergeRule {
         return switch (id.map()) {
             case RecordId.REALMS, RecordId.USERS, RecordId.GROUPS ->
                     Optional.of(mergeFacts(id, versions));
-            case RecordId.GRANTS -> mergeGrants(id, versions);
             case RecordId.TOKENS -> mergeTokens(id, versions);
             default -> Optional.of(versions.getLast());
         };
@@ -89,33 +85,11 @@ public final class SecurityMergeRule implements MergeRule {
             }
             parsed.add(new FactMerger.Version(facts.get(), version.history()));
         }
-        // Users from earlier versions have no generation, and differ only in their account ID.
+        // Two accounts whose random generations collide must not share their facts.
         Object account = parsed.getLast().facts().value(UserRevision.ID);
         parsed.removeIf(
                 version -> !Objects.equals(version.facts().value(UserRevision.ID), account));
         return FactMerger.merge(id, versions.getLast().lineage(), parsed);
-    }
-
-    /** Merges the permissions, of which a record from an earlier version can have several. */
-    private static Optional<RecordEnvelope> mergeGrants(
-            RecordId id, List<RecordEnvelope> versions) {
-        GrantRecord latest =
-                RecordView.parse(id, versions.getLast().payload(), GrantRecord::readStored);
-        var permissions = new TreeSet<>(latest.permissions());
-        for (RecordEnvelope version : versions) {
-            Set<String> others =
-                    RecordView.parse(id, version.payload(), GrantRecord::readStored).permissions();
-            if (latest.denies()) {
-                permissions.addAll(others);
-            } else {
-                permissions.retainAll(others);
-            }
-        }
-        if (permissions.isEmpty() && !latest.permissions().isEmpty()) {
-            return Optional.empty();
-        }
-        byte[] payload = RecordJsonCodec.write(latest.withPermissions(permissions).toJson());
-        return Optional.of(RecordEnvelope.of(versions.getLast().lineage(), payload));
     }
 
     /**

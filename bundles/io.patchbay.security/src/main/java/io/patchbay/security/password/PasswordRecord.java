@@ -20,8 +20,7 @@ import java.util.regex.Pattern;
  * The stored form of a password: the WAMP-SCRAM keys, which also verify clear-text passwords, and
  * optionally the WAMP-CRA key. Immutable.
  *
- * @param autobahnScram the keys of AutobahnPython's dialect; the same as {@code scram} for PBKDF2,
- *     and in records that predate the dialect
+ * @param autobahnScram the keys of AutobahnPython's dialect; the same as {@code scram} for PBKDF2
  * @param cra the WAMP-CRA key, or {@code null} if the realm does not allow WAMP-CRA
  */
 public record PasswordRecord(ScramKey scram, ScramKey autobahnScram, @Nullable CraKey cra) {
@@ -58,11 +57,6 @@ public record PasswordRecord(ScramKey scram, ScramKey autobahnScram, @Nullable C
     private static ScramKey withKeys(ScramKey key, byte[] storedKey, byte[] serverKey) {
         return new ScramKey(
                 key.kdf(), key.salt(), key.iterations(), key.memory(), storedKey, serverKey);
-    }
-
-    /** Returns whether the password must be hashed again to support AutobahnPython's dialect. */
-    public boolean lacksAutobahnKeys() {
-        return scram.kdf().equals(Kdf.ARGON2ID.wireName()) && autobahnScram.equals(scram);
     }
 
     /** Derives the key defined in "Data Stored on the Server" of WAMP-SCRAM. */

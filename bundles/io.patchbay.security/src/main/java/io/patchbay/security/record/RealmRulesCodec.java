@@ -30,7 +30,7 @@ final class RealmRulesCodec {
     static RealmRules read(ConfigReader realm) {
         return new RealmRules(
                 EnumNames.read(realm.get("uri_rule"), UriRule.LOOSE),
-                features(realm.get("disabled_features", "features_off")),
+                features(realm.get("disabled_features")),
                 EnumNames.read(realm.get("caller_disclosure"), DisclosurePolicy.ON_REQUEST),
                 EnumNames.read(realm.get("publisher_disclosure"), DisclosurePolicy.ON_REQUEST),
                 realm.has("retention")

@@ -72,7 +72,8 @@ record RecordWriter(
     private Fact bind(CurrentRecords current, RecordId id, Fact fact) {
         String member = fact.member();
         if (member != null && fact.isMembership()) {
-            return fact.withTarget(groupGeneration(current, RecordId.group(id.realm(), member)));
+            return fact.withTarget(
+                    current.incarnation(RecordId.group(id.realm(), member)).generation());
         }
         return fact.referencedRealm()
                 .map(
@@ -80,17 +81,6 @@ record RecordWriter(
                                 fact.withTarget(
                                         current.incarnation(RecordId.realm(realm)).generation()))
                 .orElse(fact);
-    }
-
-    /**
-     * Returns the generation that a group has or will be created with. Earlier versions kept the
-     * memberships of deleted groups, so the API skips their generation.
-     */
-    private long groupGeneration(CurrentRecords current, RecordId group) {
-        Incarnation name = current.incarnation(group);
-        boolean mayHaveOldMembers =
-                name.equals(Incarnation.UNKNOWN) && realmGeneration(current, group) == 0;
-        return origin == WriteOrigin.USER && mayHaveOldMembers ? 1 : name.generation();
     }
 
     private Optional<RecordEnvelope> live(CurrentRecords current, RecordId id) {
@@ -210,23 +200,7 @@ record RecordWriter(
         if (isUnreadable(id)) {
             return Math.max(name.generation(), highestChildGeneration(id).orElse(0));
         }
-        if (id.map().equals(RecordId.GROUPS)) {
-            return groupGeneration(current, id);
-        }
-        boolean isUnknownToApi = origin == WriteOrigin.USER && name.equals(Incarnation.UNKNOWN);
-        return isUnknownToApi && hasOnlyLegacyChildren(id) ? 1 : name.generation();
-    }
-
-    /**
-     * Returns whether an earlier version has left orphans of a realm. Children with a header have
-     * instead arrived before a realm that another node has created.
-     */
-    private boolean hasOnlyLegacyChildren(RecordId realm) {
-        List<RecordId> children = children(stored, realm);
-        return !children.isEmpty()
-                && children.stream()
-                        .flatMap(child -> stored.read(child).stream())
-                        .noneMatch(RecordEnvelope::hasHeader);
+        return name.generation();
     }
 
     private boolean isUnreadable(RecordId id) {

@@ -87,19 +87,6 @@ class SecurityMergeRuleTest {
     }
 
     @Test
-    void keepsBothRevocationsInGrantWithSeveralPermissions() {
-        RecordId id =
-                RecordId.grant(REALM, record(false, "wamp.call", "wamp.publish", "wamp.register"));
-
-        assertThat(
-                        merge(
-                                id,
-                                record(false, "wamp.call", "wamp.publish").toJson(),
-                                record(false, "wamp.call", "wamp.register").toJson()))
-                .isEqualTo(text(record(false, "wamp.call").toJson()));
-    }
-
-    @Test
     void revokesOAuthGrantThatWasRefreshedOnTwoNodes() {
         Map<String, Object> refreshed = Map.of("id", "a", "generation", 1);
 

@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.security.realm.TokenAccountBinding;
-import io.patchbay.security.record.RealmRecord;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /** Stored records and issued tokens remain readable after a field has been renamed. */
@@ -49,15 +47,5 @@ class LegacyFieldNamesTest {
         assertThat(claims.client()).isEqualTo("app");
         assertThat(claims.generation()).contains(7L);
         assertThat(claims.isAccessToken()).isFalse();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"disabled_features", "features_off"})
-    void readsDisabledFeatures(String field) throws Exception {
-        Map<String, Object> json = Map.of("uri", "com.example", field, List.of("reflection"));
-
-        assertThat(RealmRecord.read(ConfigReader.of("realm", json)).toJson())
-                .containsEntry("disabled_features", List.of("reflection"))
-                .doesNotContainKey("features_off");
     }
 }

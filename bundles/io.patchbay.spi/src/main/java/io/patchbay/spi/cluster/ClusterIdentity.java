@@ -30,10 +30,6 @@ public interface ClusterIdentity {
         /** The claim of a node with an empty store. */
         public static final Claim EMPTY = new Claim(State.EMPTY, "");
 
-        /** The claim of all nodes of clusters that were formed before cluster IDs existed. */
-        public static final Claim LEGACY =
-                new Claim(State.ESTABLISHED, "000000000000-0000000000000000");
-
         /** Throws {@link IllegalArgumentException} if the ID is not valid for the state. */
         public Claim {
             boolean hasId = state == State.PROVISIONAL || state == State.ESTABLISHED;

@@ -52,7 +52,7 @@ final class StoredClusterIdentity {
     /** Existing records of unknown origin are treated as user data. */
     private static Claim initialClaim(LocalReplicaStorage disk) {
         if (Replica.wasReplicated(disk)) {
-            return disk.corruptKeys(MAP).isEmpty() ? Claim.LEGACY : JOINING;
+            return JOINING; // the identity was lost, and the next peer supplies it
         }
         return Replica.hasRecords(disk) ? new Claim(State.ESTABLISHED, newId(0)) : Claim.EMPTY;
     }

@@ -23,6 +23,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 class ClusterIdentityTest {
+    private static final Claim OLD_CLUSTER =
+            new Claim(State.ESTABLISHED, "000000000000-0000000000000000");
+
     private final InProcessCluster nodes = new InProcessCluster();
 
     @AfterEach
@@ -128,7 +131,7 @@ class ClusterIdentityTest {
 
         Member again = nodes.start("a", a.localStore());
 
-        assertThat(again.replication().negotiate(Claim.LEGACY)).isEqualTo(Verdict.MISMATCH);
+        assertThat(again.replication().negotiate(OLD_CLUSTER)).isEqualTo(Verdict.MISMATCH);
         assertThat(claim(again)).isEqualTo(claim(a));
     }
 
@@ -142,7 +145,7 @@ class ClusterIdentityTest {
     @Test
     void nodeThatHasSeenAClusterDoesNotBootstrapAfterARestart() {
         Member a = nodes.start("a");
-        a.replication().negotiate(Claim.LEGACY);
+        a.replication().negotiate(OLD_CLUSTER);
         a.replication().close();
 
         Member again = nodes.start("a", a.localStore());
@@ -171,31 +174,30 @@ class ClusterIdentityTest {
     }
 
     @Test
-    void upgradedClusterKeepsReplicating() throws Exception {
+    void nodeThatLostItsIdentityGetsItFromAPeer() throws Exception {
         Member a = nodes.start("a");
         Member b = nodes.start("b");
         nodes.connectAll();
         b.store();
         nodes.partitionAll();
         a = restartWithoutIdentity("a", a);
-        b = restartWithoutIdentity("b", b);
 
         nodes.connectAll();
 
         a.put("users", "alice", "1");
         b.awaitValue("users", "alice", "1");
-        assertThat(claim(b)).isEqualTo(Claim.LEGACY);
+        assertThat(claim(a)).isEqualTo(claim(b));
     }
 
     @Test
-    void upgradedStandaloneNodeNeverDiscardsItsRecords() throws Exception {
+    void standaloneNodeThatLostItsIdentityNeverDiscardsItsRecords() throws Exception {
         Member a = standalone("a");
         generate(a.store(), "admin").join();
 
-        Member upgraded = restartWithoutIdentity("a", a);
+        Member again = restartWithoutIdentity("a", a);
 
-        assertThat(upgraded.replication().negotiate(Claim.LEGACY)).isEqualTo(Verdict.MISMATCH);
-        assertThat(upgraded.get("users", "admin")).isEqualTo("default");
+        assertThat(again.replication().negotiate(OLD_CLUSTER)).isEqualTo(Verdict.MISMATCH);
+        assertThat(again.get("users", "admin")).isEqualTo("default");
     }
 
     @Test

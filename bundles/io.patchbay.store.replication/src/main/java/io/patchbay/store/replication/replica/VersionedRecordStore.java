@@ -99,7 +99,7 @@ final class VersionedRecordStore {
             materializeAssumedContext();
         }
         byte[] packedHorizon = batch.value(PURGE_HORIZON_KEY);
-        // Earlier versions did not record what they purged.
+        // If the horizon was lost, anything that this replica has seen may have been purged.
         if (packedHorizon == null) {
             setPurgeHorizon(context);
         } else {
