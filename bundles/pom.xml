@@ -65,6 +65,7 @@
     <module>io.patchbay.bridge.webhook</module>
     <module>io.patchbay.bridge.kafka</module>
     <module>io.patchbay.bridge.mqtt</module>
+    <module>io.patchbay.bridge.schema</module>
     <module>io.patchbay.bridge.avro</module>
     <module>io.patchbay.bridge.protobuf</module>
     <module>io.patchbay.store.replication</module>

@@ -72,6 +72,7 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.net.boringssl</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.http</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.bridge</artifactId></dependency>
+    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.bridge.schema</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.bridge.webhook</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.store</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.cluster</artifactId></dependency>

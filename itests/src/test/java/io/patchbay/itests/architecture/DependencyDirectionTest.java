@@ -47,6 +47,12 @@ class DependencyDirectionTest {
     private static final List<String> CLI_DEPENDENCIES =
             List.of(LAUNCHER, "io.patchbay.serializer.json");
 
+    /** A library that only the converters may use. */
+    private static final String SCHEMA = "io.patchbay.bridge.schema";
+
+    private static final List<String> CONVERTERS =
+            List.of("io.patchbay.bridge.avro", "io.patchbay.bridge.protobuf");
+
     /** Bundles that other bundles may depend on. Each may depend on those listed before it. */
     private static final List<String> SHARED_LAYERS =
             List.of(
@@ -108,6 +114,7 @@ class DependencyDirectionTest {
                     "io.patchbay.bridge.webhook",
                     "io.patchbay.bridge.kafka",
                     "io.patchbay.bridge.mqtt",
+                    SCHEMA,
                     "io.patchbay.bridge.avro",
                     "io.patchbay.bridge.protobuf",
                     "io.patchbay.store.replication",
@@ -298,6 +305,7 @@ class DependencyDirectionTest {
                         .filter(other -> !other.equals(bundle))
                         .filter(other -> !List.of(WAMP, API).contains(other))
                         .filter(other -> !layers.contains(other))
+                        .filter(other -> !(CONVERTERS.contains(bundle) && other.equals(SCHEMA)))
                         .filter(other -> !(bundle.equals(LAUNCHER) && other.equals(DEPLOYER)))
                         .filter(other -> !(bundle.equals(CLI) && CLI_DEPENDENCIES.contains(other)))
                         .toList();

@@ -1,10 +1,10 @@
 package io.patchbay.bridge.avro;
 
 import io.patchbay.api.bridge.InvalidDataException;
-import io.patchbay.support.schema.InvalidSchemaException;
-import io.patchbay.support.schema.ScalarMapping;
-import io.patchbay.support.schema.SchemaFormat;
-import io.patchbay.support.schema.SchemaSource;
+import io.patchbay.bridge.schema.InvalidSchemaException;
+import io.patchbay.bridge.schema.ScalarMapping;
+import io.patchbay.bridge.schema.SchemaFormat;
+import io.patchbay.bridge.schema.SchemaSource;
 
 import org.apache.avro.NameValidator;
 import org.apache.avro.Schema;

@@ -1,8 +1,8 @@
 package io.patchbay.bridge.avro;
 
 import io.patchbay.api.bridge.InvalidDataException;
-import io.patchbay.support.schema.DataLimits;
-import io.patchbay.support.schema.ScalarMapping;
+import io.patchbay.bridge.schema.DataLimits;
+import io.patchbay.bridge.schema.ScalarMapping;
 import io.patchbay.wamp.format.DecodeBudget;
 
 import org.apache.avro.Schema;

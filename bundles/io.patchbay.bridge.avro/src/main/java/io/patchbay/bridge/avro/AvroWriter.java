@@ -1,10 +1,10 @@
 package io.patchbay.bridge.avro;
 
-import static io.patchbay.support.schema.ScalarMapping.require;
+import static io.patchbay.bridge.schema.ScalarMapping.require;
 
 import io.patchbay.api.bridge.InvalidDataException;
-import io.patchbay.support.schema.DataLimits;
-import io.patchbay.support.schema.ScalarMapping;
+import io.patchbay.bridge.schema.DataLimits;
+import io.patchbay.bridge.schema.ScalarMapping;
 
 import org.apache.avro.AvroRuntimeException;
 import org.apache.avro.JsonProperties;

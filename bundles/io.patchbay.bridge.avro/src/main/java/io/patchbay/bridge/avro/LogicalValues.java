@@ -1,7 +1,7 @@
 package io.patchbay.bridge.avro;
 
 import io.patchbay.api.bridge.InvalidDataException;
-import io.patchbay.support.schema.ScalarMapping;
+import io.patchbay.bridge.schema.ScalarMapping;
 
 import org.apache.avro.Conversions;
 import org.apache.avro.LogicalType;

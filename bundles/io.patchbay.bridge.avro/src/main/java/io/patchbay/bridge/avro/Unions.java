@@ -1,6 +1,6 @@
 package io.patchbay.bridge.avro;
 
-import io.patchbay.support.schema.ScalarMapping;
+import io.patchbay.bridge.schema.ScalarMapping;
 
 import org.apache.avro.Schema;
 import org.jspecify.annotations.Nullable;

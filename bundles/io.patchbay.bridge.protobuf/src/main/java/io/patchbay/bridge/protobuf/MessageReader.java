@@ -10,8 +10,8 @@ import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
 
 import io.patchbay.api.bridge.InvalidDataException;
-import io.patchbay.support.schema.DataLimits;
-import io.patchbay.support.schema.ScalarMapping;
+import io.patchbay.bridge.schema.DataLimits;
+import io.patchbay.bridge.schema.ScalarMapping;
 import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.patchbay.bridge.protobuf;
 
-import static io.patchbay.support.schema.ScalarMapping.require;
+import static io.patchbay.bridge.schema.ScalarMapping.require;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
@@ -12,8 +12,8 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 
 import io.patchbay.api.bridge.InvalidDataException;
-import io.patchbay.support.schema.DataLimits;
-import io.patchbay.support.schema.ScalarMapping;
+import io.patchbay.bridge.schema.DataLimits;
+import io.patchbay.bridge.schema.ScalarMapping;
 
 import org.jspecify.annotations.Nullable;
 

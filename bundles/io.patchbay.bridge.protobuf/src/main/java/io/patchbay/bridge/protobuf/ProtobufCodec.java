@@ -8,9 +8,9 @@ import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 
 import io.patchbay.api.bridge.InvalidDataException;
-import io.patchbay.support.schema.DataLimits;
-import io.patchbay.support.schema.ScalarMapping;
-import io.patchbay.support.schema.SchemaFormat;
+import io.patchbay.bridge.schema.DataLimits;
+import io.patchbay.bridge.schema.ScalarMapping;
+import io.patchbay.bridge.schema.SchemaFormat;
 
 import org.jspecify.annotations.Nullable;
 

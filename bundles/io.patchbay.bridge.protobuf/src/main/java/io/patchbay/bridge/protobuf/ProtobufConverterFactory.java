@@ -3,8 +3,8 @@ package io.patchbay.bridge.protobuf;
 import io.patchbay.api.bridge.Converter;
 import io.patchbay.api.bridge.ConverterFactory;
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.support.schema.ScalarMapping;
-import io.patchbay.support.schema.SchemaConverters;
+import io.patchbay.bridge.schema.ScalarMapping;
+import io.patchbay.bridge.schema.SchemaConverters;
 
 import org.osgi.service.component.annotations.Component;
 

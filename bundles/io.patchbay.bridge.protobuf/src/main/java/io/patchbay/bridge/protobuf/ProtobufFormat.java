@@ -6,10 +6,10 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.Descriptors.FileDescriptor;
 
-import io.patchbay.support.schema.InvalidSchemaException;
-import io.patchbay.support.schema.ScalarMapping;
-import io.patchbay.support.schema.SchemaFormat;
-import io.patchbay.support.schema.SchemaSource;
+import io.patchbay.bridge.schema.InvalidSchemaException;
+import io.patchbay.bridge.schema.ScalarMapping;
+import io.patchbay.bridge.schema.SchemaFormat;
+import io.patchbay.bridge.schema.SchemaSource;
 
 import java.io.IOException;
 import java.nio.file.Files;

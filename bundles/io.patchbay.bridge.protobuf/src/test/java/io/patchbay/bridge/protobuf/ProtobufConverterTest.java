@@ -14,10 +14,10 @@ import io.patchbay.api.bridge.ConverterFactory;
 import io.patchbay.api.bridge.InvalidDataException;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.bridge.schema.ScalarMapping;
+import io.patchbay.bridge.schema.SchemaFormat;
+import io.patchbay.bridge.schema.SchemaSource;
 import io.patchbay.json.Json;
-import io.patchbay.support.schema.ScalarMapping;
-import io.patchbay.support.schema.SchemaFormat;
-import io.patchbay.support.schema.SchemaSource;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

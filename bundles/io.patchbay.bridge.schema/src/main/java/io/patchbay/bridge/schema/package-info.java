@@ -1,12 +1,12 @@
 /**
  * Schemas from files or from a Confluent-compatible Schema Registry. For bridge converters, which
- * implement {@link io.patchbay.support.schema.SchemaFormat} and call {@link
- * io.patchbay.support.schema.SchemaConverters#create}.
+ * implement {@link io.patchbay.bridge.schema.SchemaFormat} and call {@link
+ * io.patchbay.bridge.schema.SchemaConverters#create}.
  */
 @NullMarked
 @Export
 @Version("1.0.0")
-package io.patchbay.support.schema;
+package io.patchbay.bridge.schema;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;

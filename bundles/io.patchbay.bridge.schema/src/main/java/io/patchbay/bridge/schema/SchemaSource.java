@@ -1,4 +1,4 @@
-package io.patchbay.support.schema;
+package io.patchbay.bridge.schema;
 
 import java.util.LinkedHashMap;
 import java.util.List;

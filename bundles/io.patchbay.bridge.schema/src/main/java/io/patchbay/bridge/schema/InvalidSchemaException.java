@@ -1,4 +1,4 @@
-package io.patchbay.support.schema;
+package io.patchbay.bridge.schema;
 
 /**
  * Thrown when a schema does not exist or cannot be used. Whether the record or the configuration is

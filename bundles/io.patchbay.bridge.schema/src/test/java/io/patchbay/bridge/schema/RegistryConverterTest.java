@@ -1,4 +1,4 @@
-package io.patchbay.support.schema;
+package io.patchbay.bridge.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.patchbay.support.schema;
+package io.patchbay.bridge.schema;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,4 +1,4 @@
-package io.patchbay.support.schema;
+package io.patchbay.bridge.schema;
 
 import io.patchbay.api.bridge.InvalidDataException;
 import io.patchbay.wamp.format.DecodeBudget;

@@ -1,4 +1,4 @@
-package io.patchbay.support.schema;
+package io.patchbay.bridge.schema;
 
 import io.patchbay.api.bridge.Converter;
 import io.patchbay.api.bridge.ConverterFactory.Usage;
