@@ -35,10 +35,6 @@ final class StoreMetrics {
                 "patchbay_store_changed_bytes_total",
                 "Bytes of keys and values committed",
                 counters.changedBytes.sum());
-        sink.gauge(
-                "patchbay_store_writable",
-                "Whether the store can write to its disk",
-                store.failure().isEmpty() ? 1 : 0);
         sink.counter(
                 "patchbay_store_disk_failures_total",
                 "Times that the store became unwritable",
