@@ -200,7 +200,7 @@ final class BridgeProcedures {
                                 "Reset the offsets of a paused inbound mapping",
                                 name,
                                 required(POSITION, OFFSETS))
-                        .returns(OBJECT)
+                        .returns(OBJECT.list())
                         .route("PUT /bridges/{mapping}/offsets")
                         .handledBy(onWorker(this::resetOffsets)),
                 onMaster("bridge.status", "Get the status of a mapping", optional(NAME, STRING))
