@@ -1,0 +1,154 @@
+package io.patchbay.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+
+import io.patchbay.cli.command.Environment;
+import io.patchbay.cli.command.Terminal;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Tests the requests and exit codes of the admin commands against scripted responses. */
+class AdminCommandsTest {
+    private record Response(int status, String body) {}
+
+    @TempDir private Path base;
+    private final Queue<Response> responses = new ConcurrentLinkedQueue<>();
+    private final List<String> requests = new CopyOnWriteArrayList<>();
+    private final StringWriter output = new StringWriter();
+    private HttpServer server;
+
+    @BeforeEach
+    void start() throws IOException {
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
+        server.createContext("/", this::respond);
+        server.start();
+    }
+
+    @AfterEach
+    void stop() {
+        server.stop(0);
+    }
+
+    private void respond(HttpExchange exchange) throws IOException {
+        String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+        requests.add(
+                (exchange.getRequestMethod() + " " + exchange.getRequestURI() + " " + body)
+                        .strip());
+        Response response = Objects.requireNonNullElse(responses.poll(), new Response(200, "{}"));
+        exchange.sendResponseHeaders(response.status(), 0);
+        exchange.getResponseBody().write(response.body().getBytes(UTF_8));
+        exchange.close();
+    }
+
+    private int execute(String line) {
+        var writer = new PrintWriter(output);
+        var terminal = new Terminal(InputStream.nullInputStream(), writer, writer, false);
+        String url = " --admin-url http://127.0.0.1:" + server.getAddress().getPort();
+        return Main.execute(
+                new Environment(base, base, Map.of("HOME", base.toString()), terminal),
+                (line + url).split(" "));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    user get a/b -r shop|GET /realms/shop/users/a%2Fb
+                    realm delete shop --force|DELETE /realms/shop?force=true
+                    group update ops -g a,b -s meta.floor=2 -r shop|PUT /realms/shop/groups/ops {"groups":["a","b"],"meta":{"floor":2}}
+                    grant add all call,x.y a. --deny -r shop|POST /realms/shop/grants {"uri":"a.","roles":"all","permissions":["wamp.call","x.y"],"effect":"deny"}
+                    bridge add m --topic a.b -r shop|POST /bridges {"name":"m","match":{"topic":"a.b","realm":"shop"},"action":{}}
+                    bridge add m --from a/b -r shop|POST /bridges {"name":"m","from":{"topics":"a/b"},"action":{"realm":"shop","type":"wamp_publish"}}
+                    bridge dead-letter purge m --id 3|DELETE /bridges/m/dead_letters?ids=3
+                    """)
+    void buildsRequest(String line, String request) {
+        assertThat(execute(line)).as("%s", output).isZero();
+        assertThat(requests).containsExactly(request);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    200|{"changed":false,"message":"already disabled"}|5|nothing was changed
+                    200|{"changed":true,"message":"in part"}|0|Warning: in part
+                    200|<html>|1|is it the admin listener?
+                    400|{"message":"invalid"}|1|select another with --realm
+                    401|{}|4|authentication failed
+                    403|{"message":"not granted"}|4|not granted
+                    404|{"code":"bondy.error.not_found","message":"no user"}|5|no user
+                    404|{"code":"wamp.error.no_such_procedure"}|1|feature may not be installed
+                    501|{"code":"wamp.error.no_such_procedure"}|1|feature may not be installed
+                    """)
+    void mapsResponseToExitCode(int status, String body, int exitCode, String text) {
+        responses.add(new Response(status, body));
+
+        assertThat(execute("user disable joe")).isEqualTo(exitCode);
+        assertThat(output.toString()).contains(text);
+    }
+
+    @Test
+    void fetchesPagesUpToLimit() {
+        String page =
+                IntStream.range(0, 1000)
+                        .mapToObj("{\"username\":\"u%d\"}"::formatted)
+                        .collect(Collectors.joining(",", "[", "]"));
+        responses.add(new Response(200, page));
+        responses.add(new Response(200, "[{\"username\":\"v\"}]"));
+
+        assertThat(execute("user list -r shop --limit 1005")).isZero();
+
+        assertThat(requests)
+                .containsExactly(
+                        "GET /realms/shop/users?limit=1000",
+                        "GET /realms/shop/users?limit=5&after=u999");
+        assertThat(output.toString().lines()).hasSize(1001);
+    }
+
+    @Test
+    void updateEditsCurrentDocument() {
+        responses.add(new Response(200, "{\"retry\":{\"min\":\"1s\"}}"));
+
+        assertThat(execute("bridge update m --set retry.limit=5")).isZero();
+
+        assertThat(requests).endsWith("PUT /bridges/m {\"retry\":{\"min\":\"1s\",\"limit\":5}}");
+    }
+
+    @Test
+    void failsIfBackupJobFails() {
+        responses.add(new Response(200, "{\"filename\":\"a.bak\"}"));
+        responses.add(new Response(200, "{\"status\":\"backup_in_progress\"}"));
+        responses.add(new Response(200, "{\"status\":\"backup_failed\",\"message\":\"full\"}"));
+
+        assertThat(execute("backup create")).isEqualTo(1);
+        assertThat(output.toString()).contains("backup failed: full");
+    }
+}
