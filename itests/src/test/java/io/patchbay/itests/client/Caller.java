@@ -72,14 +72,18 @@ public final class Caller implements AutoCloseable {
         client.request(Wamp.CALL, Map.of(), procedure, args, kwargs);
         List<Object> message = nextNonEvent();
         boolean isError = (long) message.get(0) == Wamp.ERROR;
-        if (!isError) {
-            OperationCoverage.markCovered(procedure);
-        }
         int argsIndex = isError ? 5 : 3;
-        return new Response(
-                isError ? (String) message.get(4) : null,
-                message.size() > argsIndex ? list(message.get(argsIndex)) : List.of(),
-                message.size() > argsIndex + 1 ? dict(message.get(argsIndex + 1)) : Map.of());
+        var response =
+                new Response(
+                        isError ? (String) message.get(4) : null,
+                        message.size() > argsIndex ? list(message.get(argsIndex)) : List.of(),
+                        message.size() > argsIndex + 1
+                                ? dict(message.get(argsIndex + 1))
+                                : Map.of());
+        if (!isError) {
+            OperationCoverage.markCovered(procedure, response.args());
+        }
+        return response;
     }
 
     /**

@@ -9,13 +9,13 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.Target;
 
 /**
- * Declares the procedures or HTTP endpoints whose effect a test verifies. The test fails unless it
- * invokes each of them successfully.
+ * Declares the management procedures whose effect a test verifies. The test fails unless it invokes
+ * each of them successfully, and unless their results have the declared types.
  */
 @Target(METHOD)
 @Retention(RUNTIME)
 @ExtendWith(OperationCoverage.class)
 public @interface Exercises {
-    /** The operations, for example {@code bondy.user.add} or {@code GET /realms/{realm}}. */
+    /** The operations, for example {@code bondy.user.add}. */
     String[] value();
 }

@@ -2,15 +2,23 @@ package io.patchbay.itests.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.api.management.ManagementOperation;
+import io.patchbay.gateway.rest.traffic.BodySchema;
+import io.patchbay.itests.docs.DeclaredOperations;
+import io.patchbay.wamp.format.DecodeBudget;
+
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeTestExecutionCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Pattern;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -27,7 +35,20 @@ public final class OperationCoverage
     private static final InheritableThreadLocal<Set<String>> COVERED =
             new InheritableThreadLocal<>();
 
-    private static final Pattern PATH_PARAMETER = Pattern.compile("\\{[a-z]+}");
+    /** The positional results of the calls of the same threads. */
+    private static final InheritableThreadLocal<Queue<Result>> RESULTS =
+            new InheritableThreadLocal<>();
+
+    private record Result(String procedure, List<?> args) {}
+
+    /** Records that a call succeeded, with its positional results. */
+    public static void markCovered(String procedure, List<?> args) {
+        markCovered(procedure);
+        Queue<Result> results = RESULTS.get();
+        if (results != null) {
+            results.add(new Result(procedure, args));
+        }
+    }
 
     /** Records that an operation succeeded. */
     public static void markCovered(String operation) {
@@ -53,22 +74,38 @@ public final class OperationCoverage
     @Override
     public void beforeTestExecution(ExtensionContext context) {
         COVERED.set(ConcurrentHashMap.newKeySet());
+        RESULTS.set(new ConcurrentLinkedQueue<>());
     }
 
     @Override
     public void afterTestExecution(ExtensionContext context) {
-        if (context.getExecutionException().isEmpty()) {
-            assertThat(declaredOperations(context.getRequiredTestMethod()))
-                    .as("covered operations: %s", COVERED.get())
-                    .allMatch(OperationCoverage::isCovered);
+        Set<String> covered = COVERED.get();
+        List<Result> results = List.copyOf(RESULTS.get());
+        COVERED.remove();
+        RESULTS.remove();
+        if (context.getExecutionException().isPresent()) {
+            return;
+        }
+        Set<String> declared = declaredOperations(context.getRequiredTestMethod());
+        assertThat(covered).as("the operations that succeeded").containsAll(declared);
+        for (ManagementOperation operation : DeclaredOperations.ALL) {
+            if (declared.contains(operation.uri())) {
+                results.stream()
+                        .filter(result -> result.procedure().equals(operation.uri()))
+                        .forEach(result -> checkResult(operation, result.args()));
+            }
         }
     }
 
-    private static boolean isCovered(String operation) {
-        String pattern =
-                Stream.of(PATH_PARAMETER.split(operation, -1))
-                        .map(Pattern::quote)
-                        .collect(Collectors.joining("[^/]+"));
-        return COVERED.get().stream().anyMatch(Pattern.compile(pattern).asMatchPredicate());
+    private static void checkResult(ManagementOperation operation, List<?> args) {
+        if (operation.result() == null) {
+            assertThat(args).as("the result of %s", operation.uri()).isEmpty();
+        } else if (!args.isEmpty() || !operation.isResultOptional()) {
+            assertThat(args).as("the result of %s", operation.uri()).hasSize(1);
+            var schema = (Map<?, ?>) DeclaredOperations.toJson(operation.result(), true);
+            assertThat(BodySchema.of(schema).validate(args.getFirst(), new DecodeBudget()))
+                    .as("differences from the declared result of %s in %s", operation.uri(), args)
+                    .isEmpty();
+        }
     }
 }

@@ -2,7 +2,6 @@ package io.patchbay.itests.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.itests.client.OperationCoverage;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 
@@ -75,9 +74,6 @@ final class AdminClient {
         }
         HttpResponse<String> response = http.send(request.build(), BodyHandlers.ofString());
         observer.accept(response);
-        if (response.statusCode() < 300) {
-            OperationCoverage.markCovered(method + " " + path.replaceFirst("\\?.*", ""));
-        }
         return response;
     }
 

@@ -162,7 +162,7 @@ class BrokersIT {
     }
 
     @Test
-    @Exercises({"PUT /bridges/{mapping}/offsets", "bondy.bridge.offsets.reset"})
+    @Exercises("bondy.bridge.offsets.reset")
     void carriesArbitraryKafkaRecordsAndConsumesThemAgainAfterOffsetReset() throws Exception {
         try (RouterProcess router =
                         RouterProcess.in(folder, "-Xmx256m")

@@ -69,6 +69,10 @@ class ManagementOperationsTest {
         }
     }
 
+    static List<String> uris() {
+        return DeclaredOperations.ALL.stream().map(ManagementOperation::uri).toList();
+    }
+
     @Test
     void namesAreUnique() {
         assertThat(DeclaredOperations.ALL)
@@ -81,9 +85,7 @@ class ManagementOperationsTest {
 
     @Test
     void effectOfEveryOperationIsTested() {
-        assertThat(OperationCoverage.declaredBy(ManagementTests.ALL))
-                .containsAll(
-                        DeclaredOperations.ALL.stream().map(ManagementOperation::uri).toList());
+        assertThat(OperationCoverage.declaredBy(ManagementTests.ALL)).containsAll(uris());
     }
 
     @Test
@@ -151,7 +153,7 @@ class ManagementOperationsTest {
                         });
     }
 
-    private static HttpRequest request(String line, String mediaType, String body) {
+    static HttpRequest request(String line, String mediaType, String body) {
         String[] parts = line.split("[ ?&]");
         var query = new HashMap<String, List<String>>();
         Stream.of(parts)
@@ -173,7 +175,7 @@ class ManagementOperationsTest {
         return ROUTES.find(request.target().path()).get(request.method());
     }
 
-    private static Payload bind(HttpRequest request) {
+    static Payload bind(HttpRequest request) {
         Match<AdminRoute> match = match(request);
         return new ArgumentBinder(match.endpoint(), match.bindings(), request).payload();
     }
