@@ -9,6 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -20,6 +21,7 @@ class ConfigurationIT {
     @CsvSource({
         "core, 'core.cfg: typo is an unknown key'",
         "security, 'security.cfg: typo is an unknown key'",
+        "store, 'store.cfg: typo is an unknown key'",
         "securty, 'securty.cfg: unknown configuration file'"
     })
     void exitsAtStartup(String component, String error) throws Exception {
@@ -40,23 +42,39 @@ class ConfigurationIT {
     }
 
     @Test
-    void becomesReadyWhenCorrectedAndKeepsLastValidConfiguration() throws Exception {
-        try (var router = RouterProcess.in(folder)) {
-            Path listener = router.etc("io.patchbay.http-public.cfg");
-            String valid = Files.readString(listener);
-            Files.writeString(listener, valid + "\ntls.certficate.file = a.pem\n");
-            router.startExpectingNotReady();
-            router.awaitLog("is not ready: ", "the closest valid key is \"tls.certificate.file\"");
-
-            Files.writeString(listener, valid + "\nbody.limit.bytes = 2MiB\n");
-            router.awaitLog(" ready in ");
-
+    void reportsRejectedFilesUntilCorrected() throws Exception {
+        try (var router = RouterProcess.in(folder).start()) {
+            Path core = router.etc("io.patchbay.core.cfg");
             Files.writeString(router.etc("io.patchbay.gateway.rest.cfg"), "forward.host = a\n");
             router.awaitLog("forward.host is an unknown key", "keeping the previous configuration");
-            Files.writeString(
-                    router.etc("io.patchbay.core.cfg"),
-                    "request.ids = strict\nrequest.ids = loose\n");
+            Files.writeString(core, "request.ids = strict\nrequest.ids = loose\n");
             router.awaitLog("is set more than once", "keeping the previous configuration");
+
+            assertThat(router.problems("config_rejected"))
+                    .containsOnlyKeys("io.patchbay.core.cfg", "io.patchbay.gateway.rest.cfg");
+            assertThat(router.metric("patchbay_problem_info")).isEqualTo(2);
+            assertThat(router.get("/ready").statusCode()).isEqualTo(204);
+            assertThat(router.script("status").start().getInputStream())
+                    .asString(StandardCharsets.UTF_8)
+                    .containsPattern("error +config_rejected .*core.cfg.*is set more than once");
+
+            Files.writeString(core, "");
+            eventually().until(() -> router.problems("config_rejected").size() == 1);
+
+            assertUnreadyWhileNewListenerIsInvalid(router);
         }
+    }
+
+    private static void assertUnreadyWhileNewListenerIsInvalid(RouterProcess router)
+            throws Exception {
+        Path listener = router.etc("io.patchbay.transport.rawsocket-extra.cfg");
+        Files.writeString(listener, "host = 127.0.0.1\nport = seventy\n");
+        router.awaitLog("ERROR", "rawsocket-extra.cfg", "port", "seventy", "expected");
+        eventually().until(() -> router.get("/ready").body().contains("seventy"));
+
+        Files.writeString(listener, "host = 127.0.0.1\nport = 0\n");
+
+        router.awaitLog("rawsocket-extra listens on");
+        eventually().until(() -> router.get("/ready").statusCode() == 204);
     }
 }

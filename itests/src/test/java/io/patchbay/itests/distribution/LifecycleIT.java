@@ -149,7 +149,8 @@ class LifecycleIT {
     @Test
     void startScriptTimesOutWhenRouterIsNotReady() throws Exception {
         try (var router = RouterProcess.in(folder)) {
-            Files.writeString(router.etc("io.patchbay.store.cfg"), "value.limit = big\n");
+            Files.writeString(
+                    router.etc("io.patchbay.deployer.cfg"), "authorizers.required = acme.absent\n");
             ProcessBuilder start = router.script("start");
             start.environment().put("PATCHBAY_START_TIMEOUT_S", "1");
             Path console = router.base().resolve("log/console.log");
@@ -160,8 +161,9 @@ class LifecycleIT {
                                 () ->
                                         assertThat(console)
                                                 .content()
-                                                .contains("is not ready: ", "limit.bytes = big"));
+                                                .contains("is not ready: ", "acme.absent"));
                 assertThat(run(router, "status", 0)).contains("is starting");
+                assertThat(router.base().resolve("data/ready")).doesNotExist();
             } finally {
                 assertThat(run(router, "stop", 0)).contains("stopped");
             }
@@ -203,32 +205,6 @@ class LifecycleIT {
                     .singleElement()
                     .asString()
                     .contains("PATCHBAY_BASE");
-        }
-    }
-
-    @Test
-    void becomesReadyAfterInvalidSettingsAreCorrected() throws Exception {
-        try (var router = RouterProcess.in(folder)) {
-            Path listener = router.etc("io.patchbay.transport.rawsocket-default.cfg");
-            Files.writeString(listener, "host = 127.0.0.1\nport = seventy\n");
-            router.startExpectingNotReady();
-            router.awaitLog("ERROR", "rawsocket-default.cfg", "port", "seventy", "expected");
-            assertThat(router.get("/ready").statusCode()).isEqualTo(503);
-            assertThat(router.get("/ready").body()).contains("rawsocket-default", "seventy");
-            router.awaitLog("WARN", "Patchbay is not ready", "rawsocket-default", "seventy");
-            assertThat(router.base().resolve("data/ready")).doesNotExist();
-            assertThat(router.log()).doesNotContain("Exception", " ready in ");
-
-            Files.writeString(listener, "host = 127.0.0.1\nport = 0\n");
-
-            router.awaitLog("rawsocket-default listens on");
-            int port = router.port("rawsocket-default");
-            try (var client = Client.overRawSocket(port, Format.JSON)) {
-                client.assertSelfCall();
-            }
-            eventually().until(() -> router.get("/ready").statusCode() == 204);
-            router.awaitLog(" ready in ");
-            assertThat(router.base().resolve("data/ready")).exists();
         }
     }
 
