@@ -1,14 +1,15 @@
 package io.patchbay.cluster;
 
-import io.patchbay.api.config.ComponentConfig;
+import io.netty.channel.Channel;
 import io.patchbay.api.config.ConfigException;
-import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.metrics.MetricSource;
+import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.cluster.config.ClusterSettings;
 import io.patchbay.cluster.config.HostName;
 import io.patchbay.cluster.config.NodeContext;
+import io.patchbay.cluster.config.SeedList;
 import io.patchbay.cluster.link.KnownNodesFile;
 import io.patchbay.cluster.link.NodeLink;
 import io.patchbay.cluster.membership.MembershipListeners;
@@ -17,13 +18,16 @@ import io.patchbay.cluster.membership.MembershipRuntime;
 import io.patchbay.cluster.swim.ReactorThreads;
 import io.patchbay.cluster.swim.SwimGossip;
 import io.patchbay.net.EventLoops;
+import io.patchbay.net.SocketListener;
 import io.patchbay.spi.cluster.Cluster;
+import io.patchbay.spi.cluster.Cluster.Listener;
 import io.patchbay.spi.cluster.ClusterIdentity;
 import io.patchbay.spi.cluster.ClusterProtocol;
 import io.patchbay.spi.cluster.Gossip;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.cluster.NodeRemovalListener;
 import io.patchbay.support.plugin.Providers;
+import io.patchbay.support.reload.LiveSettings;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -36,9 +40,6 @@ import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
-import org.osgi.service.metatype.annotations.AttributeDefinition;
-import org.osgi.service.metatype.annotations.Designate;
-import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,131 +60,10 @@ import java.util.concurrent.atomic.AtomicReference;
         configurationPid = ClusterComponent.PID,
         immediate = true,
         service = {Cluster.class, MetricSource.class, ReadyCheck.class, ClusterComponent.class})
-@Designate(ocd = ClusterComponent.Config.class)
 public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck {
-    static final String PID = "io.patchbay.cluster";
+    static final String PID = ClusterSettings.PID;
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterComponent.class);
-
-    @ObjectClassDefinition(name = "Cluster")
-    @interface Config {
-        @AttributeDefinition(
-                description =
-                        "Unique, stable name of this node. If empty, the host name is used."
-                                + " Requires a restart.")
-        String node_name() default "";
-
-        @AttributeDefinition(
-                description =
-                        "Cluster name, which must be the same on all nodes. Requires a restart.")
-        String cluster_name() default "patchbay";
-
-        @AttributeDefinition(
-                description =
-                        "Comma-separated seed nodes: `HOST`, `HOST:PORT`, `srv:NAME` or"
-                                + " `srv:NAME@SERVER` (DNS SRV record), or `file:PATH` (one seed per"
-                                + " line).")
-        String seeds() default "";
-
-        @AttributeDefinition(
-                description =
-                        "Address to listen on. An address other than loopback requires TLS"
-                                + " certificates.")
-        String host() default "127.0.0.1";
-
-        @AttributeDefinition(
-                description = "TCP port. 0 selects a free port; -1 disables clustering.")
-        int port() default ClusterSettings.DEFAULT_PORT;
-
-        @AttributeDefinition(
-                description =
-                        "`HOST` or `HOST:PORT` at which other nodes reach this node. If empty,"
-                                + " the listen address is used. Required if `host` is `0.0.0.0` and the"
-                                + " machine has several addresses.")
-        String advertised_address() default "";
-
-        @AttributeDefinition(
-                description =
-                        "Time after which a node that has data but reaches no seed serves"
-                                + " clients on its own, in milliseconds. Discovery continues.")
-        int discovery_timeout_ms() default 30_000;
-
-        @AttributeDefinition(
-                description =
-                        "Whether empty nodes initialize a new cluster although a seed is"
-                                + " unreachable.")
-        boolean bootstrap_force() default false;
-
-        @AttributeDefinition(
-                description =
-                        "Number of reachable nodes, including this one, that is required to"
-                                + " serve clients. 0 means no minimum.")
-        int nodes_min() default 0;
-
-        @AttributeDefinition(
-                description =
-                        "Time that the node may stay below `nodes.min` before it stops serving"
-                                + " clients, in milliseconds.")
-        int nodes_min_timeout_ms() default 10_000;
-
-        @AttributeDefinition(
-                description =
-                        "Time after which an unreachable node is removed, as by `patchbay"
-                                + " cluster forget`, in seconds. 0 means never.")
-        int node_eviction_timeout_s() default 0;
-
-        @AttributeDefinition(
-                description =
-                        "Idle time before a connection to another node is probed, in"
-                                + " milliseconds.")
-        int heartbeat_interval_ms() default 1_000;
-
-        @AttributeDefinition(
-                description =
-                        "Time without a response to the probe before the connection is closed,"
-                                + " in milliseconds.")
-        int heartbeat_timeout_ms() default 2_500;
-
-        @AttributeDefinition(
-                description =
-                        "Longest outage that loses no events, in milliseconds, at most 600000."
-                                + " Use the same value on all nodes.")
-        int resume_timeout_ms() default 10_000;
-
-        @AttributeDefinition(
-                description =
-                        "Total size of the events that are buffered for unreachable nodes, in"
-                                + " bytes.")
-        long resume_buffer_bytes() default 67_108_864;
-
-        @AttributeDefinition(
-                description =
-                        "Maximum size of a message between nodes, in bytes, at least 65536."
-                                + " Records larger than half of it are not replicated.")
-        int message_limit_bytes() default 33_554_432;
-
-        @AttributeDefinition(
-                description =
-                        "Maximum size of the outbound queue of one channel, in bytes. The"
-                                + " channel is closed when it is exceeded.")
-        long queue_limit_bytes() default 536_870_912;
-
-        @AttributeDefinition(
-                description =
-                        "PEM file with this node's certificate, which must be issued to the"
-                                + " node name. It is reloaded when it changes.")
-        String tls_certificate_file() default "";
-
-        @AttributeDefinition(
-                description = "PEM file with this node's private key, in PKCS#8 format.")
-        String tls_key_file() default "";
-
-        @AttributeDefinition(
-                description =
-                        "PEM file with the certificate of the CA that issued the certificates"
-                                + " of all nodes.")
-        String tls_client_ca_file() default "";
-    }
 
     private final NodeContext context;
     private final CancellableEventLoop timerLoop;
@@ -195,21 +75,18 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     private final Runnable shutdownAction;
     private final List<String> joinedSeeds = new ArrayList<>();
     private final List<NodeRemovalListener> removalListeners = new CopyOnWriteArrayList<>();
+    private final LiveSettings<ClusterSettings> settings;
+    private final SocketListener socketListener;
 
-    private @Nullable ClusterSettings settings;
     private volatile @Nullable MembershipRuntime membership;
     private volatile boolean isStandalone;
     private final AtomicReference<@Nullable ClusterIdentity> identity = new AtomicReference<>();
-    private volatile String currentError = "";
+    private volatile String shutdownReason = "";
 
     @Activate
     public ClusterComponent(
             @Reference EventLoops loops, BundleContext bundle, Map<String, Object> properties) {
-        this(
-                loops,
-                Path.of(Optional.ofNullable(bundle.getProperty("patchbay.base")).orElse(".")),
-                properties,
-                () -> stopFramework(bundle));
+        this(loops, LiveSettings.baseDirectory(bundle), properties, () -> stopFramework(bundle));
     }
 
     /**
@@ -224,97 +101,104 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
         this.timerLoop = new CancellableEventLoop(loops.next());
         this.listeners = new MembershipListeners(timerLoop, new View(Set.of(self), true, true));
         Path nodesFile = base.resolve("data").resolve("cluster").resolve("nodes");
-        this.context = new NodeContext(self, loops, timerLoop, nodesFile, this::identity);
+        this.settings = new LiveSettings<>(ClusterSettings.class, base);
+        this.socketListener = new SocketListener(loops, this::accept);
+        this.context =
+                new NodeContext(self, loops, socketListener, timerLoop, nodesFile, this::identity);
         modified(properties);
     }
 
-    /**
-     * Applies a configuration. If it fails validation, logs the error and keeps the previous one.
-     */
     @Modified
     synchronized void modified(Map<String, Object> properties) {
-        try {
-            ConfigReader reader = ComponentConfig.read(PID, Config.class, properties);
-            if (!nodeName(properties).equals(self.name())) {
-                throw reader.invalid("node.name", self.name() + " (a new name requires a restart)");
-            }
-            apply(ClusterSettings.of(reader, base));
-        } catch (ConfigException e) {
-            reportConfigError(e);
-        }
+        settings.update(properties, this::apply);
     }
 
+    /** Does not validate, because the name is needed even if the other settings are invalid. */
     private static String nodeName(Map<String, Object> properties) {
         String name = properties.getOrDefault("node.name", "").toString().strip();
         return name.isEmpty() ? HostName.get() : name;
     }
 
-    private void reportConfigError(ConfigException e) {
-        boolean isRunning = membership != null || isStandalone;
-        String effect = isRunning ? "keeping the previous one" : "the node stays unready";
-        LOG.error("Invalid cluster configuration: {}; {}", e.getMessage(), effect);
-        if (!isRunning) {
-            currentError = e.getMessage();
-        }
-    }
-
-    /** Applies valid settings, and restores the previous ones if the listener cannot be opened. */
     private void apply(ClusterSettings next) {
-        ClusterSettings previous = settings;
-        MembershipRuntime running = membership;
-        if (running == null || previous == null) {
-            start(next, true);
-        } else if (next.equals(previous.withSeeds(next.seeds()))) {
-            // Only the seeds differ, so the links can stay open.
-            settings = next;
-            running.updateSeeds(next.seeds().plus(joinedSeeds));
-        } else {
-            LOG.warn(
-                    "Cluster: closing all links to apply the changed configuration; calls to other nodes fail and events between nodes are lost until the links are back");
-            running.close();
-            membership = null;
-            try {
-                start(next, false);
-            } catch (ConfigException e) {
-                start(previous, true);
-                throw e;
-            }
+        // The rest of such a file, for example its certificate, is meant for the new name.
+        String name = next.nodeName().orElseGet(HostName::get);
+        if (!name.equals(self.name())) {
+            String expected = self.name() + " (a new name requires a restart)";
+            throw new ConfigException(PID + ".cfg", "node.name", name, expected);
         }
-    }
-
-    private void start(ClusterSettings next, boolean allowStandalone) {
-        if (next.listener().isPresent()) {
-            open(next.withSeeds(next.seeds().plus(joinedSeeds)), allowStandalone);
+        socketListener.configure(next.listener(), this::closeLinksForNewAddress);
+        if (membership != null && !next.address().equals(settings.get().address())) {
+            closeLinksForNewAddress();
+        }
+        if (membership != null) {
+            membership.configure(next, seeds(next));
+        } else if (next.port() >= 0 && openListener(next)) {
+            startMembership(next);
         } else {
             runStandalone();
         }
-        isStandalone = membership == null;
-        settings = next;
-        currentError = "";
     }
 
-    private void open(ClusterSettings settings, boolean allowStandalone) {
+    private SeedList seeds(ClusterSettings configured) {
+        return new SeedList(configured.seeds(), ClusterSettings.DEFAULT_PORT, base)
+                .plus(joinedSeeds);
+    }
+
+    private void closeLinksForNewAddress() {
+        LOG.warn(
+                "Cluster: closing all links to apply the changed address; calls to other nodes fail and events between nodes are lost until the links are back");
+        closeLinks();
+    }
+
+    private void closeLinks() {
+        if (membership != null) {
+            membership.close();
+            membership = null;
+        }
+    }
+
+    /** Returns false if the port is unavailable to a node that does not need it. */
+    private boolean openListener(ClusterSettings next) {
         try {
-            membership =
-                    new MembershipRuntime(
-                            context,
-                            settings,
-                            protocols.asMap().values(),
-                            listeners,
-                            gossip,
-                            this::onNameConflict,
-                            this::evict);
+            socketListener.open();
+            return true;
         } catch (ConfigException e) {
             boolean expectsPeers =
-                    !settings.seeds().entries().isEmpty()
-                            || settings.quorum().nodes() > 1
+                    !seeds(next).entries().isEmpty()
+                            || next.quorum().nodes() > 1
                             || !new KnownNodesFile(context.nodesFile()).read().isEmpty();
-            if (expectsPeers || !allowStandalone) {
+            if (expectsPeers) {
                 throw e;
             }
-            // Another router may be using the port, and a standalone node does not need it.
             LOG.warn("{}; running standalone without a cluster listener", e.getMessage());
-            runStandalone();
+            return false;
+        }
+    }
+
+    private void startMembership(ClusterSettings next) {
+        SeedList seeds = seeds(next);
+        var runtime =
+                new MembershipRuntime(
+                        context,
+                        next,
+                        seeds,
+                        protocols.asMap().values(),
+                        listeners,
+                        gossip,
+                        this::onNameConflict,
+                        this::evict);
+        membership = runtime;
+        isStandalone = false;
+        runtime.start(!seeds.entries().isEmpty());
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the result of closing is irrelevant
+    private void accept(SocketListener source, Channel channel, boolean overLimit) {
+        MembershipRuntime running = membership;
+        if (running == null) {
+            channel.close(); // the other node dials again
+        } else {
+            running.accept(source, channel, overLimit);
         }
     }
 
@@ -334,7 +218,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
 
     @Override
     public void shutdownNode(String reason) {
-        currentError = reason;
+        shutdownReason = reason;
         LOG.error("Cluster: {}; shutting down this router", reason);
         shutdownAction.run();
     }
@@ -355,11 +239,9 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     synchronized void join(String address) {
         joinedSeeds.add(address);
         try {
-            if (settings != null) {
-                apply(settings);
-            }
+            settings.find().ifPresent(this::apply);
         } catch (ConfigException e) {
-            reportConfigError(e);
+            LOG.error("Cluster: cannot join the node at {}: {}", address, e.getMessage());
         }
     }
 
@@ -371,8 +253,8 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
         joinedSeeds.clear();
         if (membership != null) {
             membership.links().clearKnownNodes();
-            membership.close();
-            membership = null;
+            closeLinks();
+            socketListener.disconnect();
             runStandalone();
         }
     }
@@ -408,8 +290,8 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     synchronized void addIdentity(ClusterIdentity added) {
         identity.set(added);
-        if (membership != null && settings != null) {
-            membership.updateSeeds(settings.seeds().plus(joinedSeeds));
+        if (membership != null) {
+            membership.configure(settings.get(), seeds(settings.get()));
         }
     }
 
@@ -456,6 +338,8 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
         if (membership != null) {
             membership.close();
         }
+        socketListener.close();
+        settings.close();
         timerLoop.cancelTimers();
     }
 
@@ -519,6 +403,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
 
     @Override
     public void collect(Sink sink) {
+        socketListener.collect(sink);
         MembershipRuntime running = membership;
         if (running != null) {
             gossip.collect(sink);
@@ -528,8 +413,11 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
 
     @Override
     public Optional<String> unmetCondition() {
-        if (!currentError.isEmpty()) {
-            return Optional.of("the cluster: " + currentError);
+        if (!shutdownReason.isEmpty()) {
+            return Optional.of("the cluster: " + shutdownReason);
+        }
+        if (settings.find().isEmpty()) {
+            return Optional.of("the cluster: " + settings.error().orElse("no settings"));
         }
         if (isIsolated()) {
             return Optional.of("the cluster: too few nodes are reachable to serve clients");
@@ -537,10 +425,5 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
         return isDiscovering()
                 ? Optional.of("the cluster: no other node has been discovered yet")
                 : Optional.empty();
-    }
-
-    /** Validates a configuration for {@code patchbay config check}. */
-    static void checkConfiguration(Map<String, Object> properties, Path base) {
-        ClusterSettings.of(ComponentConfig.read(PID, Config.class, properties), base);
     }
 }

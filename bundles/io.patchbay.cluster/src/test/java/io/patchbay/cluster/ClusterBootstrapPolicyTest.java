@@ -53,7 +53,7 @@ class ClusterBootstrapPolicyTest {
 
     @Test
     void discoveryTimeoutDoesNotPermitBootstrap() {
-        ClusterNodeFixture a = start("a", "seeds", DEAD_SEED, "discovery.timeout.ms", "0");
+        ClusterNodeFixture a = start("a", "seeds", DEAD_SEED, "discovery.timeout", "0");
         await().atMost(ClusterNodeFixture.TIMEOUT).until(() -> !a.cluster().isDiscovering());
 
         assertThat(blocker(a)).contains(DEAD_SEED, "bootstrap.force");

@@ -7,12 +7,15 @@ import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
 import io.patchbay.net.EventLoops;
 import io.patchbay.spi.cluster.ClusterIdentity;
+import io.patchbay.spi.cluster.ClusterIdentity.Claim;
+import io.patchbay.spi.cluster.ClusterIdentity.Verdict;
 import io.patchbay.spi.cluster.ClusterProtocol;
 import io.patchbay.spi.cluster.Node;
 
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -90,7 +93,8 @@ final class ClusterNodeFixture implements ClusterIdentity, AutoCloseable {
                 new Sink() {
                     @Override
                     public void counter(String name, String help, double value, String... labels) {
-                        if (name.equals(counter) && (label.isEmpty() || labels[1].equals(label))) {
+                        if (name.equals(counter)
+                                && (label.isEmpty() || List.of(labels).contains(label))) {
                             sum.add(value);
                         }
                     }

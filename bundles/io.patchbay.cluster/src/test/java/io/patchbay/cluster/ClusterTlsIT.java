@@ -107,12 +107,11 @@ class ClusterTlsIT {
         node.modify("seeds", c.address());
         c.awaitReachable(node);
 
-        // The listener reloads the files independently of the dialer.
-        String metric = "patchbay_cluster_certificate_expiry_seconds";
+        String metric = "patchbay_listener_certificate_expiry_seconds";
         await().atMost(Duration.ofMinutes(1))
                 .untilAsserted(
                         () -> {
-                            assertThat(node.count(metric, "node"))
+                            assertThat(node.count(metric, "server"))
                                     .isEqualTo(expirySeconds("b.crt"));
                             assertThat(node.count(metric, "ca"))
                                     .isEqualTo(expirySeconds("cluster-ca.crt"));

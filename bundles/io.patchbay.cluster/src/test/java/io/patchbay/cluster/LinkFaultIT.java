@@ -72,7 +72,7 @@ class LinkFaultIT {
 
     /** Keeps a busy machine from causing faults of its own. */
     private static String[] withLongTimeouts(String... settings) {
-        var defaults = Stream.of("resume.timeout.ms", "600000", "heartbeat.timeout.ms", "600000");
+        var defaults = Stream.of("resume.timeout", "10m", "heartbeat.timeout", "10m");
         return Stream.concat(defaults, Stream.of(settings)).toArray(String[]::new);
     }
 
@@ -190,7 +190,7 @@ class LinkFaultIT {
 
     @Test
     void reportsDiscardedMessagesWhenReplayBufferOverflows() {
-        startPair("resume.buffer.bytes", "200000");
+        startPair("resume.buffer.limit", "200000B");
         cutAndAwaitSuspension();
 
         atA.send(new byte[100_000]);
@@ -209,7 +209,7 @@ class LinkFaultIT {
 
     @Test
     void rejoinsWithNewChannelsAfterResumeTimeout() {
-        startPair("resume.timeout.ms", "0");
+        startPair("resume.timeout", "0");
         atB.pauseReading(); // leaves the messages unacknowledged
         sendBothWays(3);
 

@@ -71,6 +71,22 @@ class MembershipIT {
     }
 
     @Test
+    void keepsLinksWhileTheAddressIsUnchanged() {
+        ClusterNodeFixture a = start("a");
+        ClusterNodeFixture b = start("b", "seeds", a.address());
+        b.awaitReachable(a);
+        var links = b.cluster().links();
+
+        b.modify("connections.max", "50", "backlog", "7", "heartbeat.timeout", "9s");
+        b.modify("nodes.min", "3", "nodes.min.timeout", "1ms");
+
+        await().until(b.cluster()::isIsolated);
+        b.modify("nodes.min", "2");
+        await().until(() -> !b.cluster().isIsolated());
+        assertThat(b.cluster().links()).isEqualTo(links);
+    }
+
+    @Test
     void discoversAllNodesThroughOneSeed() {
         ClusterNodeFixture b = start("b");
         ClusterNodeFixture c = start("c", "seeds", b.address());
@@ -251,7 +267,7 @@ class MembershipIT {
 
     @Test
     void isolatesNodeBelowMinimumCount() {
-        ClusterNodeFixture a = start("a", "nodes.min", "2", "nodes.min.timeout.ms", "10");
+        ClusterNodeFixture a = start("a", "nodes.min", "2", "nodes.min.timeout", "10ms");
         await().atMost(ClusterNodeFixture.TIMEOUT).until(a.cluster()::isIsolated);
         assertThat(a.cluster().unmetCondition().orElseThrow()).contains("too few nodes");
 
@@ -265,7 +281,7 @@ class MembershipIT {
 
     @Test
     void evictsNodeAfterEvictionTimeout() {
-        ClusterNodeFixture a = start("a", "node.eviction.timeout.s", "1", "resume.timeout.ms", "0");
+        ClusterNodeFixture a = start("a", "node.eviction.timeout", "1s", "resume.timeout", "0");
         var removed = new CopyOnWriteArrayList<String>();
         a.cluster().addRemovalListener(removed::add);
         ClusterNodeFixture b = start("b", "seeds", a.address());

@@ -2,7 +2,6 @@ package io.patchbay.launcher;
 
 import static java.util.Map.entry;
 
-import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.deployer.feature.Feature;
 import io.patchbay.deployer.feature.FeatureCatalog;
 import io.patchbay.deployer.feature.FeatureSelection;
@@ -166,11 +165,6 @@ final class EmbeddedFramework {
                 !pending.isEmpty();
                 pending = readiness.unmetCondition()) {
             boolean late = System.nanoTime() - start > NOT_READY_WARNING_DELAY.toNanos();
-            for (String condition : pending) {
-                if (condition.contains(ReadyCheck.BIND_FAILED)) {
-                    throw new StartupException(condition);
-                }
-            }
             failureCheck.run();
             if (late) {
                 checkActivation();

@@ -74,12 +74,13 @@ final class BondyListeners {
         Map<String, Object> settings = result.settings("http-" + name);
         socket(prefix, settings, defaultHost, defaultPort);
         conf.millis(prefix + "idle_timeout")
-                .ifPresent(value -> settings.put("idle.timeout.ms", value));
+                .ifPresent(value -> settings.put("idle.timeout", value + "ms"));
         conf.millis(prefix + "request_timeout")
-                .ifPresent(value -> settings.put("request.timeout.ms", value));
+                .ifPresent(value -> settings.put("request.timeout", value + "ms"));
         copy(prefix + "max_headers", settings, "headers.max");
         copy(prefix + "max_keepalive", settings, "requests.max");
-        copy(prefix + "max_request_line_length", settings, "url.limit.bytes");
+        conf.bytes(prefix + "max_request_line_length")
+                .ifPresent(value -> settings.put("url.limit", value + "B"));
         copy(prefix + "security_headers.frame_options", settings, "header.x.frame.options");
         copy(
                 prefix + "security_headers.content_security_policy",
@@ -142,17 +143,17 @@ final class BondyListeners {
         webSocket.put("compression", conf.isOn("wamp.websocket.compression_enabled", false));
         conf.bytes("wamp.websocket.max_frame_size")
                 .filter(value -> value > 0)
-                .ifPresent(value -> webSocket.put("frame.limit.bytes", value));
+                .ifPresent(value -> webSocket.put("frame.limit", value + "B"));
         conf.millis("wamp.longpoll.poll_timeout")
                 .ifPresent(
                         value ->
                                 result.settings("transport.longpoll-" + listener)
-                                        .put("poll.timeout.ms", value));
+                                        .put("poll.timeout", value + "ms"));
         conf.millis("wamp.sse.ping.interval")
                 .ifPresent(
                         value ->
                                 result.settings("transport.sse-" + listener)
-                                        .put("heartbeat.ms", value));
+                                        .put("heartbeat.interval", value + "ms"));
     }
 
     private String origins(String prefix) {
@@ -173,9 +174,10 @@ final class BondyListeners {
     private void ping(String prefix, Map<String, Object> settings) {
         String intervalKey = prefix + (isTls(prefix) ? "ping.interval" : "ping.idle_timeout");
         long interval = conf.millis(intervalKey).orElse(isTls(prefix) ? 30_000L : 20_000L);
-        settings.put("ping.interval.ms", conf.isOn(prefix + "ping.enabled", true) ? interval : 0);
+        settings.put(
+                "ping.interval", conf.isOn(prefix + "ping.enabled", true) ? interval + "ms" : "0");
         conf.millis(prefix + "ping.timeout")
-                .ifPresent(value -> settings.put("ping.timeout.ms", value));
+                .ifPresent(value -> settings.put("ping.timeout", value + "ms"));
     }
 
     private void copy(String key, Map<String, Object> settings, String target) {

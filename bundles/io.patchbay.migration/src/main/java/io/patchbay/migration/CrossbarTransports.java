@@ -79,8 +79,8 @@ final class CrossbarTransports {
                             .getInt("max_message_size", 0, 0, Integer.MAX_VALUE);
             if (limit > 0) {
                 settings.put(
-                        "message.limit.bytes",
-                        Integer.highestOneBit(Math.clamp(limit, 512, 1 << 24)));
+                        "message.limit",
+                        Integer.highestOneBit(Math.clamp(limit, 512, 1 << 24)) + "B");
             }
             endpoints.add(wampEndpoint(transport, List.of()));
         } else {
@@ -315,13 +315,13 @@ final class CrossbarTransports {
         var settings = Documents.object("listener", listener, "origins", origins(options));
         Map.of(
                         "max_message_size",
-                        "message.limit.bytes",
+                        "message.limit",
                         "max_frame_size",
-                        "frame.limit.bytes",
+                        "frame.limit",
                         "auto_ping_interval",
-                        "ping.interval.ms",
+                        "ping.interval",
                         "auto_ping_timeout",
-                        "ping.timeout.ms")
+                        "ping.timeout")
                 .entrySet()
                 .stream()
                 .sorted(Map.Entry.comparingByKey())
@@ -329,7 +329,8 @@ final class CrossbarTransports {
                         key -> {
                             int value = options.getInt(key.getKey(), 0, 0, Integer.MAX_VALUE);
                             if (value > 0) {
-                                settings.put(key.getValue(), value);
+                                String unit = key.getValue().endsWith(".limit") ? "B" : "ms";
+                                settings.put(key.getValue(), value + unit);
                             }
                         });
         var instances = new ArrayList<Map<String, Object>>();

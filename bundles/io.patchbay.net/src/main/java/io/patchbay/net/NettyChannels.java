@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandler;
 import io.patchbay.support.plugin.PluginGuard;
 
 import org.slf4j.Logger;
@@ -39,6 +40,11 @@ public final class NettyChannels {
         } else {
             channel.eventLoop().execute(task);
         }
+    }
+
+    /** Returns whether a channel uses TLS. */
+    public static boolean isSecure(Channel channel) {
+        return channel.pipeline().get(SslHandler.class) != null;
     }
 
     /** Returns whether the network or the peer's input caused a failure, rather than a bug. */

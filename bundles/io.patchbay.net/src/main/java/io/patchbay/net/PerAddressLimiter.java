@@ -19,15 +19,10 @@ final class PerAddressLimiter {
      */
     private static final int IPV6_PREFIX_BYTES = 8;
 
-    private final int maxConnections;
     private final Map<InetAddress, Integer> connections = new HashMap<>();
 
-    PerAddressLimiter(int maxConnections) {
-        this.maxConnections = maxConnections;
-    }
-
     /** Counts a connection until it closes. Returns false if it would exceed the limit. */
-    boolean admit(Channel channel, SocketAddress client) {
+    boolean admit(Channel channel, SocketAddress client, int maxConnections) {
         if (!(client instanceof InetSocketAddress inet) || inet.getAddress() == null) {
             return true;
         }

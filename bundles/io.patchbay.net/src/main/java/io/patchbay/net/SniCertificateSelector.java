@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.Principal;
@@ -35,7 +36,7 @@ final class SniCertificateSelector extends X509ExtendedKeyManager {
     private static final int DNS_NAME = 2;
 
     private record Entry(
-            String alias, List<String> names, X509Certificate[] chain, PrivateKey key) {
+            String alias, Path file, List<String> names, X509Certificate[] chain, PrivateKey key) {
         String keyType() {
             return chain[0].getPublicKey().getAlgorithm();
         }
@@ -86,12 +87,41 @@ final class SniCertificateSelector extends X509ExtendedKeyManager {
         return entries.stream().filter(entry -> entry.matchesHost(host));
     }
 
-    /** Returns the earliest certificate expiry. */
-    Instant expiry() {
-        return entries.stream()
-                .map(entry -> entry.chain[0].getNotAfter().toInstant())
-                .min(Instant::compareTo)
-                .orElse(Instant.MAX);
+    /** Returns whether all server certificates are expired or not yet valid. */
+    private boolean isUnusable(Instant now) {
+        return entries.stream().noneMatch(entry -> isValid(entry.chain[0], now));
+    }
+
+    /**
+     * Rejects certificates that are expired or not yet valid. Those that are already in use are
+     * tolerated, so that they do not block the renewal of the others.
+     *
+     * @throws ConfigException if these certificates must not replace those in use
+     */
+    void checkReplaces(SniCertificateSelector inUse, Instant now) {
+        if (inUse.isUnusable(now)) {
+            return;
+        }
+        List<X509Certificate> known =
+                inUse.entries.stream().flatMap(entry -> Stream.of(entry.chain)).toList();
+        for (Entry entry : entries) {
+            for (X509Certificate certificate : entry.chain) {
+                if (!isValid(certificate, now) && !known.contains(certificate)) {
+                    String expected =
+                            "a certificate that is valid now (%s is valid from %s to %s)"
+                                    .formatted(
+                                            certificate.getSubjectX500Principal(),
+                                            certificate.getNotBefore().toInstant(),
+                                            certificate.getNotAfter().toInstant());
+                    throw new ConfigException(source, TlsFiles.CERTIFICATE, entry.file, expected);
+                }
+            }
+        }
+    }
+
+    private static boolean isValid(X509Certificate certificate, Instant now) {
+        return !now.isBefore(certificate.getNotBefore().toInstant())
+                && !now.isAfter(certificate.getNotAfter().toInstant());
     }
 
     private Entry read(CertificateKeyFiles keyFiles, String alias) {
@@ -99,18 +129,22 @@ final class SniCertificateSelector extends X509ExtendedKeyManager {
         try {
             chain = Pem.readCertificates(keyFiles.certificate());
         } catch (IOException | GeneralSecurityException e) {
-            throw invalid("tls.certificate.file", keyFiles.certificate(), e);
+            throw invalidFile(source, TlsFiles.CERTIFICATE, keyFiles.certificate(), e);
         }
         try {
             PrivateKey key = Pem.readPrivateKey(keyFiles.key(), chain[0]);
-            return new Entry(alias, names(chain[0]), chain, key);
+            return new Entry(alias, keyFiles.certificate(), names(chain[0]), chain, key);
         } catch (IOException | GeneralSecurityException e) {
-            throw invalid("tls.key.file", keyFiles.key(), e);
+            throw invalidFile(source, TlsFiles.KEY, keyFiles.key(), e);
         }
     }
 
-    private ConfigException invalid(String key, Path file, Exception cause) {
-        return new ConfigException(source, key, file, "valid PEM (" + cause.getMessage() + ")");
+    static ConfigException invalidFile(String source, String key, Path file, Exception cause) {
+        String expected =
+                Files.isReadable(file)
+                        ? "valid PEM (" + cause.getMessage() + ")"
+                        : "a readable PEM file";
+        return new ConfigException(source, key, file, expected);
     }
 
     private static List<String> names(X509Certificate certificate)

@@ -1,41 +1,36 @@
 package io.patchbay.net;
 
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoop;
-import io.netty.channel.ServerChannel;
 import io.netty.util.NetUtil;
-import io.netty.util.concurrent.Promise;
 import io.patchbay.api.config.ConfigException;
-import io.patchbay.api.health.ReadyCheck;
+import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.wamp.Uri;
+import io.patchbay.support.health.Problem;
+import io.patchbay.support.health.ProblemKind;
+import io.patchbay.support.health.ProblemReporter;
+import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 
 /**
- * A set of server sockets and their accepted connections. Thread-safe, but blocking methods must
- * not be called on an event loop.
+ * The server sockets, connection limits and TLS of one listener. New settings apply to new
+ * connections; a connection is closed only if the address that accepted it is no longer configured.
+ * Thread-safe. The methods that change the listener block and must not be called on an event loop.
  */
-public final class SocketListener {
+public final class SocketListener implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SocketListener.class);
 
     /**
@@ -44,120 +39,226 @@ public final class SocketListener {
      */
     private static final int MAX_PENDING_REJECTIONS = 64;
 
-    private static final int CLOSE_TIMEOUT_S = 5;
+    /** The time allowed for requests and sessions to end before their connections are closed. */
+    private static final Duration SHUTDOWN_GRACE_PERIOD = Duration.ofSeconds(2);
+
+    private record Configuration(ListenerSettings settings, Optional<ServerTlsContext> tls) {}
 
     private final EventLoops loops;
-    private volatile ListenerSettings settings;
     private final TransportInitializer initializer;
-    private final @Nullable ServerTlsContext tls;
     private final HandshakePacer pacer = new HandshakePacer(this::updateAccepting);
-    private final ChannelTracker connections = new ChannelTracker();
-    private final PerAddressLimiter addressLimiter;
-    private final List<Channel> servers = new CopyOnWriteArrayList<>();
-    private volatile boolean isReplaced;
-    private @Nullable UnixSocketFile unixFile;
-    private final LongAdder accepted = new LongAdder();
-    private final LongAdder dropped = new LongAdder();
+    private final PerAddressLimiter addressLimiter = new PerAddressLimiter();
+    private final ProblemReporter problems = new ProblemReporter();
+    private final AtomicInteger connections = new AtomicInteger();
+    private final LongAdder overLimit = new LongAdder();
     private final LongAdder untrusted = new LongAdder();
-    private @Nullable Future<?> refreshTask;
+    private volatile @Nullable Configuration current;
 
-    private SocketListener(
-            EventLoops loops, ListenerSettings settings, TransportInitializer initializer) {
+    /** Empty unless the listener is open. */
+    private volatile List<ListenerSocket> sockets = List.of();
+
+    private boolean isStopped;
+
+    /** Creates a listener that must be {@linkplain #configure configured} and then opened. */
+    public SocketListener(EventLoops loops, TransportInitializer initializer) {
         this.loops = loops;
-        this.settings = settings;
         this.initializer = initializer;
-        this.addressLimiter = new PerAddressLimiter(settings.connectionsPerAddress());
-        TlsSettings tlsSettings = settings.tls().orElse(null);
-        this.tls =
-                tlsSettings == null ? null : new ServerTlsContext(settings.source(), tlsSettings);
     }
 
     /**
-     * Creates a listener and blocks until its server sockets are bound.
+     * Applies settings, and moves the sockets if the listener is open.
      *
-     * @throws ConfigException if a setting cannot be applied, such as a port that is in use
+     * @throws ConfigException if a TLS file is invalid or a socket cannot be bound; the previous
+     *     settings then stay in force
      */
-    public static SocketListener open(
-            EventLoops loops, ListenerSettings settings, TransportInitializer initializer) {
-        var listener = new SocketListener(loops, settings, initializer);
+    public void configure(ListenerSettings next) {
+        configure(next, () -> {});
+    }
+
+    /**
+     * Like {@link #configure(ListenerSettings)}.
+     *
+     * @param onMoved runs if an address has changed, before the connections to it are closed
+     */
+    public synchronized void configure(ListenerSettings next, Runnable onMoved) {
+        if (isStopped) {
+            return;
+        }
+        Configuration previous = current;
+        var candidate = new Configuration(next, loadTls(next));
+        List<ListenerSocket> previousSockets = sockets;
+        if (previous == null || sockets.isEmpty() || next.hasSameSockets(previous.settings)) {
+            current = candidate;
+        } else {
+            rebind(previous, candidate);
+        }
+        if (previous != null) {
+            closeUnusedTls(previous);
+        }
+        List<ListenerSocket> obsolete =
+                previousSockets.stream().filter(socket -> !sockets.contains(socket)).toList();
+        if (!obsolete.isEmpty()) {
+            onMoved.run();
+            closeConnections(obsolete);
+        }
+    }
+
+    /** Keeps an unchanged context, and with it the sessions that clients can resume. */
+    private Optional<ServerTlsContext> loadTls(ListenerSettings next) {
+        Optional<ServerTlsContext> inUse = tls();
+        if (current != null
+                && settings().tls().equals(next.tls())
+                && settings().name().equals(next.name())) {
+            return inUse;
+        }
+        Optional<ServerTlsContext> loaded =
+                next.tls().map(tls -> new ServerTlsContext(next.name(), next.source(), tls, inUse));
+        loaded.ifPresent(context -> context.watchFiles(loops));
+        return loaded;
+    }
+
+    private void closeUnusedTls(Configuration configuration) {
+        if (!configuration.tls.equals(tls())) {
+            configuration.tls.ifPresent(ServerTlsContext::close);
+        }
+    }
+
+    /** Unbinds first, because the old and new addresses may overlap. */
+    private void rebind(Configuration previous, Configuration next) {
+        List<ListenerSocket> previousSockets = sockets;
+        sockets.forEach(ListenerSocket::unbind);
+        current = next;
         try {
-            listener.startAccepting();
-        } catch (RuntimeException e) {
-            listener.closeTls();
+            bindAll();
+        } catch (ConfigException e) {
+            closeConnections(
+                    sockets.stream().filter(socket -> !previousSockets.contains(socket)).toList());
+            current = previous;
+            sockets = previousSockets;
+            closeUnusedTls(next);
+            openOrReport();
             throw e;
         }
-        return listener;
+    }
+
+    /** Binds all configured addresses or none, and keeps the connections of unchanged ones. */
+    private void bindAll() {
+        sockets = settings().addresses().stream().map(this::socketFor).toList();
+        try {
+            sockets.forEach(socket -> socket.bind(settings()));
+        } catch (ConfigException e) {
+            sockets.forEach(ListenerSocket::unbind);
+            throw e;
+        }
+        problems.replaceAll(ProblemKind.BIND_FAILED, Map.of());
+    }
+
+    private ListenerSocket socketFor(SocketAddress address) {
+        return sockets.stream()
+                .filter(socket -> socket.address.equals(address))
+                .findFirst()
+                .orElseGet(() -> new ListenerSocket(loops, address, this::accept));
     }
 
     /**
-     * Reopens the server sockets after {@link #stopAccepting}.
+     * Binds the sockets. Does nothing if they are bound, if there are no settings yet, or after
+     * {@link #stopAccepting}.
      *
      * @throws ConfigException if a socket cannot be bound
      */
-    public synchronized void startAccepting() {
+    public synchronized void open() {
+        if (current == null || isStopped) {
+            return;
+        }
         try {
-            settings.port().ifPresent(this::openTcp);
-            settings.unixPath().ifPresent(this::openUnix);
-            scheduleCertificateRefresh();
+            bindAll();
         } catch (ConfigException e) {
-            stopAccepting();
+            if (connections() == 0) {
+                sockets = List.of();
+            }
             throw e;
         }
     }
 
-    private void scheduleCertificateRefresh() {
-        if (tls != null) {
-            refreshTask = TlsContext.scheduleRefresh(loops, tls::refresh);
-        }
-    }
-
-    /**
-     * Applies the settings to new connections if they differ only in the connection limit or
-     * trusted proxies.
-     *
-     * @return false, without any change, if the settings require a new listener
-     */
-    public boolean tryUpdateSettings(ListenerSettings next) {
-        boolean isCompatible = settings.withAdmissionSettingsOf(next).equals(next);
-        if (isCompatible) {
-            settings = next;
-        }
-        return isCompatible;
-    }
-
-    /**
-     * Opens a listener with other settings and the same initializer. If the two need the same port
-     * or socket file, this one stops accepting first. The caller must close this listener
-     * afterwards.
-     *
-     * @throws ConfigException if the new listener cannot be opened; this one then keeps accepting
-     */
-    public SocketListener openReplacement(ListenerSettings next) {
-        if (!next.collidesWith(settings)) {
-            return replaceWith(next);
-        }
-        stopAccepting();
+    /** Like {@link #open}, but reports a failure as a problem of the node until it is resolved. */
+    public synchronized void openOrReport() {
         try {
-            return replaceWith(next);
+            open();
         } catch (ConfigException e) {
-            startAccepting();
-            throw e;
+            String name = settings().name();
+            if (problems.raise(ProblemKind.BIND_FAILED, name, e.getMessage())) {
+                LOG.error("Cannot open listener {}: {}", name, e.getMessage());
+            }
         }
     }
 
-    private SocketListener replaceWith(ListenerSettings next) {
-        SocketListener replacement = open(loops, next, initializer);
-        isReplaced = true;
-        return replacement;
+    /**
+     * Returns the unmet readiness condition of a listener that should be open, if it is not.
+     *
+     * @param configError why the settings were rejected, if they were
+     */
+    public Optional<String> unmetCondition(String name, Optional<String> configError) {
+        if (!addresses().isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<String> cause =
+                configError.or(
+                        () -> problems.problems().stream().map(Problem::message).findFirst());
+        return Optional.of(name + " to listen" + cause.map(": "::concat).orElse(""));
     }
 
-    public ListenerSettings settings() {
-        return settings;
+    /** Closes the server sockets permanently. Existing connections stay open. */
+    public synchronized void stopAccepting() {
+        isStopped = true;
+        sockets.forEach(ListenerSocket::unbind);
     }
 
-    /** Returns the bound addresses; empty after {@link #stopAccepting}. */
+    /**
+     * Closes the server sockets, fires {@link ShutdownEvent} on all connections, and closes those
+     * that are still open after a grace period. The listener can be opened again.
+     */
+    public synchronized void disconnect() {
+        List<ListenerSocket> closing = sockets;
+        sockets = List.of();
+        closing.forEach(ListenerSocket::unbind);
+        closeConnections(closing);
+        problems.replaceAll(ProblemKind.BIND_FAILED, Map.of());
+        if (!closing.isEmpty()) {
+            LOG.info("Listener {} is closed", settings().name());
+        }
+    }
+
+    private static void closeConnections(List<ListenerSocket> closing) {
+        closing.forEach(
+                socket ->
+                        socket.connections.shutDown(
+                                WampError.SYSTEM_SHUTDOWN, SHUTDOWN_GRACE_PERIOD));
+    }
+
+    /** {@linkplain #disconnect Disconnects} permanently and releases the TLS context. */
+    @Override
+    public synchronized void close() {
+        isStopped = true;
+        disconnect();
+        tls().ifPresent(ServerTlsContext::close);
+        problems.close();
+    }
+
+    private ListenerSettings settings() {
+        return Objects.requireNonNull(current).settings;
+    }
+
+    private Optional<ServerTlsContext> tls() {
+        return Optional.ofNullable(current).flatMap(Configuration::tls);
+    }
+
+    private Stream<Channel> servers() {
+        return sockets.stream().flatMap(socket -> socket.server().stream());
+    }
+
+    /** Returns the bound addresses. */
     public List<SocketAddress> addresses() {
-        return servers.stream().map(this::localAddress).toList();
+        return servers().map(Channel::localAddress).map(loops.transport().toJdkAddress()).toList();
     }
 
     /**
@@ -169,218 +270,77 @@ public final class SocketListener {
     public Optional<String> url(String scheme) {
         for (SocketAddress address : addresses()) {
             if (address instanceof InetSocketAddress inet) {
-                String host = inet.getAddress().isAnyLocalAddress() ? "127.0.0.1" : settings.host();
-                return Optional.of(
-                        scheme
-                                + (tls == null ? "://" : "s://")
-                                + NetUtil.toSocketAddressString(host, inet.getPort()));
+                String host =
+                        inet.getAddress().isAnyLocalAddress() ? "127.0.0.1" : settings().host();
+                String prefix = scheme + (tls().isPresent() ? "s://" : "://");
+                return Optional.of(prefix + NetUtil.toSocketAddressString(host, inet.getPort()));
             }
         }
         return Optional.empty();
     }
 
-    private SocketAddress localAddress(Channel server) {
-        return loops.transport().toJdkAddress().apply(server.localAddress());
-    }
-
     /** Returns the number of open connections. */
     public int connections() {
-        return connections.size();
-    }
-
-    /** Returns the total number of accepted connections, including those over the limit. */
-    public long accepted() {
-        return accepted.sum();
-    }
-
-    /** Returns the number of connections closed without a response because of a limit. */
-    public long dropped() {
-        return dropped.sum();
+        return connections.get();
     }
 
     /**
-     * Returns the number of connections closed because they did not come from a trusted proxy or
-     * lacked a valid PROXY header.
+     * Returns a context for outbound connections that presents this listener's current certificate
+     * and trusts its client CAs; empty without TLS. It does not verify host names, so the caller
+     * must check the identity of the server. May block.
      */
-    public long untrusted() {
-        return untrusted.sum();
-    }
-
-    /** Returns the earliest certificate expiry; empty without TLS. */
-    public Optional<Instant> certificateExpiry() {
-        return Optional.ofNullable(tls).map(ServerTlsContext::expiry);
-    }
-
-    /** Returns the earliest expiry of the CAs trusted for client certificates, if there are any. */
-    public Optional<Instant> clientCaExpiry() {
-        return Optional.ofNullable(tls).flatMap(ServerTlsContext::clientCaExpiry);
+    public Optional<TlsContext> clientContext() {
+        return tls().map(ServerTlsContext::clientContext);
     }
 
     /**
      * Returns the connection info of a channel. Call only after the TLS handshake has completed.
      */
     public ConnectionInfo connectionInfo(Channel channel, String transport) {
-        return loops.connectionInfo(channel, transport, settings.name());
+        return loops.connectionInfo(channel, transport, settings().name());
     }
 
-    /**
-     * Closes the server sockets and waits until their ports are free. Existing connections stay
-     * open.
-     */
-    public synchronized void stopAccepting() {
-        if (refreshTask != null) {
-            refreshTask.cancel(false);
-            refreshTask = null;
+    /** Reports the metrics that all listeners have. */
+    public void collect(Sink sink) {
+        if (current == null) {
+            return;
         }
-        List<Channel> closing = List.copyOf(servers);
-        servers.clear();
-        for (Channel server : closing) {
-            server.close().awaitUninterruptibly(CLOSE_TIMEOUT_S, TimeUnit.SECONDS);
-            awaitNextIteration(server.eventLoop());
-        }
-        if (unixFile != null) {
-            unixFile.remove();
-            unixFile = null;
-        }
-    }
-
-    /**
-     * Waits for the next loop iteration. A selector releases a closed socket and its port only on
-     * the next select, and a task scheduled from within the loop runs after that.
-     */
-    private static void awaitNextIteration(EventLoop loop) {
-        if (!loop.isShuttingDown()) {
-            Promise<Void> iterated = loop.newPromise();
-            loop.execute(() -> loop.schedule(() -> iterated.setSuccess(null), 0, TimeUnit.SECONDS));
-            iterated.awaitUninterruptibly(CLOSE_TIMEOUT_S, TimeUnit.SECONDS);
-        }
-    }
-
-    /**
-     * Stops accepting, fires {@link ShutdownEvent} on all connections, and forcibly closes those
-     * still open after the grace period. Blocks.
-     */
-    public void close(Uri reason, Duration gracePeriod) {
-        stopAccepting();
-        connections.shutDown(reason, gracePeriod);
-        closeTls();
-        if (isReplaced) {
-            LOG.info(
-                    "Listener {} closed its previous sockets; the new ones stay open",
-                    settings.name());
-        } else {
-            LOG.info("Listener {} is closed", settings.name());
-        }
-    }
-
-    private void closeTls() {
-        if (tls != null) {
-            tls.close();
-        }
+        String listener = settings().name();
+        String name = "patchbay_listener_connections_dropped_total";
+        String help =
+                "Connections closed without a response because of a connection `limit`, or because"
+                        + " they were `untrusted`: not from a trusted proxy, or without a valid PROXY header";
+        sink.counter(name, help, overLimit.doubleValue(), "listener", listener, "reason", "limit");
+        sink.counter(
+                name, help, untrusted.doubleValue(), "listener", listener, "reason", "untrusted");
+        tls().ifPresent(context -> context.collect(sink));
     }
 
     /** Leaves new connections in the accept queue while too many TLS handshakes are waiting. */
     private void updateAccepting() {
-        for (Channel server : servers) {
-            NettyChannels.runOnEventLoop(
-                    server, () -> server.config().setAutoRead(!pacer.isCongested()));
-        }
+        servers()
+                .forEach(
+                        server ->
+                                NettyChannels.runOnEventLoop(
+                                        server,
+                                        () -> server.config().setAutoRead(!pacer.isCongested())));
     }
 
-    private void openTcp(int port) {
-        var address = new InetSocketAddress(settings.host(), port);
-        if (address.isUnresolved()) {
-            throw invalid("host", settings.host(), "an address of this machine");
-        }
-        ServerBootstrap bootstrap =
-                bootstrap(loops.transport().serverChannel())
-                        .option(ChannelOption.SO_REUSEADDR, true)
-                        .childOption(ChannelOption.TCP_NODELAY, true)
-                        .childOption(ChannelOption.SO_KEEPALIVE, true);
-        ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
-        if (!bound.isSuccess()) {
-            throw bindError(bound.cause(), port);
-        }
-        onBound(bound.channel(), tls == null ? "tcp" : "tls");
-    }
-
-    private void openUnix(Path path) {
-        IoTransport transport = loops.transport();
-        var file = new UnixSocketFile(path);
-        try {
-            file.removeStale();
-        } catch (IOException e) {
-            throw invalid(
-                    "unix.path",
-                    path,
-                    "an unused path (" + ReadyCheck.BIND_FAILED + e.getMessage() + ")");
-        }
-        ChannelFuture bound =
-                bootstrap(transport.unixServerChannel())
-                        .bind(transport.unixAddress().apply(path))
-                        .awaitUninterruptibly();
-        if (!bound.isSuccess()) {
-            String reason = ReadyCheck.BIND_FAILED + errorMessage(bound.cause());
-            throw invalid("unix.path", path, "a path that can be bound (" + reason + ")");
-        }
-        unixFile = file;
-        onBound(bound.channel(), "unix");
-        try {
-            file.setPermissions(settings.unixPermissions());
-        } catch (IOException e) {
-            String expected = "permissions that can be applied (" + e + ")";
-            throw invalid("unix.permissions", settings.unixPermissions(), expected);
-        }
-    }
-
-    private void onBound(Channel server, String kind) {
-        servers.add(server);
-        LOG.info("{} listens on {} ({})", settings.name(), formatAddress(server), kind);
-    }
-
-    private String formatAddress(Channel server) {
-        SocketAddress address = localAddress(server);
-        return address instanceof InetSocketAddress inet
-                ? settings.host() + ":" + inet.getPort()
-                : address.toString();
-    }
-
-    private ServerBootstrap bootstrap(Class<? extends ServerChannel> type) {
-        return new ServerBootstrap()
-                .group(loops.workers())
-                .channel(type)
-                .option(ChannelOption.SO_BACKLOG, settings.backlog())
-                .childHandler(NettyChannels.initializer(this::accept));
-    }
-
-    private ConfigException bindError(Throwable cause, int port) {
-        String message = ReadyCheck.BIND_FAILED + errorMessage(cause);
-        return message.contains("in use") || message.contains("ermission")
-                ? invalid("port", port, "a free port that may be bound (" + message + ")")
-                : invalid("host", settings.host(), "an address of this machine (" + message + ")");
-    }
-
-    private static String errorMessage(Throwable cause) {
-        return NettyChannels.systemErrorMessage(cause).toLowerCase(Locale.ROOT);
-    }
-
-    private ConfigException invalid(String key, Object value, String expectation) {
-        return new ConfigException(settings.source(), key, value, expectation);
-    }
-
-    private void accept(Channel channel) {
+    private void accept(ListenerSocket socket, Channel channel) {
+        Configuration configuration = Objects.requireNonNull(current);
+        ListenerSettings settings = configuration.settings;
         loops.transport().exposeWriteProgress().accept(channel);
-        accepted.increment();
-        connections.add(channel);
-        int max = settings.connectionsMax() == 0 ? Integer.MAX_VALUE : settings.connectionsMax();
-        int excess = connections.size() - max;
-        if (excess > MAX_PENDING_REJECTIONS || !admitByAddress(channel)) {
-            dropped.increment();
+        int count = connections.incrementAndGet();
+        channel.closeFuture().addListener(closed -> connections.decrementAndGet());
+        socket.connections.add(channel);
+        int excess = settings.limits().total() == 0 ? 0 : count - settings.limits().total();
+        if (excess > MAX_PENDING_REJECTIONS || !admitByAddress(channel, settings)) {
+            overLimit.increment();
             NettyChannels.closeNow(channel);
             return;
         }
         loops.detectDeadPeer(channel);
-        ChannelMemoryAccount.install(channel, loops, tls != null);
+        ChannelMemoryAccount.install(channel, loops, configuration.tls.isPresent());
         if (settings.proxyProtocol()) {
             if (!settings.proxies().contains(loops.clientAddress(channel))) {
                 untrusted.increment();
@@ -389,8 +349,8 @@ public final class SocketListener {
             }
             ProxyProtocolHandler.install(channel, untrusted::increment);
         }
-        if (tls != null) {
-            if (!tls.install(channel)) {
+        if (configuration.tls.isPresent()) {
+            if (!configuration.tls.get().install(channel)) {
                 NettyChannels.closeNow(channel);
                 return;
             }
@@ -402,11 +362,12 @@ public final class SocketListener {
     /**
      * Applies the per-address limit. Trusted proxies are exempt because they serve many clients.
      */
-    private boolean admitByAddress(Channel channel) {
-        if (settings.connectionsPerAddress() == 0) {
+    private boolean admitByAddress(Channel channel, ListenerSettings settings) {
+        int limit = settings.limits().perAddress();
+        if (limit == 0) {
             return true;
         }
         SocketAddress client = loops.clientAddress(channel);
-        return settings.proxies().contains(client) || addressLimiter.admit(channel, client);
+        return settings.proxies().contains(client) || addressLimiter.admit(channel, client, limit);
     }
 }

@@ -9,9 +9,6 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** The metrics of a transport on one listener. Thread-safe. */
 public final class TransportCounters {
-    /** The reason label for connections that the listener itself closes. */
-    private static final String DROP_REASON = "too_many_connections";
-
     private final String transport;
     private final TrafficCounters traffic;
     private final LongAdder accepted = new LongAdder();
@@ -67,23 +64,20 @@ public final class TransportCounters {
      * Reports all metrics to the sink.
      *
      * @param open the number of open connections
-     * @param dropped the number of connections that the listener closed because of a limit
      */
-    public void collect(Sink sink, String listener, int open, long dropped) {
+    public void collect(Sink sink, String listener, int open) {
         String[] labels = {"transport", transport, "listener", listener};
         sink.gauge("patchbay_transport_connections", "Open connections", open, labels);
         sink.counter(
                 "patchbay_transport_connections_accepted_total",
                 "Connections accepted",
-                (double) (accepted.sum() + dropped),
+                accepted.doubleValue(),
                 labels);
         for (var entry : rejected.entrySet()) {
-            long count =
-                    entry.getValue().sum() + (entry.getKey().equals(DROP_REASON) ? dropped : 0);
             sink.counter(
                     "patchbay_transport_connections_rejected_total",
                     "Connections rejected during the handshake",
-                    (double) count,
+                    entry.getValue().doubleValue(),
                     "transport",
                     transport,
                     "listener",

@@ -1,10 +1,12 @@
 package io.patchbay.net;
 
-import io.patchbay.api.config.ConfigReader;
+import static io.patchbay.api.config.SettingsBinder.require;
+
 import io.patchbay.support.net.Cidr;
 
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -19,19 +21,20 @@ public record TrustedProxies(List<Cidr> ranges, boolean trustsUnixSockets) {
     private static final String UNIX = "unix";
 
     /**
-     * Parses a setting that lists IP addresses, CIDR ranges or {@code unix}.
-     *
-     * @throws io.patchbay.api.config.ConfigException if an entry is invalid
+     * Parses the IP addresses, CIDR ranges and {@code unix} of the setting {@code proxy.trusted}.
      */
-    static TrustedProxies of(ConfigReader settings, String key) {
-        List<String> entries = settings.getStringList(key);
-        try {
-            return new TrustedProxies(
-                    entries.stream().filter(entry -> !entry.equals(UNIX)).map(Cidr::parse).toList(),
-                    entries.contains(UNIX));
-        } catch (IllegalArgumentException e) {
-            throw settings.invalid(key, "addresses or networks like 10.0.0.0/8, or unix");
+    static TrustedProxies parse(List<String> entries) {
+        var ranges = new ArrayList<Cidr>();
+        for (String entry : entries) {
+            try {
+                if (!entry.equals(UNIX)) {
+                    ranges.add(Cidr.parse(entry));
+                }
+            } catch (IllegalArgumentException e) {
+                require(false, "proxy.trusted", "addresses or networks like 10.0.0.0/8, or unix");
+            }
         }
+        return new TrustedProxies(List.copyOf(ranges), entries.contains(UNIX));
     }
 
     public boolean isEmpty() {

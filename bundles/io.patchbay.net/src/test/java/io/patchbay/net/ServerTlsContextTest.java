@@ -10,10 +10,13 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.ReferenceCountedOpenSslContext;
+import io.netty.handler.ssl.SslContext;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.support.health.NodeHealth;
+import io.patchbay.support.health.Problem;
+import io.patchbay.support.health.ProblemKind;
 import io.patchbay.testsupport.TestCertificate;
-import io.patchbay.wamp.WampError;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -40,11 +43,10 @@ import java.security.Security;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
@@ -85,7 +87,7 @@ class ServerTlsContextTest {
     @AfterEach
     void close() {
         if (listener != null) {
-            listener.close(WampError.NORMAL, Duration.ZERO);
+            listener.close();
             context.close();
         }
         loops.close();
@@ -212,6 +214,43 @@ class ServerTlsContextTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {-31, 1})
+    void keepsValidCertificateIfTheNewOneIsExpiredOrNotYetValid(int startDay) throws Exception {
+        listen(TlsProvider.AUTO, "TLSv1.3", ClientAuth.NONE, publish(first));
+        SslContext valid = context.context();
+
+        publish(validFrom(startDay));
+        context.refresh();
+        assertThat(context.context()).isSameAs(valid);
+        assertThat(NodeHealth.problems())
+                .extracting(Problem::kind)
+                .contains(ProblemKind.CERTIFICATE_REJECTED);
+
+        publish(second);
+        context.refresh();
+        assertThat(context.context()).isNotSameAs(valid);
+        assertThat(NodeHealth.problems()).isEmpty();
+    }
+
+    @Test
+    void renewsOneCertificateWhileAnotherIsExpired() throws Exception {
+        listen(TlsProvider.AUTO, "TLSv1.3", ClientAuth.NONE, publish(first), files(validFrom(-31)));
+        SslContext before = context.context();
+
+        publish(second);
+        context.refresh();
+
+        assertThat(context.context()).isNotSameAs(before);
+        assertThat(NodeHealth.problems())
+                .extracting(Problem::kind)
+                .containsExactly(ProblemKind.CERTIFICATE_EXPIRING);
+    }
+
+    private TestCertificate validFrom(int day) {
+        return TestCertificate.validFrom(live, "dated", Instant.now().plus(Duration.ofDays(day)));
+    }
+
     @Test
     void freesNativeContextsAfterTheirLastConnection() throws Exception {
         listen(TlsProvider.AUTO, "TLSv1.3", ClientAuth.REQUIRE, publish(first));
@@ -320,22 +359,10 @@ class ServerTlsContextTest {
         Optional<Path> ca = Optional.of(copy(first.certificate(), "ca.crt"));
         var tls =
                 new TlsSettings(List.of(keys), ca, auth, List.of(version), List.of("h2"), provider);
-        context = new ServerTlsContext("test.cfg", tls);
-        var settings =
-                new ListenerSettings(
-                        "test",
-                        "test.cfg",
-                        "127.0.0.1",
-                        OptionalInt.of(0),
-                        Optional.empty(),
-                        Set.of(),
-                        128,
-                        0,
-                        0,
-                        Optional.empty(),
-                        TrustedProxies.NONE,
-                        false);
-        listener = SocketListener.open(loops, settings, (by, channel, excess) -> serve(channel));
+        context = new ServerTlsContext("test", "test.cfg", tls, Optional.empty());
+        listener = new SocketListener(loops, (by, channel, excess) -> serve(channel));
+        listener.configure(SocketListenerTest.settings(0, Map.of()));
+        listener.open();
     }
 
     private void serve(Channel channel) {

@@ -6,11 +6,16 @@ import static org.awaitility.Awaitility.await;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.ReferenceCountUtil;
-import io.patchbay.wamp.WampError;
+import io.patchbay.api.config.SettingsBinder;
+import io.patchbay.api.metrics.MetricSource.Sink;
+import io.patchbay.support.health.NodeHealth;
+import io.patchbay.support.health.Problem;
+import io.patchbay.support.health.ProblemKind;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -19,15 +24,14 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.time.Duration;
+import java.net.SocketAddress;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.LongAdder;
 
 @Timeout(60)
 class SocketListenerTest {
@@ -46,8 +50,8 @@ class SocketListenerTest {
         try (Socket client = connect(listener)) {
             assertThat(client.getInputStream().read()).isEqualTo('x');
         }
-        assertThat(listener.accepted()).isEqualTo(1);
-        listener.close(WampError.NORMAL, Duration.ZERO);
+        assertThat(accepted).hasSize(1);
+        listener.close();
     }
 
     @Test
@@ -57,33 +61,69 @@ class SocketListenerTest {
         for (int i = 0; i < 2 + 64 + 10; i++) {
             clients.add(connect(listener));
         }
-        await().until(() -> listener.accepted() == clients.size());
+        await().until(() -> accepted.size() + dropped(listener) == clients.size());
 
         assertThat(accepted).filteredOn(overLimit -> !overLimit).hasSize(2);
         assertThat(accepted).filteredOn(overLimit -> overLimit).hasSize(64);
-        assertThat(listener.dropped()).isEqualTo(10);
+        assertThat(dropped(listener)).isEqualTo(10);
         for (Socket client : clients) {
             client.close();
         }
         await().until(() -> listener.connections() == 0);
-        listener.close(WampError.NORMAL, Duration.ZERO);
+        listener.close();
     }
 
     @Test
-    void keepsConnectionsAcrossStopAndRestart() throws IOException {
-        SocketListener listener = open(0);
-        try (Socket client = connect(listener)) {
+    void keepsConnectionsAndPortWhileTheAddressIsUnchanged(@TempDir Path directory)
+            throws IOException {
+        String unix = directory.resolve("socket").toString();
+        try (SocketListener listener = open(0);
+                Socket client = connect(listener)) {
             assertThat(client.getInputStream().read()).isEqualTo('x');
-            listener.stopAccepting();
+            SocketAddress address = listener.addresses().getFirst();
 
-            assertThat(listener.addresses()).isEmpty();
-            assertThat(listener.connections()).isEqualTo(1);
-            listener.startAccepting();
+            listener.configure(settings(0, Map.of("backlog", 7, "connections.per.address.max", 5)));
+            listener.configure(settings(0, Map.of("unix.path", unix)));
+            assertThat(listener.addresses()).hasSize(2);
+            listener.configure(settings(0, Map.of()));
+
+            assertThat(listener.addresses()).containsExactly(address);
+            assertThat(listener.connections()).isOne();
             try (Socket other = connect(listener)) {
                 assertThat(other.getInputStream().read()).isEqualTo('x');
             }
         }
-        listener.close(WampError.NORMAL, Duration.ZERO);
+    }
+
+    @Test
+    void staysClosedAfterStopAccepting() {
+        try (SocketListener listener = open(0)) {
+            listener.stopAccepting();
+
+            listener.configure(settings(0, Map.of("backlog", 7)));
+            listener.open();
+
+            assertThat(listener.addresses()).isEmpty();
+        }
+    }
+
+    @Test
+    void reportsBindFailureUntilItIsResolved() throws IOException {
+        try (var other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                var listener = new SocketListener(loops, (by, channel, overLimit) -> {})) {
+            listener.configure(settings(other.getLocalPort(), Map.of()));
+            listener.openOrReport();
+            assertThat(NodeHealth.problems())
+                    .extracting(Problem::kind)
+                    .contains(ProblemKind.BIND_FAILED);
+
+            listener.configure(settings(0, Map.of()));
+            listener.openOrReport();
+
+            assertThat(NodeHealth.problems())
+                    .extracting(Problem::kind)
+                    .doesNotContain(ProblemKind.BIND_FAILED);
+        }
     }
 
     @ParameterizedTest
@@ -96,11 +136,11 @@ class SocketListenerTest {
         var ownLoops = new EventLoops(Map.of("io.transport", transport));
         SocketListener listener = open(ownLoops, 0, 0, port);
         for (int i = 0; i < 500; i++) {
-            listener.stopAccepting();
+            listener.disconnect();
 
-            listener.startAccepting();
+            listener.open();
         }
-        listener.close(WampError.NORMAL, Duration.ZERO);
+        listener.close();
         ownLoops.close();
     }
 
@@ -114,7 +154,7 @@ class SocketListenerTest {
             closedEarly.getOutputStream().write('w');
             await().until(() -> listener.connections() == 1);
 
-            listener.close(WampError.SYSTEM_SHUTDOWN, Duration.ofMillis(50));
+            listener.close();
 
             assertThat(listener.connections()).isZero();
             assertThat(stillOpen.getInputStream().read()).isEqualTo(-1);
@@ -132,7 +172,7 @@ class SocketListenerTest {
             assertThat(second.getInputStream().read()).isEqualTo('x');
             assertThat(third.getInputStream().read()).isEqualTo(-1);
             assertThat(otherAddress.getInputStream().read()).isEqualTo('x');
-            assertThat(listener.dropped()).isEqualTo(1);
+            assertThat(dropped(listener)).isEqualTo(1);
 
             first.close();
             await().until(() -> listener.connections() == 2);
@@ -140,7 +180,7 @@ class SocketListenerTest {
                 assertThat(next.getInputStream().read()).isEqualTo('x');
             }
         }
-        listener.close(WampError.NORMAL, Duration.ZERO);
+        listener.close();
     }
 
     private Socket connect(SocketListener listener) throws IOException {
@@ -157,27 +197,43 @@ class SocketListenerTest {
     }
 
     private SocketListener open(EventLoops loops, int connectionsMax, int perAddress, int port) {
-        var settings =
-                new ListenerSettings(
-                        "test",
-                        "test.cfg",
-                        InetAddress.getLoopbackAddress().getHostAddress(),
-                        OptionalInt.of(port),
-                        Optional.empty(),
-                        Set.of(),
-                        128,
-                        connectionsMax,
-                        perAddress,
-                        Optional.empty(),
-                        TrustedProxies.NONE,
-                        false);
-        return SocketListener.open(
-                loops,
-                settings,
-                (listener, channel, overLimit) -> {
-                    accepted.add(overLimit);
-                    channel.pipeline().addLast(new StubHandler());
+        var listener =
+                new SocketListener(
+                        loops,
+                        (by, channel, overLimit) -> {
+                            accepted.add(overLimit);
+                            channel.pipeline().addLast(new StubHandler());
+                        });
+        listener.configure(
+                settings(
+                        port,
+                        Map.of(
+                                "connections.max",
+                                connectionsMax,
+                                "connections.per.address.max",
+                                perAddress)));
+        listener.open();
+        return listener;
+    }
+
+    static ListenerSettings settings(int port, Map<String, ?> options) {
+        return SettingsBinder.bind(ListenerOptions.class, "test", options, Path.of(""))
+                .toSettings("test", "test.cfg", "127.0.0.1", port, List.of());
+    }
+
+    private static long dropped(SocketListener listener) {
+        var sum = new LongAdder();
+        listener.collect(
+                new Sink() {
+                    @Override
+                    public void counter(String name, String help, double value, String... labels) {
+                        sum.add((long) value);
+                    }
+
+                    @Override
+                    public void gauge(String name, String help, double value, String... labels) {}
                 });
+        return sum.sum();
     }
 
     /** A handler that sends {@code x}, closes on any input and ignores {@link ShutdownEvent}. */

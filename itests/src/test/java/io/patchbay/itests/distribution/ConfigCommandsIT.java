@@ -52,7 +52,7 @@ class ConfigCommandsIT {
                         Map.entry(
                                 "io.patchbay.transport.rawsocket-default.cfg",
                                 "port = 1\nport = 2"),
-                        Map.entry("io.patchbay.transport.sse.cfg", "heartbeat.ms = often"),
+                        Map.entry("io.patchbay.transport.sse.cfg", "heartbeat.interval = often"),
                         Map.entry("io.patchbay.transport.websocket.cfg", "path = relative"),
                         Map.entry("logging.properties", "level = LOUD"),
                         Map.entry("patchbay.properties", "port.offset = -1"),

@@ -59,12 +59,9 @@ class DeadPeerIT {
         assumeTrue(Epoll.isAvailable(), "needs Linux on x86-64");
         RouterProcess router = track(RouterProcess.in(folder));
         configure(router, "net", "dead.peer.timeout = 2s");
-        configure(router, "transport.websocket", "ping.interval.ms = 0");
-        configure(router, "transport.sse", "reconnect.timeout.ms = 6000");
-        configure(
-                router,
-                "transport.longpoll",
-                "poll.timeout.ms = 2000\nreconnect.timeout.ms = 6000");
+        configure(router, "transport.websocket", "ping.interval = 0");
+        configure(router, "transport.sse", "reconnect.timeout = 6s");
+        configure(router, "transport.longpoll", "poll.timeout = 2s\nreconnect.timeout = 6s");
         router.start();
         int http = router.port("http-public");
         int raw = router.port("rawsocket-default");

@@ -155,7 +155,7 @@ class HotDeployByFilesIT {
     void changesLimitWithoutClosingSessions() throws Exception {
         String original = Files.readString(router.etc(RAW_SOCKET_CFG));
 
-        Files.writeString(router.etc(RAW_SOCKET_CFG), original + "\nmessage.limit.bytes = 1024\n");
+        Files.writeString(router.etc(RAW_SOCKET_CFG), original + "\nmessage.limit = 1KiB\n");
         eventually().until(() -> Handshakes.lengthNibble(port) == 1);
 
         unaffected.assertSelfCall();

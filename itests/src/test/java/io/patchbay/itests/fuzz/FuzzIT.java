@@ -74,11 +74,11 @@ class FuzzIT {
                 "hello.timeout = 1s\ngoodbye.timeout = 500ms\n");
         append(
                 router.etc("io.patchbay.transport.rawsocket-default.cfg"),
-                "\nhandshake.timeout.ms = 1000\nframe.timeout.ms = 1000\n");
-        append(router.etc("io.patchbay.transport.websocket.cfg"), "\nframe.timeout.ms = 1000\n");
+                "\nhandshake.timeout = 1s\nframe.timeout = 1s\n");
+        append(router.etc("io.patchbay.transport.websocket.cfg"), "\nframe.timeout = 1s\n");
         append(
                 router.etc("io.patchbay.http-public.cfg"),
-                "\nrequest.timeout.ms = 1000\nidle.timeout.ms = 1000\n");
+                "\nrequest.timeout = 1s\nidle.timeout = 1s\n");
     }
 
     private static void append(Path file, String text) throws IOException {

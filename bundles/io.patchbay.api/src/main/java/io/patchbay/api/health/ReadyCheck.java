@@ -20,12 +20,6 @@ public interface ReadyCheck extends Supplier<Optional<String>> {
      */
     String ROUTING = "patchbay.ready=routing";
 
-    /**
-     * The text that marks an unmet condition as a failure to bind a socket. A router that reports
-     * it during startup exits with code 1, so that a supervisor can restart it.
-     */
-    String BIND_FAILED = "bind failed: ";
-
     /** Returns a description of the unmet condition for operators, or empty when ready. */
     Optional<String> unmetCondition();
 

@@ -102,7 +102,7 @@ final class InboundStream {
             partialLength = (partialLength << Byte.SIZE) | (data[position++] & 0xff);
         }
         if (partialLength < 0 || partialLength > maxMessageBytes) {
-            throw new IllegalArgumentException("received a message above message.limit.bytes");
+            throw new IllegalArgumentException("received a message above message.limit");
         }
         int count = Math.min(to - position, partialLength - partialBytes);
         if (partialBytes + count > partial.length) {

@@ -372,9 +372,9 @@ public final class ResumableChannel implements Connection {
         }
         if (outbound.buffer.size()
                 > resources.settings.queueLimitBytes() + DEDICATED_WINDOW_BYTES) {
-            finish("its queue exceeds queue.limit.bytes");
+            finish("its queue exceeds queue.limit");
         } else if (!updateCharge()) {
-            finish("the replay buffers exceed resume.buffer.bytes or their memory budget");
+            finish("the replay buffers exceed resume.buffer.limit or their memory budget");
         } else {
             startTimer();
             ConnectionHandler current = handler;

@@ -2,6 +2,7 @@ package io.patchbay.cluster.config;
 
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.net.EventLoops;
+import io.patchbay.net.SocketListener;
 import io.patchbay.spi.cluster.ClusterIdentity;
 import io.patchbay.spi.cluster.Node;
 
@@ -18,6 +19,7 @@ import java.util.function.Supplier;
 public record NodeContext(
         Node self,
         EventLoops loops,
+        SocketListener listener,
         EventLoopExecutor timerLoop,
         Path nodesFile,
         Supplier<Optional<ClusterIdentity>> identity) {}

@@ -10,14 +10,14 @@ import io.patchbay.cluster.wire.LinkConnection;
 import io.patchbay.cluster.wire.LinkInitializer;
 import io.patchbay.net.Dialer;
 import io.patchbay.net.EventLoops;
-import io.patchbay.net.ListenerSettings;
+import io.patchbay.net.NettyChannels;
 import io.patchbay.net.NettyLoop;
+import io.patchbay.net.SocketListener;
 import io.patchbay.net.TlsContext;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
 /** Opens connections to other nodes. Thread-safe and non-blocking. */
@@ -25,19 +25,16 @@ public final class NodeDialer {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final EventLoops loops;
-    private final Dialer dialer;
-    private final Optional<TlsContext> tls;
-    private final Optional<Future<?>> tlsRefresh;
-    private final boolean secure;
+    private final SocketListener listener;
     private final LinkSettings settings;
     private volatile boolean closed;
 
-    public NodeDialer(EventLoops loops, ListenerSettings listener, LinkSettings settings) {
-        this.tls = listener.tls().map(keys -> TlsContext.forClient(listener.source(), keys));
-        this.tlsRefresh = tls.map(context -> context.scheduleRefresh(loops));
+    /**
+     * @param listener provides the certificate and the trusted CAs
+     */
+    public NodeDialer(EventLoops loops, SocketListener listener, LinkSettings settings) {
         this.loops = loops;
-        this.dialer = new Dialer(loops, listener.name(), tls);
-        this.secure = tls.isPresent();
+        this.listener = listener;
         this.settings = settings;
     }
 
@@ -62,38 +59,45 @@ public final class NodeDialer {
     /** Makes all further connection attempts fail. */
     public void close() {
         closed = true;
-        tlsRefresh.ifPresent(task -> task.cancel(false));
     }
 
     private void dial(NettyLoop loop, String address, Attempt attempt) {
         InetSocketAddress resolved = HostPortFormat.resolve(address);
+        Optional<TlsContext> tls = listener.clientContext();
         if (closed) {
             attempt.fail(Reason.NOT_NOW.exception("this node is shutting down"));
         } else if (resolved.isUnresolved()) {
             attempt.fail(Reason.NOT_NOW.exception("the host name cannot be resolved"));
-        } else if (!secure && !resolved.getAddress().isLoopbackAddress()) {
+        } else if (tls.isEmpty() && !resolved.getAddress().isLoopbackAddress()) {
             attempt.fail(
                     Reason.CERTIFICATE.exception(
                             "cluster connections to other machines require TLS certificates;"
                                     + " create them with `bin/patchbay cluster`"));
         } else {
-            tls.ifPresent(TlsContext::refresh); // never older than the listener's certificate
             Consumer<Throwable> onFailure =
                     e -> attempt.fail(Reason.NOT_NOW.exception(String.valueOf(e.getMessage())));
-            dialer.dial(
-                    loop, resolved, TIMEOUT, channel -> initChannel(channel, attempt), onFailure);
+            new Dialer(loops, "cluster", tls)
+                    .dial(
+                            loop,
+                            resolved,
+                            TIMEOUT,
+                            channel -> initChannel(channel, attempt),
+                            onFailure);
         }
     }
 
     private void initChannel(Channel channel, Attempt attempt) {
         Consumer<Throwable> onFailure = e -> attempt.fail(HandshakeRejectedException.tlsFailure(e));
         var initializer =
-                new LinkInitializer(secure, open -> startHandshake(open, attempt), onFailure);
+                new LinkInitializer(
+                        NettyChannels.isSecure(channel),
+                        open -> startHandshake(open, attempt),
+                        onFailure);
         channel.pipeline().addLast(initializer);
     }
 
     private LinkConnection startHandshake(Channel channel, Attempt attempt) {
-        ConnectionInfo info = dialer.connectionInfo(channel, "cluster");
+        ConnectionInfo info = listener.connectionInfo(channel, "cluster");
         var connection = new LinkConnection(channel, loops, info, settings);
         connection.attach(new OutboundHandshake(connection, attempt));
         return connection;

@@ -1,6 +1,7 @@
 package io.patchbay.cluster.link;
 
 import io.patchbay.cluster.config.ClusterSettings;
+import io.patchbay.cluster.config.SeedList;
 import io.patchbay.cluster.handshake.HandshakeRequest;
 import io.patchbay.spi.cluster.ClusterIdentity;
 import io.patchbay.spi.cluster.ClusterIdentity.Claim;
@@ -24,15 +25,22 @@ import java.util.function.Supplier;
 final class ClusterBootstrapPolicy {
     private final Supplier<Optional<ClusterIdentity>> identity;
     private final SeedTracker seeds;
-    private final boolean isForced;
-    private final int minimumNodes;
+    private boolean isForced;
+    private int minimumNodes;
 
     /**
      * @param identity empty while the store is not loaded
      */
-    ClusterBootstrapPolicy(ClusterSettings settings, Supplier<Optional<ClusterIdentity>> identity) {
+    ClusterBootstrapPolicy(
+            ClusterSettings settings,
+            SeedList seeds,
+            Supplier<Optional<ClusterIdentity>> identity) {
         this.identity = identity;
-        this.seeds = new SeedTracker(settings.seeds());
+        this.seeds = new SeedTracker(seeds);
+        configure(settings);
+    }
+
+    void configure(ClusterSettings settings) {
         this.isForced = settings.forceBootstrap();
         this.minimumNodes = settings.quorum().nodes();
     }

@@ -1,5 +1,6 @@
 package io.patchbay.cluster.link;
 
+import io.patchbay.cluster.config.SeedList;
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.cluster.channel.ChannelKey;
@@ -98,6 +99,7 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
     public ClusterLinkManager(
             NodeContext context,
             ClusterSettings settings,
+            SeedList seeds,
             ReachabilityTracker reachability,
             KnownNodesFile knownNodes,
             Function<ClusterLinkManager, MembershipProtocol> swimFactory) {
@@ -107,10 +109,10 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
         this.context = context;
         this.dialer =
                 new NodeDialer(
-                        context.loops(), settings.listener().orElseThrow(), settings.links());
+                        context.loops(), context.listener(), settings.links());
         this.reachability = reachability;
         this.knownNodes = knownNodes;
-        this.bootstrap = new ClusterBootstrapPolicy(settings, context.identity());
+        this.bootstrap = new ClusterBootstrapPolicy(settings, seeds, context.identity());
         this.resources = new ChannelResources(settings.links(), NodeMemory.SHARED.internal());
         this.channels = new ProtocolChannels(this, dialer, context.loops(), resources);
         this.relays = new RelayRouter(this, settings.links());
@@ -121,6 +123,12 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
     @Override
     public HandshakeRequest self() {
         return handshakeRequest("", 0);
+    }
+
+    /** Applies the changed conditions for initializing a cluster. */
+    public synchronized void configure(ClusterSettings settings) {
+        bootstrap.configure(settings);
+        announceBootstrapState();
     }
 
     public void setAdvertisedAddress(String address) {

@@ -132,7 +132,7 @@ final class LinkSupervisor {
         if (!isMember) {
             link.terminateChannels("the node is no longer a member");
         } else if (!hasPath && link.resumeEnd.hasPassed()) {
-            link.terminateChannels("the node was unreachable for longer than resume.timeout.ms");
+            link.terminateChannels("the node was unreachable for longer than resume.timeout");
         } else if (previous != null && reachable == null) {
             LOG.warn("Cluster: node {} is unreachable, directly and through other nodes", previous);
             link.needsSync = true;

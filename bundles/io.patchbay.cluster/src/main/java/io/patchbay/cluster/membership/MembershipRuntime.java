@@ -3,12 +3,12 @@ package io.patchbay.cluster.membership;
 import static io.patchbay.cluster.handshake.HandshakeRejectedException.tlsFailure;
 
 import io.netty.channel.Channel;
-import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.cluster.config.ClusterSettings;
 import io.patchbay.cluster.config.HostPortFormat;
+import io.patchbay.cluster.config.LinkSettings;
 import io.patchbay.cluster.config.NodeContext;
 import io.patchbay.cluster.config.SeedList;
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
@@ -16,15 +16,13 @@ import io.patchbay.cluster.handshake.InboundHandshake;
 import io.patchbay.cluster.handshake.RejectionReporter;
 import io.patchbay.cluster.link.ClusterLinkManager;
 import io.patchbay.cluster.link.KnownNodesFile;
-import io.patchbay.cluster.pki.CertificateExpiryMonitor;
 import io.patchbay.cluster.swim.SwimGossip;
 import io.patchbay.cluster.swim.SwimProtocol;
 import io.patchbay.cluster.wire.LinkConnection;
 import io.patchbay.cluster.wire.LinkInitializer;
-import io.patchbay.net.ListenerSettings;
+import io.patchbay.net.NettyChannels;
 import io.patchbay.net.SocketListener;
 import io.patchbay.spi.cluster.ClusterProtocol;
-import io.patchbay.wamp.WampError;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +33,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Runs the cluster listener, links and discovery for one configuration. Thread-safe. */
+/** Runs the links and discovery while this node has one address. Thread-safe. */
 public final class MembershipRuntime {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipRuntime.class);
     private static final Duration GRACE = Duration.ofSeconds(1);
@@ -47,30 +45,31 @@ public final class MembershipRuntime {
 
     private final NodeContext context;
     private final EventLoopExecutor timerLoop;
-    private final ClusterSettings settings;
+    private final LinkSettings linkSettings;
     private final PartitionMonitor partitionMonitor;
     private final RejectionReporter rejections = new RejectionReporter();
-    private final SocketListener listener;
-    private final CertificateExpiryMonitor certificates;
+    private final Consumer<String> onEviction;
+    private final KnownNodesFile knownNodes;
     private final ClusterLinkManager links;
     private final NodeDiscovery discovery;
     private final Consumer<String> onConflict;
     private long conflictStartNanos;
     private long lastConflictNanos;
     private boolean isConflictLogged;
+    private volatile ClusterSettings settings;
     private volatile boolean closed;
 
     /**
-     * Binds the listener and starts discovery.
+     * Prepares the links for the open listener of the context.
      *
      * @param onConflict called, possibly repeatedly, if another node has this node's name
      * @param onEviction called on a new thread, possibly repeatedly, for a node that exceeds the
      *     eviction timeout
-     * @throws ConfigException if a setting cannot be applied, for example a port that is in use
      */
     public MembershipRuntime(
             NodeContext context,
             ClusterSettings settings,
+            SeedList seeds,
             Collection<ClusterProtocol> protocols,
             MembershipListeners listeners,
             SwimGossip gossip,
@@ -79,71 +78,76 @@ public final class MembershipRuntime {
         this.context = context;
         this.timerLoop = context.timerLoop();
         this.settings = settings;
+        this.linkSettings = settings.links();
         this.partitionMonitor = new PartitionMonitor(listeners, timerLoop, settings.quorum());
         this.onConflict = onConflict;
-        var knownNodes = new KnownNodesFile(context.nodesFile());
+        this.onEviction = onEviction;
+        this.knownNodes = new KnownNodesFile(context.nodesFile());
         this.links =
                 new ClusterLinkManager(
                         context,
                         settings,
+                        seeds,
                         partitionMonitor,
                         knownNodes,
                         manager ->
                                 new SwimProtocol(
                                         manager, gossip, settings.links().resumeTimeout()));
-        this.listener =
-                SocketListener.open(
-                        context.loops(), settings.listener().orElseThrow(), this::accept);
-        this.certificates = new CertificateExpiryMonitor(listener, timerLoop);
-        int port = ((InetSocketAddress) listener.addresses().getFirst()).getPort();
+        int port = ((InetSocketAddress) context.listener().addresses().getFirst()).getPort();
         String address = settings.address();
         links.setAdvertisedAddress(
                 HostPortFormat.isValid(address) ? address : HostPortFormat.format(address, port));
         protocols.forEach(links::add);
-        this.discovery = new NodeDiscovery(links, settings.seeds(), timerLoop, this::onNameTaken);
+        this.discovery = new NodeDiscovery(links, seeds, timerLoop, this::onNameTaken);
+    }
+
+    /** Starts discovery, once {@link #accept} receives the inbound connections. */
+    public void start(boolean hasSeeds) {
         Map<String, String> previousNodes = knownNodes.read();
-        boolean expectsPeers = !previousNodes.isEmpty() || !settings.seeds().entries().isEmpty();
+        boolean expectsPeers = !previousNodes.isEmpty() || hasSeeds;
         partitionMonitor.start(context.self(), expectsPeers);
         startDiscoveryTimeout();
         previousNodes.forEach(links::addNode);
         discovery.start();
-        if (settings.evictionTimeout().isPositive()) {
-            checkEvictions(onEviction);
-        }
+        checkEvictions();
     }
 
-    private void checkEvictions(Consumer<String> onEviction) {
-        if (!closed) {
-            for (String node : links.evictionCandidates(settings.evictionTimeout())) {
+    private void checkEvictions() {
+        if (closed) {
+            return;
+        }
+        Duration timeout = settings.evictionTimeout();
+        if (timeout.isPositive()) {
+            for (String node : links.evictionCandidates(timeout)) {
                 Thread.ofVirtual()
                         .name("patchbay-cluster-evict")
                         .start(() -> onEviction.accept(node));
             }
-            timerLoop.schedule(() -> checkEvictions(onEviction), GRACE);
         }
+        timerLoop.schedule(this::checkEvictions, GRACE);
     }
 
     public ClusterLinkManager links() {
         return links;
     }
 
-    /** Replaces the seeds without closing existing links. */
-    public void updateSeeds(SeedList seeds) {
+    /** Applies settings with an unchanged address, without closing any link. */
+    public void configure(ClusterSettings next, SeedList seeds) {
+        settings = next;
+        partitionMonitor.setQuorum(next.quorum());
+        links.configure(next);
         discovery.updateSeeds(seeds);
     }
 
     /** Notifies the other nodes and closes all connections. */
     public void close() {
         closed = true;
-        certificates.close();
         discovery.close();
         links.close();
-        listener.close(WampError.SYSTEM_SHUTDOWN, GRACE);
     }
 
     public void collect(Sink sink) {
         rejections.collect(sink);
-        certificates.collect(sink);
         partitionMonitor.collect(sink);
         links.collect(sink);
     }
@@ -170,7 +174,7 @@ public final class MembershipRuntime {
                             + " previously known addresses; serving standalone while discovery"
                             + " continues",
                     settings.discoveryTimeout().toSeconds(),
-                    String.join(", ", settings.seeds().entries()));
+                    String.join(", ", settings.seeds()));
         }
     }
 
@@ -203,8 +207,9 @@ public final class MembershipRuntime {
                 && System.nanoTime() - conflictStartNanos < 2 * NAME_CONFLICT_TIMEOUT.toNanos();
     }
 
-    private void accept(SocketListener source, Channel channel, boolean overLimit) {
-        boolean secure = settings.listener().flatMap(ListenerSettings::tls).isPresent();
+    /** Initializes a connection that the listener has accepted. */
+    public void accept(SocketListener source, Channel channel, boolean overLimit) {
+        boolean secure = NettyChannels.isSecure(channel);
         Consumer<Throwable> onFailure =
                 cause -> rejections.report(channel.remoteAddress(), tlsFailure(cause));
         var initializer =
@@ -216,7 +221,7 @@ public final class MembershipRuntime {
     private LinkConnection startHandshake(
             SocketListener source, Channel channel, boolean overLimit) {
         ConnectionInfo info = source.connectionInfo(channel, "cluster");
-        var connection = new LinkConnection(channel, context.loops(), info, settings.links());
+        var connection = new LinkConnection(channel, context.loops(), info, linkSettings);
         var handshake = new InboundHandshake(connection, links, rejections);
         connection.attach(handshake);
         if (overLimit) {

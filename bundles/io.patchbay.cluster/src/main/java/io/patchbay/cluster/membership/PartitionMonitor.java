@@ -25,7 +25,7 @@ public final class PartitionMonitor implements ReachabilityTracker {
 
     private final MembershipListeners listeners;
     private final EventLoopExecutor timerLoop;
-    private final Quorum quorum;
+    private Quorum quorum;
     private int knownCount;
     private boolean partitioned;
     private boolean hasQuorum = true;
@@ -45,6 +45,15 @@ public final class PartitionMonitor implements ReachabilityTracker {
     synchronized void start(Node self, boolean discovering) {
         hasQuorum = !listeners.view().isolated();
         update(Set.of(self), 1, discovering);
+    }
+
+    synchronized void setQuorum(Quorum next) {
+        if (!next.equals(quorum)) {
+            quorum = next;
+            View view = listeners.view();
+            update(view.reachableNodes(), knownCount, view.discovering());
+            timerLoop.schedule(this::isolateIfDue, quorum.gracePeriod()); // it may be longer now
+        }
     }
 
     @Override

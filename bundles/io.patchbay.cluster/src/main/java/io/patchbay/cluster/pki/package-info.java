@@ -1,4 +1,4 @@
-/** The command-line tool that creates the cluster's certificates, and expiry monitoring. */
+/** The command-line tool that creates the cluster's certificates. */
 @NullMarked
 package io.patchbay.cluster.pki;
 

@@ -1,7 +1,10 @@
 package io.patchbay.http.message;
 
+import static io.patchbay.api.config.SettingsBinder.require;
+
 import io.netty.util.NetUtil;
-import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.config.Description;
+import io.patchbay.api.config.Setting;
 
 import java.util.List;
 import java.util.Locale;
@@ -13,25 +16,25 @@ import java.util.Locale;
  *
  * @param patterns lowercase names, {@code *.domain} or {@code *}
  */
-public record AllowedHosts(List<String> patterns) {
+public record AllowedHosts(
+        @Setting(key = "allowed.hosts")
+                @Description(
+                        "Comma-separated domain names that clients on the same machine may"
+                                + " request without TLS, such as `example.com`, `*.example.com` or `*`. IP"
+                                + " addresses, `localhost` and names without a dot are always allowed.")
+                List<String> patterns) {
     private static final String ANY = "*";
     private static final String SUBDOMAINS = "*.";
 
-    /**
-     * Parses a setting with comma-separated patterns.
-     *
-     * @throws io.patchbay.api.config.ConfigException if a pattern is invalid
-     */
-    public static AllowedHosts of(ConfigReader settings, String key) {
-        List<String> patterns =
-                settings.getStringList(key).stream()
+    public AllowedHosts {
+        patterns =
+                patterns.stream()
                         .map(pattern -> withoutFinalDot(pattern.toLowerCase(Locale.ROOT)))
                         .toList();
-        if (!patterns.stream().allMatch(pattern -> pattern.matches("\\*|(\\*\\.)?\\w[\\w.-]*"))) {
-            throw settings.invalid(
-                    key, "* or host names like example.com and *.example.com, without a port");
-        }
-        return new AllowedHosts(patterns);
+        require(
+                patterns.stream().allMatch(pattern -> pattern.matches("\\*|(\\*\\.)?\\w[\\w.-]*")),
+                "allowed.hosts",
+                "* or host names like example.com and *.example.com, without a port");
     }
 
     /** Returns whether a lowercase host without a port is allowed. */

@@ -2,15 +2,10 @@ package io.patchbay.http.server;
 
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.http.stream.RequestBodyBudget;
-import io.patchbay.net.SocketListener;
 import io.patchbay.support.metrics.ScopedSink;
 
-import org.jspecify.annotations.Nullable;
-
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -50,16 +45,7 @@ final class HttpCounters {
         upgrades.increment();
     }
 
-    /**
-     * Reports these counters and those of the listener's sockets.
-     *
-     * @param sockets the sockets, or null while the listener is closed
-     */
-    void collect(
-            Sink sink,
-            String listener,
-            @Nullable SocketListener sockets,
-            RequestBodyBudget budget) {
+    void collect(Sink sink, String listener, int connections, RequestBodyBudget budget) {
         var metrics = new ScopedSink(sink, "", "listener", listener);
         for (int i = 1; i < STATUS_CLASSES; i++) {
             metrics.counter(
@@ -93,28 +79,10 @@ final class HttpCounters {
         metrics.gauge(
                 "patchbay_http_connections",
                 "Open connections, including upgraded ones",
-                sockets == null ? 0 : sockets.connections());
+                connections);
         metrics.gauge(
                 "patchbay_http_body_memory_bytes",
                 "Memory used by buffered request bodies",
                 budget.used());
-        if (sockets == null) {
-            return;
-        }
-        metrics.counter(
-                "patchbay_http_connections_rejected_total",
-                "Connections closed immediately because of a connection limit",
-                sockets.dropped());
-        metrics.counter(
-                "patchbay_http_untrusted_connections_total",
-                "Connections closed because of an untrusted source or an invalid PROXY header",
-                sockets.untrusted());
-        Optional<Instant> expiry = sockets.certificateExpiry();
-        if (expiry.isPresent()) {
-            metrics.gauge(
-                    "patchbay_http_certificate_expiry_seconds",
-                    "Earliest certificate expiry, in seconds since the Unix epoch",
-                    expiry.get().getEpochSecond());
-        }
     }
 }

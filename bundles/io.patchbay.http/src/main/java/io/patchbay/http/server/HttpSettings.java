@@ -1,92 +1,98 @@
 package io.patchbay.http.server;
 
-import io.patchbay.api.config.ComponentConfig;
-import io.patchbay.api.config.ConfigException;
-import io.patchbay.api.config.ConfigReader;
+import static io.patchbay.api.config.SettingsBinder.require;
+
+import io.patchbay.api.config.Description;
+import io.patchbay.api.config.Setting;
+import io.patchbay.api.config.SettingsFile;
 import io.patchbay.http.message.AllowedHosts;
 import io.patchbay.http.message.ForwardedHeaders;
+import io.patchbay.net.ListenerOptions;
 import io.patchbay.net.ListenerSettings;
 
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 
-/**
- * The validated configuration of an HTTP listener.
- *
- * @param bodyMemoryLimitBytes the memory limit for the buffered request bodies of all connections
- * @param headers the headers added to every response that does not set them
- */
+/** The settings of one HTTP listener. */
+@SettingsFile(pid = HttpListener.PID, instances = SettingsFile.Instances.ZERO_OR_MORE)
+@Description("An HTTP listener. Each file defines one. See docs/guides/http.md.")
 record HttpSettings(
-        ListenerSettings listener,
-        HttpLimits limits,
-        long bodyMemoryLimitBytes,
-        ForwardedHeaders forwardedHeaders,
+        @Setting(key = "host", byDefault = "127.0.0.1") @Description("Address to listen on.")
+                String host,
+        @Setting(key = "port", byDefault = "18080", min = "-1", max = "65535")
+                @Description("TCP port. 0 selects a free port, which is logged; -1 disables TCP.")
+                int port,
+        ListenerOptions listener,
+        @Setting(key = "proxy.headers", byDefault = "x-forwarded")
+                @Description(
+                        "Headers in which trusted proxies report the client's address:"
+                                + " `x-forwarded` or `forwarded`.")
+                ProxyHeaders proxyHeaders,
         AllowedHosts allowedHosts,
-        Map<String, String> headers) {
+        HttpLimits limits,
+        @Setting(key = "body.memory.limit", byDefault = "64MiB")
+                @Description(
+                        "Memory for all buffered request bodies, separately for authenticated and"
+                                + " unauthenticated requests. An unauthenticated body of up to 1/1024 of"
+                                + " this is limited only by `unauthenticated.limit`.")
+                long bodyMemoryLimitBytes,
+        @Setting(key = "header.x.frame.options", byDefault = "SAMEORIGIN")
+                @Description(
+                        "`X-Frame-Options` header of responses that do not set it. If empty, the"
+                                + " header is omitted.")
+                Optional<String> frameOptions,
+        @Setting(key = "header.content.security.policy")
+                @Description(
+                        "`Content-Security-Policy` header of responses that do not set it. If"
+                                + " empty, the header is omitted.")
+                Optional<String> contentSecurityPolicy,
+        @Setting(key = "header.server")
+                @Description(
+                        "`Server` header of responses that do not set it. If empty, the header is"
+                                + " omitted.")
+                Optional<String> server,
+        @Setting(key = "header.strict.transport.security", byDefault = "0", max = "3650d")
+                @Description(
+                        "`max-age` of the `Strict-Transport-Security` header on TLS listeners."
+                                + " Browsers apply it to all ports of the host. 0 omits the header.")
+                Duration strictTransportSecurity) {
 
-    private static final int MIN_BYTES = 128;
-    private static final int MAX_HEADERS = 1000;
-
-    /**
-     * Parses and validates the settings.
-     *
-     * @throws ConfigException if a value is invalid
-     */
-    static HttpSettings of(Map<String, Object> properties) {
-        ConfigReader settings =
-                ComponentConfig.read(HttpListener.PID, HttpListener.Config.class, properties);
-
-        HttpLimits limits = limits(settings);
-        ListenerSettings listener = ListenerSettings.of("http-" + name(properties), settings);
-        boolean useRfc7239 =
-                settings.getChoice("proxy.headers", "x-forwarded", "forwarded").equals("forwarded");
-        return new HttpSettings(
-                limits.streamsMax() == 0
-                        ? listener
-                        : listener.withAlpnProtocols(ProtocolNegotiator.ALPN_PROTOCOLS),
-                limits,
-                settings.getLong("body.memory.limit.bytes", 0, Long.MAX_VALUE),
-                new ForwardedHeaders(listener.proxies(), useRfc7239),
-                AllowedHosts.of(settings, "allowed.hosts"),
-                headers(settings, listener.tls().isPresent()));
+    enum ProxyHeaders {
+        X_FORWARDED,
+        FORWARDED
     }
 
-    /** Returns the listener name, which is derived from the name of the configuration file. */
-    static String name(Map<String, Object> properties) {
-        return ComponentConfig.instanceName(HttpListener.PID, properties);
+    HttpSettings {
+        listener.requireSocket(port);
+        requirePrintable("header.x.frame.options", frameOptions);
+        requirePrintable("header.content.security.policy", contentSecurityPolicy);
+        requirePrintable("header.server", server);
     }
 
-    private static HttpLimits limits(ConfigReader settings) {
-        return new HttpLimits(
-                settings.getInt("url.limit.bytes", MIN_BYTES, 1 << 20),
-                settings.getInt("header.limit.bytes", MIN_BYTES, 1 << 20),
-                settings.getInt("headers.max", 1, MAX_HEADERS),
-                settings.getInt("body.limit.bytes", 0, 1 << 30),
-                settings.getInt("requests.max", 0, Integer.MAX_VALUE),
-                settings.getInt("http2.streams.max", 0, 10_000),
-                settings.getInt("compression.min.bytes", 0, 1 << 30),
-                settings.getMillis("request.timeout.ms", 1),
-                settings.getMillis("response.timeout.ms", 1),
-                settings.getMillis("idle.timeout.ms", 1));
+    private static void requirePrintable(String key, Optional<String> value) {
+        require(value.orElse("").matches("[ -~]*"), key, "printable ASCII");
     }
 
-    private static Map<String, String> headers(ConfigReader settings, boolean overTls) {
+    ListenerSettings socketSettings(String name, String source) {
+        List<String> alpn =
+                limits.streamsMax() == 0 ? List.of() : ProtocolNegotiator.ALPN_PROTOCOLS;
+        return listener.toSettings(name, source, host, port, alpn);
+    }
+
+    ConnectionSettings connectionSettings(ListenerSettings socket) {
         var headers = new LinkedHashMap<String, String>();
         headers.put("x-content-type-options", "nosniff");
-        for (String name : List.of("x-frame-options", "content-security-policy", "server")) {
-            String value = settings.getString("header." + name.replace('-', '.'));
-            if (value.chars().anyMatch(c -> c < ' ' || c > '~')) {
-                throw settings.invalid("header." + name.replace('-', '.'), "printable ASCII");
-            }
-            if (!value.isEmpty()) {
-                headers.put(name, value);
-            }
+        frameOptions.ifPresent(value -> headers.put("x-frame-options", value));
+        contentSecurityPolicy.ifPresent(value -> headers.put("content-security-policy", value));
+        server.ifPresent(value -> headers.put("server", value));
+        if (socket.tls().isPresent() && strictTransportSecurity.isPositive()) {
+            headers.put(
+                    "strict-transport-security", "max-age=" + strictTransportSecurity.toSeconds());
         }
-        int seconds = settings.getInt("header.strict.transport.security.s", 0, Integer.MAX_VALUE);
-        if (overTls && seconds > 0) {
-            headers.put("strict-transport-security", "max-age=" + seconds);
-        }
-        return headers;
+        var forwarded =
+                new ForwardedHeaders(socket.proxies(), proxyHeaders == ProxyHeaders.FORWARDED);
+        return new ConnectionSettings(socket.name(), limits, forwarded, allowedHosts, headers);
     }
 }

@@ -178,7 +178,7 @@ final class InboundRequest {
     }
 
     private Optional<HttpResponseStatus> checkHost() {
-        HttpSettings settings = listenerContext.settings();
+        ConnectionSettings settings = listenerContext.settings();
         Optional<String> host =
                 head.findDisallowedHost(
                         listenerContext.connectionInfo().get(),
@@ -188,7 +188,7 @@ final class InboundRequest {
         if (host.isPresent() && HOST_WARNINGS.tryAcquire(host.get(), System.nanoTime())) {
             LOG.warn(
                     "Listener {} refused a local request for host {}. Add the host to allowed.hosts, or a proxy on this machine to proxy.trusted",
-                    settings.listener().name(),
+                    settings.listenerName(),
                     host.get());
         }
         return host.map(name -> HOST_NOT_ALLOWED);

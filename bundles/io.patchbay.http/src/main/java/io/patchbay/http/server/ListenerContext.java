@@ -20,7 +20,7 @@ record ListenerContext(
         RouteTable routeTable,
         HttpCounters counters,
         RequestBodyBudget budget,
-        HttpSettings settings,
+        ConnectionSettings settings,
         boolean overLimit,
         boolean isBoundToLoopback,
         Supplier<ConnectionInfo> connectionInfo) {

@@ -1,8 +1,11 @@
 package io.patchbay.http.spi;
 
+import static io.patchbay.api.config.SettingsBinder.require;
+
 import com.google.re2j.Pattern;
 
-import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.config.Description;
+import io.patchbay.api.config.Setting;
 import io.patchbay.support.log.LogThrottle;
 
 import org.slf4j.Logger;
@@ -10,13 +13,19 @@ import org.slf4j.LoggerFactory;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Predicate;
 
 /**
  * An allowlist for the {@code Origin} header. It protects browser users from cross-site
  * connections; other clients can omit or forge the header. Immutable.
  */
-public final class AllowedOrigins {
+public record AllowedOrigins(
+        @Setting(key = "origins", byDefault = "loopback")
+                @Description(
+                        "Comma-separated origins of the web pages that may connect: `loopback`,"
+                                + " `null`, `*`, or an origin with optional wildcards, such as"
+                                + " `https://*.example.com`.")
+                List<String> patterns) {
+
     private static final String ANY = "*";
     private static final String LOOPBACK = "loopback";
     private static final Pattern LOOPBACK_ORIGIN =
@@ -28,33 +37,15 @@ public final class AllowedOrigins {
     private static final Logger LOG = LoggerFactory.getLogger(AllowedOrigins.class);
     private static final LogThrottle WARNINGS = new LogThrottle(1, 5);
 
-    private final List<String> patterns;
-    private final Predicate<String> rule;
-
-    private AllowedOrigins(List<String> patterns) {
-        this.patterns = patterns;
-        this.rule =
-                patterns.stream().map(AllowedOrigins::rule).reduce(origin -> false, Predicate::or);
-    }
-
-    /**
-     * Parses a setting with comma-separated entries: {@code loopback}, {@code null}, {@code *}, or
-     * origins that may contain {@code *} wildcards.
-     *
-     * @throws io.patchbay.api.config.ConfigException if an entry is invalid
-     */
-    public static AllowedOrigins of(ConfigReader settings, String key) {
-        List<String> patterns = settings.getStringList(key);
+    public AllowedOrigins {
         for (String pattern : patterns) {
             boolean isKeyword = pattern.equals(ANY) || pattern.equals(LOOPBACK);
-            if (!isKeyword && !PATTERN_SYNTAX.matches(pattern.toLowerCase(Locale.ROOT))) {
-                throw settings.invalid(
-                        key,
-                        "*, loopback, null or origins like https://example.com and"
-                                + " https://*.example.com, separated by commas");
-            }
+            require(
+                    isKeyword || PATTERN_SYNTAX.matches(pattern.toLowerCase(Locale.ROOT)),
+                    "origins",
+                    "*, loopback, null or origins like https://example.com and"
+                            + " https://*.example.com, separated by commas");
         }
-        return new AllowedOrigins(patterns);
     }
 
     /**
@@ -62,7 +53,8 @@ public final class AllowedOrigins {
      * limited number of refusals.
      */
     public boolean allows(String origin) {
-        boolean isAllowed = rule.test(origin.toLowerCase(Locale.ROOT));
+        String lowercase = origin.toLowerCase(Locale.ROOT);
+        boolean isAllowed = patterns.stream().anyMatch(pattern -> matches(pattern, lowercase));
         if (!isAllowed) {
             String logged = origin.substring(0, Math.min(origin.length(), MAX_LOGGED_LENGTH));
             if (WARNINGS.tryAcquire(logged, System.nanoTime())) {
@@ -75,11 +67,16 @@ public final class AllowedOrigins {
         return isAllowed;
     }
 
-    private static Predicate<String> rule(String pattern) {
+    private static boolean matches(String pattern, String origin) {
         return switch (pattern) {
-            case ANY -> origin -> true;
-            case LOOPBACK -> LOOPBACK_ORIGIN::matches;
-            default -> glob(pattern.toLowerCase(Locale.ROOT))::matches;
+            case ANY -> true;
+            case LOOPBACK -> LOOPBACK_ORIGIN.matches(origin);
+            default -> {
+                String lowercase = pattern.toLowerCase(Locale.ROOT);
+                yield lowercase.contains(ANY)
+                        ? glob(lowercase).matches(origin)
+                        : lowercase.equals(origin);
+            }
         };
     }
 
@@ -88,15 +85,5 @@ public final class AllowedOrigins {
      */
     private static Pattern glob(String pattern) {
         return Pattern.compile(Pattern.quote(pattern).replace("\\*", "[^/@]*"));
-    }
-
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof AllowedOrigins that && patterns.equals(that.patterns);
-    }
-
-    @Override
-    public int hashCode() {
-        return patterns.hashCode();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.SettingsBinder;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -76,7 +77,10 @@ class AllowedHostsTest {
     @ValueSource(strings = {"example.com:80", "https://example.com", "a*.example.com"})
     void rejectsInvalidPattern(String pattern) {
         assertThatThrownBy(
-                        () -> HttpSettings.of(ListenerFixture.properties("allowed.hosts", pattern)))
+                        () ->
+                                SettingsBinder.bind(
+                                        HttpSettings.class,
+                                        ListenerFixture.properties("allowed.hosts", pattern)))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("allowed.hosts");
     }

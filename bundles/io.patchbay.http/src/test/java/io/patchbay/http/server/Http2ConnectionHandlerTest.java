@@ -242,7 +242,7 @@ class Http2ConnectionHandlerTest {
     })
     void closesConnectionAfterManyResets(
             String name, int requestFlags, int type, int flags, String payload) throws Exception {
-        try (var plain = new ListenerFixture("idle.timeout.ms", "600000");
+        try (var plain = new ListenerFixture("idle.timeout", "10m");
                 var socket = new Socket("127.0.0.1", open(plain))) {
             plain.mount("/never", request -> new CompletableFuture<>());
             socket.setSoTimeout(30_000);

@@ -119,7 +119,7 @@ class HttpListenerTest {
 
         try (RawHttpClient client = fixture.connect()) {
             client.send(GET).readResponse();
-            fixture.listener().modified(ListenerFixture.properties("url.limit.bytes", "128"));
+            fixture.listener().modified(ListenerFixture.properties("url.limit", "128B"));
 
             assertThat(fixture.port()).isEqualTo(originalPort);
             assertThat(client.send(GET).readResponse()).startsWith("HTTP/1.1 200 ");
@@ -155,7 +155,7 @@ class HttpListenerTest {
                 ServerSocket occupied = new ServerSocket(0)) {
             client.send(GET).readResponse();
             fixture.listener().modified(ListenerFixture.properties("port", "eighty"));
-            fixture.listener().modified(ListenerFixture.properties("idle.timeout.ms", "0"));
+            fixture.listener().modified(ListenerFixture.properties("idle.timeout", "0"));
             fixture.listener().modified(ListenerFixture.properties("host", "no.such.host.invalid"));
             fixture.listener()
                     .modified(ListenerFixture.properties("port", occupied.getLocalPort()));

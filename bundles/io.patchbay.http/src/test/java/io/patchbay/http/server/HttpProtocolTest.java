@@ -289,7 +289,7 @@ class HttpProtocolTest {
 
     @Test
     void rejectsOversizedRequestLineHeadersAndBody() throws IOException {
-        configure("url.limit.bytes", 200, "header.limit.bytes", 300, "body.limit.bytes", "10");
+        configure("url.limit", "200B", "header.limit", "300B", "body.limit", "10B");
         fixture.mountEcho("/echo");
         String post = "POST /echo HTTP/1.1\r\nhost: x\r\n";
 
@@ -311,7 +311,7 @@ class HttpProtocolTest {
 
     @Test
     void enforcesSharedBodyMemoryLimit() throws Exception {
-        configure("body.memory.limit.bytes", 1000);
+        configure("body.memory.limit", "1000B");
         fixture.mountEcho("/echo");
         String post = "POST /echo HTTP/1.1\r\nhost: x\r\ncontent-length: 800\r\n\r\n";
 
@@ -352,7 +352,7 @@ class HttpProtocolTest {
 
     @Test
     void timesOutSlowRequests() throws IOException {
-        configure("request.timeout.ms", 100);
+        configure("request.timeout", "100ms");
         fixture.mountEcho("/echo");
 
         try (RawHttpClient silent = fixture.connect();
@@ -370,7 +370,7 @@ class HttpProtocolTest {
 
     @Test
     void closesIdleConnections() throws IOException {
-        configure("idle.timeout.ms", 100);
+        configure("idle.timeout", "100ms");
         fixture.mountEcho("/echo");
 
         try (RawHttpClient client = fixture.connect()) {
@@ -383,7 +383,7 @@ class HttpProtocolTest {
 
     @Test
     void respondsWith503WhenRouteTimesOut() throws Exception {
-        configure("response.timeout.ms", 100);
+        configure("response.timeout", "100ms");
         var promise = new CompletableFuture<HttpResponse>();
         fixture.mount("/never", request -> promise);
 
@@ -419,7 +419,7 @@ class HttpProtocolTest {
 
     @Test
     void pausesReadingWhileClientDoesNotRead() throws Exception {
-        configure("response.timeout.ms", 60_000);
+        configure("response.timeout", "1m");
         var handledPaths = new LinkedBlockingQueue<String>();
         byte[] big = new byte[256 * 1024];
         fixture.mount(

@@ -61,7 +61,7 @@ class HttpResponseProcessingTest {
     @ParameterizedTest
     @ValueSource(ints = {1_000, 300_000})
     void compressesLargeTextResponses(int length) throws Exception {
-        configure("compression.min.bytes", 1000);
+        configure("compression.threshold", "1000B");
         mount(HttpResponse.of(200, "text/plain", "a".repeat(length)).withHeader("etag", "\"1\""));
 
         var response = get();
@@ -75,7 +75,7 @@ class HttpResponseProcessingTest {
 
     @Test
     void compressesStreamedResponses() throws Exception {
-        configure("compression.min.bytes", 1000);
+        configure("compression.threshold", "1000B");
         var body = new BodyWriter(1000);
         body.write("one ".getBytes(StandardCharsets.UTF_8));
         body.write("two".getBytes(StandardCharsets.UTF_8));
@@ -95,7 +95,7 @@ class HttpResponseProcessingTest {
     })
     void doesNotCompressIneligibleResponses(
             String type, int length, String header, String value, int minBytes) throws Exception {
-        configure("compression.min.bytes", minBytes);
+        configure("compression.threshold", minBytes + "B");
         mount(HttpResponse.of(200, type, "a".repeat(length)).withHeader(header, value));
 
         assertThat(get().body()).hasSize(length);
@@ -103,7 +103,7 @@ class HttpResponseProcessingTest {
 
     @Test
     void doesNotCompressUnlessClientAcceptsGzip() throws IOException {
-        configure("compression.min.bytes", 10);
+        configure("compression.threshold", "10B");
         mount(HttpResponse.of(200, "text/plain", "a".repeat(100)));
 
         assertThat(fixture.exchange("GET /x" + REQUEST_SUFFIX + "\r\n")).endsWith("aaa");
@@ -117,7 +117,7 @@ class HttpResponseProcessingTest {
     @ParameterizedTest
     @CsvSource({";, false", "';;,GZIP ; q=0.01', true", "gzip; q=0.00, false", "gzipped, false"})
     void negotiatesUnusualAcceptEncoding(String value, boolean isCompressed) throws IOException {
-        configure("compression.min.bytes", 10);
+        configure("compression.threshold", "10B");
         mount(HttpResponse.of(200, "text/plain", "a".repeat(100)));
 
         String response =

@@ -102,7 +102,7 @@ class HttpTlsTest {
             assertThat(fixture.port()).isEqualTo(port);
             assertThat(
                             new MetricSnapshot(fixture.listener())
-                                    .get("patchbay_http_certificate_expiry_seconds"))
+                                    .get("patchbay_listener_certificate_expiry_seconds"))
                     .isPositive();
         }
     }

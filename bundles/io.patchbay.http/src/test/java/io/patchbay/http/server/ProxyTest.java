@@ -213,7 +213,7 @@ class ProxyTest {
         await().until(
                         () ->
                                 new MetricSnapshot(fixture.listener())
-                                                .get("patchbay_http_untrusted_connections_total")
+                                                .get("patchbay_listener_connections_dropped_total")
                                         == 1);
     }
 

@@ -17,6 +17,15 @@ import java.util.concurrent.Executor;
  */
 @ConsumerType
 public interface DeliveryStrategy {
+    /** Returns the settings that the transports share. */
+    EndpointSettings endpoint();
+
+    /** Returns the path prefix of all requests. */
+    String path();
+
+    /** Returns how long a connection stays open without a receive request. */
+    Duration reconnectTimeout();
+
     /** Returns the transport name, such as {@code longpoll}. */
     String name();
 

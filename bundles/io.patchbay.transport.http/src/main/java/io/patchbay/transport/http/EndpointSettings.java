@@ -1,61 +1,35 @@
 package io.patchbay.transport.http;
 
-import io.patchbay.api.config.ConfigException;
-import io.patchbay.api.config.ConfigReader;
+import static io.patchbay.api.config.SettingsBinder.require;
+
+import io.patchbay.api.config.Description;
+import io.patchbay.api.config.Setting;
 import io.patchbay.http.spi.AllowedOrigins;
 
-import java.time.Duration;
-
-/**
- * The validated settings common to the HTTP transports.
- *
- * @param listener the name of the HTTP listener
- * @param path the path prefix of all requests
- * @param connectionsMax the maximum number of concurrent connections; 0 for no limit
- * @param messageLimitBytes the maximum body size of a send request
- * @param reconnectTimeout how long a connection stays open without a receive request
- */
-record EndpointSettings(
-        boolean enabled,
-        String listener,
-        String path,
+/** The settings that have the same meaning and default in both HTTP transports. */
+public record EndpointSettings(
+        @Setting(key = "enabled", byDefault = "true")
+                @Description("Whether the transport is served.")
+                boolean enabled,
+        @Setting(key = "listener", byDefault = "public")
+                @Description("HTTP listener that serves the endpoint.")
+                String listener,
         AllowedOrigins origins,
-        int connectionsMax,
-        int messageLimitBytes,
-        Duration reconnectTimeout) {
+        @Setting(key = "connections.max", byDefault = "10000")
+                @Description(
+                        "Maximum number of open connections; further clients get status 503. 0"
+                                + " means no limit.")
+                int connectionsMax,
+        @Setting(key = "message.limit", byDefault = "16MiB", min = "128B", max = "1GiB")
+                @Description("Maximum body size of a send request.")
+                int messageLimitBytes) {
 
-    private static final int MIN_LIMIT_BYTES = 128;
-    private static final int MAX_LIMIT_BYTES = 1 << 30;
-
-    /**
-     * Parses and validates the settings.
-     *
-     * @throws ConfigException if a value is invalid
-     */
-    static EndpointSettings of(ConfigReader settings) {
-        String listener = settings.getString("listener");
-        if (listener.isEmpty()) {
-            throw settings.invalid("listener", "the name of a listener");
-        }
-        String path = settings.getString("path");
-        if (!path.matches("(/[^/?#*]+)+")) {
-            throw settings.invalid("path", "a path like /wamp/longpoll");
-        }
-        return new EndpointSettings(
-                settings.getBoolean("enabled"),
-                listener,
-                path,
-                AllowedOrigins.of(settings, "origins"),
-                settings.getInt("connections.max", 0, Integer.MAX_VALUE),
-                settings.getInt("message.limit.bytes", MIN_LIMIT_BYTES, MAX_LIMIT_BYTES),
-                settings.getMillis("reconnect.timeout.ms", 1));
+    /** Validates the setting {@code path}. For the constructor of the enclosing record. */
+    public static void requireValidPath(String path) {
+        require(path.matches("(/[^/?#*]+)+"), "path", "a path like /wamp/longpoll");
     }
 
     boolean isFull(int connections) {
         return connectionsMax > 0 && connections >= connectionsMax;
-    }
-
-    boolean isSameMount(EndpointSettings other) {
-        return listener.equals(other.listener) && path.equals(other.path);
     }
 }

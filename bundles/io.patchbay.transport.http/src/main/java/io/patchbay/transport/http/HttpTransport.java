@@ -1,25 +1,17 @@
 package io.patchbay.transport.http;
 
-import io.patchbay.api.config.ConfigException;
-import io.patchbay.api.config.ConfigReader;
-import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.net.EventLoops;
+import io.patchbay.support.reload.LiveSettings;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * The shared implementation of WAMP transports based on HTTP requests (WAMP specification, "HTTP
@@ -27,21 +19,15 @@ import java.util.function.Supplier;
  * {@code send}, {@code receive} and {@code close} under that ID. Transport components extend this
  * class. Thread-safe.
  *
- * <p>It reads the settings {@code enabled}, {@code listener}, {@code path}, {@code origins}, {@code
- * connections.max}, {@code message.limit.bytes} and {@code reconnect.timeout.ms}, in addition to
- * those of the {@link DeliveryStrategy}.
+ * @param <T> the settings record of the transport, which is also its strategy
  */
-public class HttpTransport implements MetricSource, ReadyCheck {
-    private static final Logger LOG = LoggerFactory.getLogger(HttpTransport.class);
-
+public class HttpTransport<T extends Record & DeliveryStrategy> implements MetricSource {
     private final RouteRegistrar registrar;
     private final EventLoops loops;
     private final ConnectionAcceptor acceptor;
-    private final Function<ConfigReader, DeliveryStrategy> deliveryModeFactory;
-    private @Nullable EndpointSettings settings;
+    private final LiveSettings<T> settings;
     private @Nullable HttpWampEndpoint endpoint;
-    private @Nullable Runnable unmount;
-    private volatile @Nullable String configError;
+    private @Nullable Runnable unregister;
 
     /** Adds routes to listeners. */
     @FunctionalInterface
@@ -62,72 +48,55 @@ public class HttpTransport implements MetricSource, ReadyCheck {
         }
     }
 
-    /**
-     * Creates a transport, which is not mounted until {@link #configure} is called.
-     *
-     * @param deliveryModeFactory creates the delivery mode from the settings; throws {@link
-     *     ConfigException} if they are invalid
-     */
+    /** Creates a transport, which is not mounted until {@link #configure} is called. */
     public HttpTransport(
             RouteRegistrar registrar,
             EventLoops loops,
             ConnectionAcceptor acceptor,
-            Function<ConfigReader, DeliveryStrategy> deliveryModeFactory) {
+            Class<T> type) {
         this.registrar = registrar;
         this.loops = loops;
         this.acceptor = acceptor;
-        this.deliveryModeFactory = deliveryModeFactory;
+        this.settings = new LiveSettings<>(type);
     }
 
-    /**
-     * Applies a configuration. If it is invalid, logs the error once and keeps the previous one.
-     */
-    public final synchronized void configure(Supplier<ConfigReader> configuration) {
-        try {
-            ConfigReader next = configuration.get();
-            apply(EndpointSettings.of(next), deliveryModeFactory.apply(next));
-        } catch (ConfigException e) {
-            if (settings == null) {
-                configError = e.getMessage();
-                LOG.error("Cannot start WAMP-over-HTTP transport: {}", e.getMessage());
-            } else {
-                LOG.error(
-                        "Invalid transport configuration: {}; keeping the previous configuration",
-                        e.getMessage());
-            }
-        }
+    /** Applies a configuration, or reports why it is rejected. */
+    public final synchronized void configure(Map<String, Object> properties) {
+        settings.update(properties, this::apply);
     }
 
-    private void apply(EndpointSettings next, DeliveryStrategy deliveryMode) {
-        if (!next.enabled()) {
-            close();
-        } else if (endpoint != null && settings != null && next.isSameMount(settings)) {
-            endpoint.configure(next, deliveryMode);
+    private void apply(T next) {
+        if (!next.endpoint().enabled()) {
+            unmount();
+        } else if (endpoint != null && isSameMount(next, settings.get())) {
+            endpoint.configure(next.endpoint(), next);
         } else {
-            close();
-            endpoint = new HttpWampEndpoint(loops, acceptor, next, deliveryMode);
-            unmount = registrar.mount(endpoint, next.listener());
+            unmount();
+            endpoint = new HttpWampEndpoint(loops, acceptor, next.endpoint(), next);
+            unregister = registrar.mount(endpoint, next.endpoint().listener());
         }
-        settings = next;
-        configError = null;
+    }
+
+    private boolean isSameMount(T first, T second) {
+        return first.path().equals(second.path())
+                && first.endpoint().listener().equals(second.endpoint().listener());
     }
 
     /** Closes all sessions and unmounts the route. Blocks. Must not be called on an event loop. */
     public final synchronized void close() {
+        settings.close();
+        unmount();
+    }
+
+    private void unmount() {
         if (endpoint != null) {
             endpoint.close();
             endpoint = null;
         }
-        if (unmount != null) {
-            unmount.run();
-            unmount = null;
+        if (unregister != null) {
+            unregister.run();
+            unregister = null;
         }
-    }
-
-    /** Returns the configuration error that prevents the transport from starting, if any. */
-    @Override
-    public final Optional<String> unmetCondition() {
-        return Optional.ofNullable(configError);
     }
 
     /** Reports the transport's metrics, if it is mounted. */
@@ -136,16 +105,5 @@ public class HttpTransport implements MetricSource, ReadyCheck {
         if (endpoint != null) {
             endpoint.collect(sink);
         }
-    }
-
-    /**
-     * Validates a configuration without applying it.
-     *
-     * @throws ConfigException if it is invalid
-     */
-    protected static void validate(
-            ConfigReader configuration, Consumer<ConfigReader> strategyValidator) {
-        EndpointSettings.of(configuration);
-        strategyValidator.accept(configuration);
     }
 }

@@ -97,7 +97,7 @@ final class HttpWampConnection implements Connection {
         this.traffic = traffic.forLoop(loop);
         this.onClosed = onClosed;
         this.deadline = new Deadline(eventLoop, this::onTimeout);
-        this.reconnectTimeout = new ReconnectTimeout(settings.reconnectTimeout());
+        this.reconnectTimeout = new ReconnectTimeout(deliveryMode.reconnectTimeout());
     }
 
     /** Sets the handler once the router has accepted the connection. */

@@ -61,7 +61,7 @@ final class HttpWampEndpoint implements HttpRoute {
             DeliveryStrategy deliveryMode) {
         this.loops = loops;
         this.acceptor = acceptor;
-        this.path = settings.path();
+        this.path = deliveryMode.path();
         this.counters = new TransportCounters(loops, deliveryMode.name());
         this.settings = settings;
         this.deliveryMode = deliveryMode;
@@ -316,7 +316,7 @@ final class HttpWampEndpoint implements HttpRoute {
     }
 
     void collect(Sink sink) {
-        counters.collect(sink, "http-" + settings.listener(), connections.size(), 0);
+        counters.collect(sink, "http-" + settings.listener(), connections.size());
     }
 
     /**

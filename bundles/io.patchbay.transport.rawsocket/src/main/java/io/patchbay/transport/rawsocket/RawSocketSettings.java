@@ -1,37 +1,33 @@
 package io.patchbay.transport.rawsocket;
 
-import io.patchbay.api.config.ConfigException;
-import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.config.Description;
+import io.patchbay.api.config.Setting;
 import io.patchbay.api.transport.ConnectOptions;
 
 import java.time.Duration;
 
-/**
- * The validated limits and timeouts of RawSocket connections.
- *
- * @param messageLimitBytes the maximum inbound message size, a power of two
- * @param pingInterval the idle time before a PING is sent; zero disables pings
- */
+/** The limits and timeouts of RawSocket connections. */
 record RawSocketSettings(
-        int messageLimitBytes,
-        Duration handshakeTimeout,
-        Duration frameTimeout,
-        Duration pingInterval,
-        Duration pingTimeout) {
-
-    /**
-     * Parses and validates the settings.
-     *
-     * @throws ConfigException if a value is invalid
-     */
-    static RawSocketSettings of(ConfigReader settings) {
-        return new RawSocketSettings(
-                messageLimit(settings),
-                settings.getMillis("handshake.timeout.ms", 1),
-                settings.getMillis("frame.timeout.ms", 1),
-                settings.getMillis("ping.interval.ms", 0),
-                settings.getMillis("ping.timeout.ms", 1));
-    }
+        @Setting(key = "message.limit", byDefault = "16MiB", min = "512B", max = "16MiB")
+                @Description(
+                        "Maximum size of an inbound message, a power of two. It is announced in"
+                                + " the handshake.")
+                int messageLimitBytes,
+        @Setting(key = "handshake.timeout", byDefault = "5s", min = "1ms")
+                @Description("Timeout for the RawSocket handshake.")
+                Duration handshakeTimeout,
+        @Setting(key = "frame.timeout", byDefault = "1m", min = "1ms")
+                @Description(
+                        "Timeout for receiving a complete message. An authenticated client may"
+                                + " continue while it sends 16 KiB per timeout.")
+                Duration frameTimeout,
+        @Setting(key = "ping.interval", byDefault = "0")
+                @Description("Idle time before a ping is sent. 0 disables pings.")
+                Duration pingInterval,
+        @Setting(key = "ping.timeout", byDefault = "10s", min = "1ms")
+                @Description(
+                        "Time to wait for the response to a ping before the connection is closed.")
+                Duration pingTimeout) {
 
     /** Returns the settings for an outbound connection. */
     static RawSocketSettings of(ConnectOptions destination) {
@@ -46,16 +42,5 @@ record RawSocketSettings(
     /** Returns the handshake encoding n of the message limit, which is 2^(9 + n) bytes. */
     int lengthNibble() {
         return Integer.numberOfTrailingZeros(messageLimitBytes / RawSocketFrameHeader.MIN_LENGTH);
-    }
-
-    private static int messageLimit(ConfigReader settings) {
-        String key = "message.limit.bytes";
-        int bytes =
-                settings.getInt(
-                        key, RawSocketFrameHeader.MIN_LENGTH, RawSocketFrameHeader.MAX_LENGTH);
-        if (Integer.bitCount(bytes) != 1) {
-            throw settings.invalid(key, "a power of two from 512 to 16777216");
-        }
-        return bytes;
     }
 }

@@ -77,7 +77,7 @@ class BackPressureTest {
 
     @Test
     void suspendsFrameTimeoutWhileReadingIsPaused() throws Exception {
-        restart("frame.timeout.ms", "1000"); // long enough to pause first on a busy machine
+        restart("frame.timeout", "1s"); // long enough to pause first on a busy machine
         try (RawClient client = RawClient.connectAndHandshake(server.address())) {
             RecordingConnectionHandler peer = router.nextHandler();
             client.write(0, 0, 0);
@@ -121,7 +121,7 @@ class BackPressureTest {
 
     @Test
     void closesConnectionOnPingTimeout() throws Exception {
-        restart("ping.interval.ms", "50", "ping.timeout.ms", "50");
+        restart("ping.interval", "50ms", "ping.timeout", "50ms");
         try (RawClient client = RawClient.connectAndHandshake(server.address())) {
             RecordingConnectionHandler peer = router.nextHandler();
 
@@ -133,7 +133,7 @@ class BackPressureTest {
 
     @Test
     void keepsConnectionWhilePeerSendsPongs() throws Exception {
-        restart("ping.interval.ms", "20", "ping.timeout.ms", "10000");
+        restart("ping.interval", "20ms", "ping.timeout", "10s");
         try (RawClient client = RawClient.connectAndHandshake(server.address())) {
             RecordingConnectionHandler peer = router.nextHandler();
             for (int i = 0; i < 10; i++) {

@@ -70,16 +70,23 @@ class CountersTest {
                             @Override
                             public void counter(
                                     String metric, String help, double value, String... labels) {
-                                values.put(key(metric, labels), value);
+                                put(values, metric, value, labels);
                             }
 
                             @Override
                             public void gauge(
                                     String metric, String help, double value, String... labels) {
-                                values.put(key(metric, labels), value);
+                                put(values, metric, value, labels);
                             }
                         });
         return values.get(name);
+    }
+
+    private static void put(
+            Map<String, Double> values, String metric, double value, String... labels) {
+        if (metric.startsWith("patchbay_transport_")) {
+            values.put(key(metric, labels), value);
+        }
     }
 
     private static String key(String metric, String... labels) {

@@ -126,7 +126,7 @@ class FramingTest {
     @ParameterizedTest
     @ValueSource(ints = {0, PING, PONG})
     void rejectsOversizedFrameFromHeaderAlone(int type) throws IOException {
-        restart("message.limit.bytes", "512");
+        restart("message.limit", "512B");
         try (RawClient client = RawClient.connectAndHandshake(server.address())) {
             client.send(new byte[512]);
             client.write(RawClient.frame(type | 513, new byte[0]));
@@ -154,7 +154,7 @@ class FramingTest {
 
     @Test
     void rejects16MiBFrameWhenLimitIsLower() throws IOException {
-        restart("message.limit.bytes", "8388608");
+        restart("message.limit", "8MiB");
         try (RawClient client = RawClient.connectAndHandshake(server.address())) {
             client.write(RawClient.frame(EXACTLY_16_MIB, new byte[0]));
 
@@ -177,7 +177,7 @@ class FramingTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 4, 9})
     void timesOutIncompleteFrame(int octets) throws IOException {
-        restart("frame.timeout.ms", "50");
+        restart("frame.timeout", "50ms");
         try (RawClient client = RawClient.connectAndHandshake(server.address())) {
             client.write(Arrays.copyOf(RawClient.frame(MIB, new byte[16]), octets));
 
@@ -189,7 +189,7 @@ class FramingTest {
 
     @Test
     void doesNotApplyFrameTimeoutToIdleConnection() throws IOException {
-        restart("frame.timeout.ms", "500");
+        restart("frame.timeout", "500ms");
         try (RawClient client = RawClient.connectAndHandshake(server.address())) {
             RecordingConnectionHandler peer = router.nextHandler();
             client.write(0, 0);

@@ -55,7 +55,7 @@ class ReconfigurationTest {
         String port = String.valueOf(freePort());
         try (var fixed = new RawSocketTestServer(router, "port", port);
                 RawClient old = RawClient.connectAndHandshake(fixed.address())) {
-            Thread rebind = Thread.startVirtualThread(() -> fixed.modify("backlog", "7"));
+            Thread rebind = Thread.startVirtualThread(() -> fixed.modify("host", "0.0.0.0"));
             router.nextHandler().nextShutDown();
             old.assertClosed();
 
@@ -79,7 +79,7 @@ class ReconfigurationTest {
 
     @Test
     void appliesNewLimitsToNewConnections() throws IOException {
-        server.modify("message.limit.bytes", "512", "frame.timeout.ms", "1234");
+        server.modify("message.limit", "512B", "frame.timeout", "1234ms");
 
         assertAlive();
         try (RawClient next = RawClient.connect(server.address())) {
@@ -104,10 +104,10 @@ class ReconfigurationTest {
         "host, 192.0.2.1, an address of this machine",
         "backlog, 0, an integer from 1 to 65535",
         "connections.max, -1, an integer from 0 to 2147483647",
-        "message.limit.bytes, 1000, a power of two from 512 to 16777216",
-        "message.limit.bytes, 33554432, an integer from 512 to 16777216",
-        "handshake.timeout.ms, 0, an integer from 1 to 86400000",
-        "ping.interval.ms, 1MiB, an integer from 0 to 86400000",
+        "message.limit, 1000B, a power of two from 512B to 16MiB",
+        "message.limit, 32MiB, a size from 512B to 16MiB",
+        "handshake.timeout, 0, a duration from 1ms to 24d",
+        "ping.interval, 1MiB, a duration from 0 to 24d",
         "unix.permissions, 0660, nine characters like rw-rw----",
         "tls.certificate.file, /none, a readable PEM file"
     })

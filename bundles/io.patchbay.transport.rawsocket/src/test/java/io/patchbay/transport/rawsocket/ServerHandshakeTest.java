@@ -23,7 +23,7 @@ class ServerHandshakeTest {
     @CsvSource({"0, json, 1, 512", "7, msgpack, 2, 65536", "15, cbor, 3, 16777216"})
     void negotiatesSerializerAndMessageLimit(int length, String name, int serializer, int maxBytes)
             throws IOException {
-        try (var server = new RawSocketTestServer(router, "message.limit.bytes", "1048576");
+        try (var server = new RawSocketTestServer(router, "message.limit", "1MiB");
                 RawClient client = RawClient.connect(server.address())) {
             client.write(0x7f, length << 4 | serializer, 0, 0);
 
@@ -132,7 +132,7 @@ class ServerHandshakeTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 3})
     void timesOutIncompleteHandshake(int octets) throws IOException {
-        try (var server = new RawSocketTestServer(router, "handshake.timeout.ms", "50");
+        try (var server = new RawSocketTestServer(router, "handshake.timeout", "50ms");
                 RawClient client = RawClient.connect(server.address())) {
             for (int i = 0; i < octets; i++) {
                 client.write(new int[] {0x7f, 0xf2, 0}[i]);
@@ -146,7 +146,7 @@ class ServerHandshakeTest {
     @Test
     void cancelsTimeoutAfterHandshake() throws IOException {
         router.echo();
-        try (var server = new RawSocketTestServer(router, "handshake.timeout.ms", "100");
+        try (var server = new RawSocketTestServer(router, "handshake.timeout", "100ms");
                 RawClient client = RawClient.connectAndHandshake(server.address());
                 RawClient late = RawClient.connect(server.address())) {
             late.assertClosed(); // the first client's timeout would also have expired

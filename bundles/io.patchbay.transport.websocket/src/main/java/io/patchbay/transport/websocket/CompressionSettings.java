@@ -1,19 +1,18 @@
 package io.patchbay.transport.websocket;
 
-import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.config.Description;
+import io.patchbay.api.config.Setting;
 
-/**
- * The permessage-deflate settings.
- *
- * @param thresholdBytes the minimum size of a message to compress
- * @param contextTakeover whether the context is preserved between messages, which improves
- *     compression but costs about 300 KiB per connection
- */
-record CompressionSettings(boolean enabled, int thresholdBytes, boolean contextTakeover) {
-    static CompressionSettings of(ConfigReader settings) {
-        return new CompressionSettings(
-                settings.getBoolean("compression"),
-                settings.getInt("compression.threshold.bytes", 0, Integer.MAX_VALUE),
-                settings.getBoolean("compression.context.takeover"));
-    }
-}
+/** The permessage-deflate settings. */
+record CompressionSettings(
+        @Setting(key = "compression", byDefault = "true")
+                @Description("Whether `permessage-deflate` is accepted when a client offers it.")
+                boolean enabled,
+        @Setting(key = "compression.threshold", byDefault = "1KiB")
+                @Description("Minimum size of a message for compression.")
+                int thresholdBytes,
+        @Setting(key = "compression.context.takeover", byDefault = "false")
+                @Description(
+                        "Whether to keep the compression context between messages. This"
+                                + " compresses better but uses 300 KiB per connection.")
+                boolean contextTakeover) {}

@@ -68,7 +68,8 @@ final class WebSocketEndpoint implements HttpUpgrade, AutoCloseable {
                 yield new Rejected(rejected.response());
             }
             case OpeningHandshake.Negotiated negotiated -> {
-                ConnectionInfo info = connectionInfo(request, currentSettings.listenerAlias());
+                ConnectionInfo info =
+                        connectionInfo(request, currentSettings.listenerAlias().orElse(""));
                 Consumer<Channel> open =
                         channel -> open(channel, info, negotiated, currentSettings);
                 yield new Accepted(negotiated.headers(), NettyChannels.initializer(open));
@@ -84,7 +85,7 @@ final class WebSocketEndpoint implements HttpUpgrade, AutoCloseable {
     }
 
     void collect(Sink sink) {
-        counters.collect(sink, "http-" + settings.listener(), channels.size(), 0);
+        counters.collect(sink, "http-" + settings.listener(), channels.size());
     }
 
     private void open(

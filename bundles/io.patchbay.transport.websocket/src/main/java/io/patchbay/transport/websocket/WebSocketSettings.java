@@ -1,65 +1,52 @@
 package io.patchbay.transport.websocket;
 
-import io.patchbay.api.config.ComponentConfig;
-import io.patchbay.api.config.ConfigException;
-import io.patchbay.api.config.ConfigReader;
+import static io.patchbay.api.config.SettingsBinder.require;
+
+import io.patchbay.api.config.Description;
+import io.patchbay.api.config.Setting;
+import io.patchbay.api.config.SettingsFile;
 import io.patchbay.http.spi.AllowedOrigins;
 
 import java.time.Duration;
-import java.util.Map;
+import java.util.Optional;
 
-/**
- * The validated WebSocket configuration.
- *
- * @param listener the name of the HTTP listener
- * @param listenerAlias the listener name of this endpoint's connections; empty for the real one
- * @param messageLimitBytes the maximum inbound message size after reassembly and decompression
- * @param frameTimeout the time allowed for receiving a complete message
- * @param pingInterval the idle time before a ping is sent; zero disables pings
- */
+/** The settings of one WebSocket endpoint. */
+@SettingsFile(pid = WebSocketTransport.PID, instances = SettingsFile.Instances.ONE_OR_MORE)
+@Description("WAMP over WebSocket. Port and TLS are configured on the HTTP listener.")
 record WebSocketSettings(
-        String listener,
-        String listenerAlias,
-        String path,
+        @Setting(key = "listener", byDefault = "public")
+                @Description("HTTP listener that serves the endpoint.")
+                String listener,
+        @Setting(key = "listener.alias")
+                @Description(
+                        "Listener name that sources and session details use for this endpoint. If"
+                                + " empty, it is `http-<listener>`.")
+                Optional<String> listenerAlias,
+        @Setting(key = "path", byDefault = "/ws") @Description("URL path of the endpoint.")
+                String path,
         AllowedOrigins origins,
-        int messageLimitBytes,
-        int frameLimitBytes,
-        Duration frameTimeout,
-        Duration pingInterval,
-        Duration pingTimeout,
+        @Setting(key = "message.limit", byDefault = "16MiB", min = "128B", max = "1GiB")
+                @Description("Maximum size of an inbound message after decompression.")
+                int messageLimitBytes,
+        @Setting(key = "frame.limit", byDefault = "16MiB", min = "128B", max = "1GiB")
+                @Description("Maximum size of an inbound frame.")
+                int frameLimitBytes,
+        @Setting(key = "frame.timeout", byDefault = "1m", min = "1ms")
+                @Description(
+                        "Timeout for receiving a complete message. An authenticated client may"
+                                + " continue while it sends 16 KiB per timeout.")
+                Duration frameTimeout,
+        @Setting(key = "ping.interval", byDefault = "30s")
+                @Description("Idle time before a ping is sent. 0 disables pings.")
+                Duration pingInterval,
+        @Setting(key = "ping.timeout", byDefault = "10s", min = "1ms")
+                @Description(
+                        "Time to wait for the response to a ping before the connection is closed.")
+                Duration pingTimeout,
         CompressionSettings compression) {
 
-    private static final int MIN_LIMIT_BYTES = 128;
-    private static final int MAX_LIMIT_BYTES = 1 << 30;
-
-    /**
-     * Parses and validates the settings.
-     *
-     * @throws ConfigException if a value is invalid
-     */
-    static WebSocketSettings of(Map<String, Object> properties) {
-        ConfigReader settings =
-                ComponentConfig.read(
-                        WebSocketTransport.PID, WebSocketTransport.Config.class, properties);
-        String listener = settings.getString("listener");
-        if (listener.isEmpty()) {
-            throw settings.invalid("listener", "the name of a listener");
-        }
-        String path = settings.getString("path");
-        if (!path.startsWith("/") || path.contains("?") || path.contains("#")) {
-            throw settings.invalid("path", "a path like /ws");
-        }
-        return new WebSocketSettings(
-                listener,
-                settings.getString("listener.alias", ""),
-                path,
-                AllowedOrigins.of(settings, "origins"),
-                settings.getInt("message.limit.bytes", MIN_LIMIT_BYTES, MAX_LIMIT_BYTES),
-                settings.getInt("frame.limit.bytes", MIN_LIMIT_BYTES, MAX_LIMIT_BYTES),
-                settings.getMillis("frame.timeout.ms", 1),
-                settings.getMillis("ping.interval.ms", 0),
-                settings.getMillis("ping.timeout.ms", 1),
-                CompressionSettings.of(settings));
+    WebSocketSettings {
+        require(path.matches("/[^?#]*"), "path", "a path like /ws");
     }
 
     boolean isSameMount(WebSocketSettings other) {

@@ -256,7 +256,7 @@ class FramingTest extends WsTest {
 
     @Test
     void enforcesFrameAndMessageLimits() throws IOException {
-        configure("message.limit.bytes", "1000", "frame.limit.bytes", "600");
+        configure("message.limit", "1000B", "frame.limit", "600B");
 
         try (WsClient client = connect("msgpack")) {
             client.write(frame(BINARY, randomBytes(600)));
@@ -307,7 +307,7 @@ class FramingTest extends WsTest {
     @ParameterizedTest
     @ValueSource(strings = {"81", "81ff", "818500000000616263", "0183000000006162"})
     void timesOutIncompleteMessage(String partialFrame) throws IOException {
-        configure("frame.timeout.ms", "100");
+        configure("frame.timeout", "100ms");
         try (WsClient client = connect("json")) {
             client.write(HexFormat.of().parseHex(partialFrame));
 
@@ -318,7 +318,7 @@ class FramingTest extends WsTest {
 
     @Test
     void pingsDoNotResetFrameTimeout() throws Exception {
-        configure("frame.timeout.ms", "100");
+        configure("frame.timeout", "100ms");
         try (WsClient client = connect("json")) {
             client.write(frame(TEXT, "begun"));
             byte[] ping = frame(FIN | PING, "");
@@ -336,7 +336,7 @@ class FramingTest extends WsTest {
 
     @Test
     void doesNotTimeOutWhileMessagesComplete() throws Exception {
-        configure("frame.timeout.ms", "500");
+        configure("frame.timeout", "500ms");
         try (WsClient client = connect("json")) {
             RecordingConnectionHandler peer = router.nextHandler();
             long end = System.nanoTime() + Duration.ofMillis(1500).toNanos();

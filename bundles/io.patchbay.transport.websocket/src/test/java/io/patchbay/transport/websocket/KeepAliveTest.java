@@ -16,7 +16,7 @@ import java.io.IOException;
 class KeepAliveTest extends WsTest {
     @Test
     void pingsIdlePeer() throws IOException {
-        configure("ping.interval.ms", "50", "ping.timeout.ms", "5000");
+        configure("ping.interval", "50ms", "ping.timeout", "5s");
         try (WsClient client = connect("json")) {
             for (int i = 0; i < 5; i++) {
                 assertThat(client.readFrame().bits()).isEqualTo(FIN | PING);
@@ -28,7 +28,7 @@ class KeepAliveTest extends WsTest {
 
     @Test
     void closesConnectionOnPingTimeout() throws IOException {
-        configure("ping.interval.ms", "50", "ping.timeout.ms", "50");
+        configure("ping.interval", "50ms", "ping.timeout", "50ms");
         try (WsClient client = connect("json")) {
             assertThat(client.readFrame().bits()).isEqualTo(FIN | PING);
 

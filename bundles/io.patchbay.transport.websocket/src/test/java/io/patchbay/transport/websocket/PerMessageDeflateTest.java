@@ -131,7 +131,7 @@ class PerMessageDeflateTest extends WsTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 100, 4_080, 4_096, 65_536, 300_000, 2_000_000})
     void roundTripsMessagesOfVariousLengths(int length) throws Exception {
-        configure("compression.threshold.bytes", "0");
+        configure("compression.threshold", "0");
         router.echo();
         byte[] message = compressible(length);
         try (WsClient client = connect("msgpack", OFFER)) {
@@ -150,7 +150,7 @@ class PerMessageDeflateTest extends WsTest {
 
     @Test
     void usesContextTakeoverWhenNegotiated() throws Exception {
-        configure("compression.context.takeover", "true", "compression.threshold.bytes", "10");
+        configure("compression.context.takeover", "true", "compression.threshold", "10B");
         router.echo();
         var deflater = new Deflater(9, true);
         var inflater = new Inflater(true);
@@ -192,7 +192,7 @@ class PerMessageDeflateTest extends WsTest {
 
     @Test
     void rejectsDecompressionBomb() throws IOException {
-        configure("message.limit.bytes", "100000");
+        configure("message.limit", "100000B");
         byte[] bomb = deflate(new Deflater(9, true), new byte[50_000_000]);
         assertThat(bomb.length).isLessThan(100_000);
         try (WsClient client = connect("msgpack", OFFER)) {

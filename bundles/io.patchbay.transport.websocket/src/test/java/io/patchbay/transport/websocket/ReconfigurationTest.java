@@ -3,6 +3,9 @@ package io.patchbay.transport.websocket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.patchbay.support.health.NodeHealth;
+import io.patchbay.support.health.Problem;
+import io.patchbay.support.health.ProblemKind;
 import io.patchbay.testkit.RecordingConnectionHandler;
 import io.patchbay.wamp.WampError;
 
@@ -17,7 +20,7 @@ class ReconfigurationTest extends WsTest {
     void appliesNewLimitsOnlyToNewConnections() throws IOException {
         router.echo();
         try (WsClient before = connect("msgpack")) {
-            server().modify("message.limit.bytes", "128");
+            server().modify("message.limit", "128B");
 
             before.send(new byte[1_000]);
             assertThat(before.receive()).hasSize(1_000);
@@ -58,13 +61,13 @@ class ReconfigurationTest extends WsTest {
         "path, ws",
         "listener, ''",
         "origins, 'loopback, http:/example.com'",
-        "message.limit.bytes, 12",
-        "frame.limit.bytes, lots",
-        "frame.timeout.ms, 0",
-        "ping.interval.ms, -1",
-        "ping.timeout.ms, 0",
+        "message.limit, 12B",
+        "frame.limit, lots",
+        "frame.timeout, 0",
+        "ping.interval, -1",
+        "ping.timeout, 0",
         "compression, maybe",
-        "compression.threshold.bytes, -1",
+        "compression.threshold, -1",
     })
     void keepsConfigurationAfterInvalidUpdate(String key, String value) throws IOException {
         router.echo();
@@ -74,23 +77,26 @@ class ReconfigurationTest extends WsTest {
             client.send(new byte[] {1});
             assertThat(client.receive()).containsExactly(1);
         }
-        assertThat(server().transport().unmetCondition()).isEmpty();
+        assertThat(NodeHealth.problems())
+                .extracting(Problem::kind)
+                .containsExactly(ProblemKind.CONFIG_REJECTED);
         connect("json").close();
     }
 
     @Test
     void reportsInvalidInitialConfigurationAndRecovers() throws IOException {
         configure("path", "ws");
-        assertThat(server().transport().unmetCondition())
-                .hasValueSatisfying(
-                        text ->
-                                assertThat(text)
+        assertThat(NodeHealth.problems())
+                .singleElement()
+                .satisfies(
+                        problem ->
+                                assertThat(problem.message())
                                         .contains(
                                                 "io.patchbay.transport.websocket.cfg: path = ws"));
 
         server().modify("path", "/ws");
 
-        assertThat(server().transport().unmetCondition()).isEmpty();
+        assertThat(NodeHealth.problems()).isEmpty();
         connect("json").close();
     }
 

@@ -7,6 +7,7 @@ import io.patchbay.cluster.wire.ControlMessage;
 import io.patchbay.cluster.wire.LinkConnection;
 import io.patchbay.cluster.wire.LinkInitializer;
 import io.patchbay.itests.fuzz.SocketFuzzTarget;
+import io.patchbay.net.ConnectionLimits;
 import io.patchbay.net.ListenerSettings;
 import io.patchbay.net.NettyLoop;
 import io.patchbay.net.SocketListener;
@@ -63,20 +64,22 @@ class HandshakeFuzzTest extends SocketFuzzTarget implements InboundHandshake.Acc
                         OptionalInt.empty(),
                         Optional.of(socket),
                         PosixFilePermissions.fromString("rw-------"),
-                        16,
-                        16,
-                        0,
+                        new ConnectionLimits(16, 16, 0),
                         Optional.empty(),
                         TrustedProxies.NONE,
                         false);
-        SocketListener.open(
-                loops,
-                settings,
-                (listener, channel, overLimit) ->
-                        channel.pipeline()
-                                .addLast(
-                                        new LinkInitializer(
-                                                false, open -> start(listener, open), e -> {})));
+        var server =
+                new SocketListener(
+                        loops,
+                        (listener, channel, overLimit) ->
+                                channel.pipeline()
+                                        .addLast(
+                                                new LinkInitializer(
+                                                        false,
+                                                        open -> start(listener, open),
+                                                        e -> {})));
+        server.configure(settings);
+        server.open();
     }
 
     private LinkConnection start(SocketListener listener, Channel channel) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.patchbay.api.config.SettingsBinder;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.http.server.HttpListener;
 import io.patchbay.itests.fuzz.SocketFuzzTarget;
@@ -31,10 +32,11 @@ class WebSocketFuzzTest extends SocketFuzzTarget {
     @Override
     protected void listen(Path socket) {
         var settings =
-                WebSocketSettings.of(
+                SettingsBinder.bind(
+                        WebSocketSettings.class,
                         Map.of(
-                                "message.limit.bytes", "65536",
-                                "compression.threshold.bytes", "8",
+                                "message.limit", "64KiB",
+                                "compression.threshold", "8B",
                                 "compression.context.takeover", "true"));
         new HttpListener(loops, configuration("io.patchbay.http-public", socket))
                 .bindUpgrade(

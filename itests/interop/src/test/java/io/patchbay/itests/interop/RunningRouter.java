@@ -105,7 +105,7 @@ final class RunningRouter implements AutoCloseable {
         Path core = etc.resolve("io.patchbay.core.cfg");
         Files.writeString(core, Files.readString(core) + "\nslow.consumer.timeout = 3s\n");
         // AutobahnJS treats status 202 as a failure.
-        write("io.patchbay.transport.longpoll", "success.status = 204\npoll.timeout.ms = 2000\n");
+        write("io.patchbay.transport.longpoll", "success.status = 204\npoll.timeout = 2s\n");
         // Disable login throttling, because the tests fail many logins on purpose.
         write(
                 "io.patchbay.security",

@@ -9,7 +9,7 @@ public enum ReplicationAnomaly {
     STALE("this node has missed deletions that its peers no longer record; requesting all records"),
     CLOCK_SKEW("received changes from a node whose clock is more than a minute ahead"),
     EXPELLED("rejected a node that was expelled from the cluster"),
-    OVERSIZED("records larger than half of message.limit.bytes were not replicated"),
+    OVERSIZED("records larger than half of message.limit were not replicated"),
     UNREADABLE("values could not be read; requesting them from other nodes");
 
     /** The text that is logged. */

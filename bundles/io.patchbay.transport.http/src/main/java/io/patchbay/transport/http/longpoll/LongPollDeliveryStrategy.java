@@ -1,9 +1,13 @@
 package io.patchbay.transport.http.longpoll;
 
-import io.patchbay.api.config.ConfigException;
-import io.patchbay.api.config.ConfigReader;
+import static io.patchbay.api.config.SettingsBinder.require;
+
+import io.patchbay.api.config.Description;
+import io.patchbay.api.config.Setting;
+import io.patchbay.api.config.SettingsFile;
 import io.patchbay.api.serializer.Subprotocol;
 import io.patchbay.transport.http.DeliveryStrategy;
+import io.patchbay.transport.http.EndpointSettings;
 import io.patchbay.transport.http.ReceiveRequest;
 
 import java.time.Duration;
@@ -13,23 +17,28 @@ import java.util.Optional;
  * Delivers messages by HTTP long polling. A poll waits until a message is available; in batched
  * mode it may return several.
  */
-record LongPollDeliveryStrategy(Duration idleTimeout, int successStatus)
+@SettingsFile(pid = LongPollTransport.PID, instances = SettingsFile.Instances.ONE_OR_MORE)
+@Description("WAMP over HTTP long polling. Port and TLS are configured on the HTTP listener.")
+record LongPollDeliveryStrategy(
+        EndpointSettings endpoint,
+        @Setting(key = "path", byDefault = "/wamp/longpoll")
+                @Description("Path prefix of the transport's requests.")
+                String path,
+        @Setting(key = "poll.timeout", byDefault = "10s", min = "1ms")
+                @Description("Maximum time that a poll waits for a message.")
+                Duration idleTimeout,
+        @Setting(key = "reconnect.timeout", byDefault = "30s", min = "1ms")
+                @Description("Maximum time between polls before the session is closed.")
+                Duration reconnectTimeout,
+        @Setting(key = "success.status", byDefault = "202")
+                @Description(
+                        "HTTP status of a successful send or close: 202, or 204 for AutobahnJS.")
+                int successStatus)
         implements DeliveryStrategy {
 
-    private static final String SUCCESS_STATUS_KEY = "success.status";
-
-    /**
-     * Parses and validates the settings.
-     *
-     * @throws ConfigException if a value is invalid
-     */
-    static LongPollDeliveryStrategy of(ConfigReader settings) {
-        int successStatus = settings.getInt(SUCCESS_STATUS_KEY, 200, 299);
-        if (successStatus != 202 && successStatus != 204) {
-            throw settings.invalid(SUCCESS_STATUS_KEY, "202 or 204");
-        }
-        return new LongPollDeliveryStrategy(
-                settings.getMillis("poll.timeout.ms", 1), successStatus);
+    LongPollDeliveryStrategy {
+        EndpointSettings.requireValidPath(path);
+        require(successStatus == 202 || successStatus == 204, "success.status", "202 or 204");
     }
 
     @Override

@@ -1,10 +1,12 @@
 package io.patchbay.transport.http.sse;
 
-import io.patchbay.api.config.ConfigException;
-import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.config.Description;
+import io.patchbay.api.config.Setting;
+import io.patchbay.api.config.SettingsFile;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.serializer.Subprotocol;
 import io.patchbay.transport.http.DeliveryStrategy;
+import io.patchbay.transport.http.EndpointSettings;
 import io.patchbay.transport.http.ReceiveRequest;
 
 import java.time.Duration;
@@ -13,24 +15,29 @@ import java.util.Optional;
 /**
  * Delivery by server-sent events. A receive request gets an event stream, and a client that
  * reconnects with {@code Last-Event-ID} receives the events that it missed.
- *
- * @param idleTimeout the interval between heartbeat comments
- * @param replayBytes the size of the replay buffer for sent messages
  */
-record SseDeliveryStrategy(Duration idleTimeout, int replayBytes) implements DeliveryStrategy {
+@SettingsFile(pid = SseTransport.PID, instances = SettingsFile.Instances.ONE_OR_MORE)
+@Description("WAMP over server-sent events. Port and TLS are configured on the HTTP listener.")
+record SseDeliveryStrategy(
+        EndpointSettings endpoint,
+        @Setting(key = "path", byDefault = "/wamp/sse")
+                @Description("Path prefix of the transport's requests.")
+                String path,
+        @Setting(key = "heartbeat.interval", byDefault = "20s", min = "1ms")
+                @Description("Idle time before a keep-alive comment is sent.")
+                Duration idleTimeout,
+        @Setting(key = "reconnect.timeout", byDefault = "15s", min = "1ms")
+                @Description("Time allowed for reconnecting before the session is closed.")
+                Duration reconnectTimeout,
+        @Setting(key = "replay.limit", byDefault = "16KiB", max = "16MiB")
+                @Description("Size of the buffer of sent messages for a client that reconnects.")
+                int replayBytes)
+        implements DeliveryStrategy {
 
-    private static final int MAX_REPLAY_BYTES = 1 << 24;
     private static final int ACCEPTED = 202;
 
-    /**
-     * Parses and validates the settings.
-     *
-     * @throws ConfigException if a value is invalid
-     */
-    static SseDeliveryStrategy of(ConfigReader settings) {
-        return new SseDeliveryStrategy(
-                settings.getMillis("heartbeat.ms", 1),
-                settings.getInt("replay.limit.bytes", 0, MAX_REPLAY_BYTES));
+    SseDeliveryStrategy {
+        EndpointSettings.requireValidPath(path);
     }
 
     @Override

@@ -9,6 +9,9 @@ import io.patchbay.api.http.HttpExchange;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.TargetUri;
+import io.patchbay.support.health.NodeHealth;
+import io.patchbay.support.health.Problem;
+import io.patchbay.support.health.ProblemKind;
 import io.patchbay.testkit.HttpTransportClient;
 import io.patchbay.testkit.RawHttpConnection;
 import io.patchbay.testkit.RawHttpConnection.Response;
@@ -114,7 +117,7 @@ class LongPollDeliveryStrategyTest {
 
     @Test
     void pollReturns204OnTimeout() throws Exception {
-        restart("poll.timeout.ms", "100");
+        restart("poll.timeout", "100ms");
         try (LongPollClient client = connect("wamp.2.json")) {
             assertThat(client.poll().status()).isEqualTo(204);
 
@@ -153,7 +156,7 @@ class LongPollDeliveryStrategyTest {
 
     @Test
     void newPollReplacesPendingPoll() throws Exception {
-        restart("poll.timeout.ms", "60000");
+        restart("poll.timeout", "1m");
         try (LongPollClient client = connect("wamp.2.json")) {
             var firstPoll =
                     CompletableFuture.supplyAsync(
@@ -234,7 +237,7 @@ class LongPollDeliveryStrategyTest {
 
     @Test
     void closesSessionWhenClientStopsPolling() throws Exception {
-        restart("poll.timeout.ms", "50", "reconnect.timeout.ms", "50");
+        restart("poll.timeout", "50ms", "reconnect.timeout", "50ms");
         LongPollClient client = connect("wamp.2.json");
         assertThat(client.poll().status()).isIn(204, 404);
 
@@ -288,7 +291,7 @@ class LongPollDeliveryStrategyTest {
 
     @Test
     void rejectsOversizedMessageBeforeDelivery() throws Exception {
-        restart("message.limit.bytes", "1000");
+        restart("message.limit", "1000B");
         try (LongPollClient client = connect("wamp.2.json")) {
             client.send(new byte[1001]);
 
@@ -355,7 +358,7 @@ class LongPollDeliveryStrategyTest {
 
     @Test
     void limitsInboundQueueWhileReadingIsPaused() throws Exception {
-        restart("message.limit.bytes", "500000");
+        restart("message.limit", "500000B");
         router.onMessage((peer, message) -> peer.connection().setReading(false));
         LongPollClient client = connect("wamp.2.json");
         RecordingConnectionHandler peer = router.nextHandler();
@@ -383,7 +386,9 @@ class LongPollDeliveryStrategyTest {
         server.configure("path", "nowhere");
         server.configure("success.status", "200");
 
-        assertThat(server.transport().unmetCondition()).isEmpty();
+        assertThat(NodeHealth.problems())
+                .extracting(Problem::kind)
+                .doesNotContain(ProblemKind.CONFIG_INVALID);
         connect("wamp.2.json").close();
     }
 }

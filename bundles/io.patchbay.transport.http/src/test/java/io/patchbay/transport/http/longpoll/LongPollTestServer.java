@@ -14,7 +14,7 @@ import java.util.Map;
 final class LongPollTestServer implements AutoCloseable {
     private final EventLoops loops = new EventLoops(Map.of("io.threads", 2));
     private final HttpListener listener;
-    private final HttpTransport transport;
+    private final HttpTransport<?> transport;
     private HttpRoute route;
 
     /**
@@ -38,7 +38,8 @@ final class LongPollTestServer implements AutoCloseable {
         listenerProperties.put("host", "127.0.0.1");
         listenerProperties.put("port", "0");
         listener = new HttpListener(loops, listenerProperties);
-        transport = new HttpTransport(this::mount, loops, acceptor, LongPollDeliveryStrategy::of);
+        transport =
+                new HttpTransport<>(this::mount, loops, acceptor, LongPollDeliveryStrategy.class);
         configure(settings);
     }
 
@@ -53,14 +54,14 @@ final class LongPollTestServer implements AutoCloseable {
         for (int i = 0; i < settings.length; i += 2) {
             properties.put(settings[i], settings[i + 1]);
         }
-        transport.configure(() -> LongPollTransport.settings(properties));
+        transport.configure(properties);
     }
 
     HttpRoute route() {
         return route;
     }
 
-    HttpTransport transport() {
+    HttpTransport<?> transport() {
         return transport;
     }
 

@@ -41,7 +41,7 @@ class MultiplexedTest {
                 Map.of(
                         "tls.certificate.file", server.certificate().toString(),
                         "tls.key.file", server.key().toString());
-        try (var fixture = new LongPollTestServer(tls, router, "poll.timeout.ms", "60000");
+        try (var fixture = new LongPollTestServer(tls, router, "poll.timeout", "1m");
                 HttpClient client =
                         HttpClient.newBuilder().sslContext(server.trusting(server)).build()) {
             int port = ((InetSocketAddress) fixture.address()).getPort();

@@ -83,7 +83,7 @@ class EventStreamTest {
 
     @Test
     void sendsHeartbeatCommentsWhileIdle() throws Exception {
-        restart("heartbeat.ms", "20");
+        restart("heartbeat.interval", "20ms");
         try (SseClient client = connect()) {
             client.openStream();
             client.readBlock();
@@ -115,7 +115,7 @@ class EventStreamTest {
     @ParameterizedTest
     @ValueSource(strings = {"0", "7", "-1", "first", "99999999999999999999"})
     void closesSessionWhenLastEventIdIsUnavailable(String lastEvent) throws Exception {
-        restart("replay.limit.bytes", "0");
+        restart("replay.limit", "0");
         SseClient client = connect();
         RecordingConnectionHandler peer = router.nextHandler();
         client.openStream();

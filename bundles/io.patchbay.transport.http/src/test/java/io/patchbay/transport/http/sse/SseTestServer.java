@@ -20,7 +20,7 @@ final class SseTestServer implements AutoCloseable {
                             "felix.fileinstall.filename", "file:/etc/io.patchbay.http-public.cfg",
                             "host", "127.0.0.1",
                             "port", "0"));
-    private final HttpTransport transport;
+    private final HttpTransport<?> transport;
 
     /**
      * Starts the server.
@@ -28,7 +28,7 @@ final class SseTestServer implements AutoCloseable {
      * @param settings alternating keys and values
      */
     SseTestServer(ConnectionAcceptor acceptor, String... settings) {
-        transport = new HttpTransport(this::mount, loops, acceptor, SseDeliveryStrategy::of);
+        transport = new HttpTransport<>(this::mount, loops, acceptor, SseDeliveryStrategy.class);
         configure(settings);
     }
 
@@ -42,10 +42,10 @@ final class SseTestServer implements AutoCloseable {
         for (int i = 0; i < settings.length; i += 2) {
             properties.put(settings[i], settings[i + 1]);
         }
-        transport.configure(() -> SseTransport.settings(properties));
+        transport.configure(properties);
     }
 
-    HttpTransport transport() {
+    HttpTransport<?> transport() {
         return transport;
     }
 
