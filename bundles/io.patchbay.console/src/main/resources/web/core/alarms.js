@@ -22,7 +22,7 @@ const PROBLEM_PAGES = {
 const GAUGE_RULES = [
   { metric: 'patchbay_cluster_isolated', test: isPositive, level: 'danger', page: 'cluster',
     text: () => 'This node reaches too few nodes and serves no clients.' },
-  { metric: 'patchbay_cluster_link_relayed', test: isPositive, page: 'cluster',
+  { metric: 'patchbay_cluster_link_indirect', test: isPositive, page: 'cluster',
     text: ({ node }) => `Node ${node} is reachable only through another node.` },
   { metric: 'patchbay_cluster_clock_skew_seconds', test: (value) => Math.abs(value) > 5, page: 'cluster',
     text: ({ node }, value) => `The clock of node ${node} differs by ${duration(Math.abs(value))}.` },

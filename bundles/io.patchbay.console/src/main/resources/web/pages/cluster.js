@@ -9,13 +9,13 @@ import { table } from '../ui/table.js';
 
 const MAX_CHANGES = 8;
 const MAX_LABELED_PEERS = 12;
-const LEVELS = { connected: 'success', relayed: 'warning', unreachable: 'danger', left: 'secondary' };
+const LEVELS = { connected: 'success', indirect: 'warning', unreachable: 'danger', left: 'secondary' };
 
 /** Returns the other nodes by name, including unreachable ones that have no connection. */
 function toPeers(info, connections) {
   const peers = new Map(info.unreachable.map((node) => [node, { node, state: 'unreachable' }]));
   for (const connection of connections) {
-    const reachable = connection.relay ? 'relayed' : 'connected';
+    const reachable = connection.via ? 'indirect' : 'connected';
     peers.set(connection.node, { ...connection, state: connection.connected ? reachable : 'unreachable' });
   }
   return [...peers.values()].sort((a, b) => a.node.localeCompare(b.node));
@@ -100,7 +100,7 @@ const LINKS = {
   key: (peer) => peer.node,
   columns: [
     { title: 'Node', cell: (peer) => html`<strong>${peer.node}</strong>` },
-    { title: 'Link', cell: (peer) => withNote(status(peer.state, LEVELS[peer.state]), peer.relay && `through ${peer.relay}`) },
+    { title: 'Link', cell: (peer) => withNote(status(peer.state, LEVELS[peer.state]), peer.via && `through ${peer.via}`) },
     { title: 'Address', cell: (peer) => mono(peer.address ?? '–') },
     { title: 'Connections', isNumeric: true, cell: (peer) => integer(peer.connections) },
     { title: 'Received', isNumeric: true, cell: (peer) => traffic('received', peer.node) },

@@ -63,7 +63,7 @@ public final class ClusterProcedures implements ManagementProcedures {
             object("ClusterConnection")
                     .required(STRING, "node")
                     .required(BOOLEAN, "connected")
-                    .optional(STRING, ADDRESS, "relay")
+                    .optional(STRING, ADDRESS, "via")
                     .optional(INTEGER, "connections", "clock_skew_ms")
                     .optional(mapOf(INTEGER), "channels");
 
@@ -141,7 +141,7 @@ public final class ClusterProcedures implements ManagementProcedures {
         connection.put("node", link.name());
         connection.put(ADDRESS, link.address());
         connection.put("connected", link.node() != null);
-        connection.put("relay", link.relay().orElse(""));
+        connection.put("via", link.via().orElse(""));
         connection.put("connections", link.connectionCount());
         connection.put("channels", link.channelCounts());
         connection.put("clock_skew_ms", link.skewMillis());

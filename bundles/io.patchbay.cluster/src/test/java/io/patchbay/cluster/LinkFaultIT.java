@@ -225,7 +225,7 @@ class LinkFaultIT {
     }
 
     @Test
-    void relaysThroughThirdNodeUntilDirectConnectionReturns() {
+    void forwardsThroughThirdNodeUntilDirectConnectionReturns() {
         startPair();
         ProxiedNode c = start("c");
         c.fixture.awaitReachable(a.fixture, b.fixture);
@@ -233,8 +233,8 @@ class LinkFaultIT {
 
         cut(a, b);
         exchange(1_000);
-        eventually(() -> assertThat(a.linkTo(b).relay()).contains("c"));
-        assertThat(a.fixture.count("patchbay_cluster_link_relayed", "b")).isOne();
+        eventually(() -> assertThat(a.linkTo(b).via()).contains("c"));
+        assertThat(a.fixture.count("patchbay_cluster_link_indirect", "b")).isOne();
         sendBothWays(1_000);
         nodes.forEach(node -> node.proxy.reset());
         exchange(1_000);
@@ -242,7 +242,7 @@ class LinkFaultIT {
 
         sendBothWays(1_000);
         heal();
-        eventually(() -> assertThat(a.linkTo(b).relay()).isEmpty());
+        eventually(() -> assertThat(a.linkTo(b).via()).isEmpty());
         exchange(1_000);
     }
 
@@ -271,7 +271,7 @@ class LinkFaultIT {
         assertThat(fixture.reachableNames()).containsExactly("a", "b", "seed");
         nextChannels();
         exchange(100);
-        assertThat(b.linkTo(a).relay()).contains("seed");
+        assertThat(b.linkTo(a).via()).contains("seed");
     }
 
     @Test

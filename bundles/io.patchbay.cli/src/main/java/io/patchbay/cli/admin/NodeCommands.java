@@ -41,7 +41,7 @@ public final class NodeCommands {
                                         "GET /cluster/connections",
                                         "cluster status --watch")
                                 .exchange(NodeCommands::nodes)
-                                .columns("node", "state", "address", "via=relay"),
+                                .columns("node", "state", "address", "via"),
                         new AdminRequest(
                                         "join",
                                         "Look for other nodes at an address until the router stops.",

@@ -45,7 +45,7 @@ public final class ChannelResources {
                 (double) chargedBytes.get());
         sink.counter(
                 "patchbay_cluster_channel_resumes_total",
-                "Times that a channel continued on a new connection or relay",
+                "Times that a channel continued on a new connection or indirect path",
                 resumes.doubleValue());
         sink.counter(
                 "patchbay_cluster_messages_discarded_total",

@@ -28,7 +28,7 @@ import java.util.function.ObjIntConsumer;
 /**
  * One channel of a {@link ClusterProtocol}. It sends its messages as an acknowledged byte stream
  * and retransmits what a {@link NetworkPath} loses, so that the protocol sees each message once and
- * in order while connections and relays change.
+ * in order while paths change.
  *
  * <p>The methods of {@link Connection} are confined to the event loop as specified there. The other
  * public methods are thread-safe.

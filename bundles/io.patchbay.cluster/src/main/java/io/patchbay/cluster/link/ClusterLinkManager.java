@@ -68,7 +68,7 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
     private static final int IDLE_HEARTBEATS = 10;
 
     final ProtocolChannels channels;
-    final RelayRouter relays;
+    final IndirectPaths indirectPaths;
     private final NodeContext context;
     private final NodeDialer dialer;
     private final ReachabilityTracker reachability;
@@ -115,8 +115,8 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
         this.bootstrap = new ClusterBootstrapPolicy(settings, seeds, context.identity());
         this.resources = new ChannelResources(settings.links(), NodeMemory.SHARED.internal());
         this.channels = new ProtocolChannels(this, dialer, context.loops(), resources);
-        this.relays = new RelayRouter(this, settings.links());
-        this.supervisor = new LinkSupervisor(this, relays, channels, settings.links());
+        this.indirectPaths = new IndirectPaths(this, settings.links());
+        this.supervisor = new LinkSupervisor(this, indirectPaths, channels, settings.links());
         this.swim = swimFactory.apply(this);
     }
 
@@ -410,7 +410,7 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
 
     public void collect(Sink sink) {
         resources.collect(sink);
-        relays.collect(sink);
+        indirectPaths.collect(sink);
         all().forEach(link -> link.collect(sink));
     }
 
@@ -543,13 +543,13 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
             LOG.info("Cluster: the link with node {} is down", link.name());
         }
         reconcile(link);
-        links.keySet().forEach(name -> onRelayFailed(name, connection));
+        links.keySet().forEach(name -> onIndirectPathFailed(name, connection));
     }
 
-    /** Stops relaying to the named node over the connection. */
-    synchronized void onRelayFailed(String name, LinkConnection connection) {
+    /** Drops the indirect path to the named node if it uses the connection. */
+    synchronized void onIndirectPathFailed(String name, LinkConnection connection) {
         NodeLink link = links.get(name);
-        if (link != null && relays.drop(link, connection)) {
+        if (link != null && indirectPaths.drop(link, connection)) {
             reconcile(link);
         }
     }

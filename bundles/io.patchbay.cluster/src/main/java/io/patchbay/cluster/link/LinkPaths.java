@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The paths to one node. The newest direct connection is preferred, so that it replaces a half-open
- * one at once, and a relay is used while there is none. Guarded by the {@link ClusterLinkManager}
- * lock, except that the current paths may be read from any thread.
+ * one at once, and an indirect path is used while there is none. Guarded by the {@link
+ * ClusterLinkManager} lock, except that the current paths may be read from any thread.
  */
 final class LinkPaths {
     private static final int MAX_CONNECTIONS = 4;
@@ -26,23 +26,23 @@ final class LinkPaths {
     private static final Duration REPLACED_CONNECTION_LINGER = Duration.ofSeconds(1);
 
     /** A path through the named node. */
-    record Relay(String node, NetworkPath path) {}
+    record Indirect(String node, NetworkPath path) {}
 
     final Deadline nextDial = new Deadline();
-    final Deadline nextRelayProbe = new Deadline();
-    final Deadline relayTimeout = new Deadline();
+    final Deadline nextProbe = new Deadline();
+    final Deadline indirectTimeout = new Deadline();
     boolean isDialing;
 
     private final List<NetworkPath> connections = new ArrayList<>();
     private final ArrayDeque<byte[]> queuedMessages = new ArrayDeque<>(0);
     private final Deadline lingerEnd = new Deadline();
     private volatile @Nullable NetworkPath direct;
-    private volatile @Nullable Relay relay;
+    private volatile @Nullable Indirect indirect;
 
     /** Returns the path that traffic takes, or {@code null} if there is none. */
     @Nullable NetworkPath current() {
         NetworkPath connection = direct;
-        Relay fallback = relay;
+        Indirect fallback = indirect;
         return connection != null || fallback == null ? connection : fallback.path();
     }
 
@@ -50,12 +50,12 @@ final class LinkPaths {
         return direct;
     }
 
-    @Nullable Relay relay() {
-        return relay;
+    @Nullable Indirect indirect() {
+        return indirect;
     }
 
-    void setRelay(@Nullable Relay next) {
-        relay = next;
+    void setIndirect(@Nullable Indirect next) {
+        indirect = next;
     }
 
     int connectionCount() {
@@ -68,7 +68,7 @@ final class LinkPaths {
         }
         connections.add(NetworkPath.direct(connection));
         direct = connections.getLast();
-        relay = null;
+        indirect = null;
         lingerEnd.set(REPLACED_CONNECTION_LINGER);
     }
 
@@ -89,7 +89,7 @@ final class LinkPaths {
         }
     }
 
-    /** Closes all connections after their pending output, and drops the relay. */
+    /** Closes all connections after their pending output, and drops the indirect path. */
     void close() {
         for (NetworkPath path : connections) {
             LinkConnection connection = path.connection();
@@ -97,10 +97,10 @@ final class LinkPaths {
         }
         connections.clear();
         direct = null;
-        relay = null;
+        indirect = null;
     }
 
-    /** Closes all connections at once, and drops the relay. */
+    /** Closes all connections at once, and drops the indirect path. */
     void abort() {
         connections.forEach(LinkPaths::abort);
         connections.clear();

@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Reconciles a link with its membership and paths: dials, looks for a relay, and suspends, resumes
+ * Reconciles a link with its membership and paths: dials, looks for an indirect path, and suspends, resumes
  * or closes the channels. It runs after each event, and periodically until the link is healthy.
  * Guarded by the {@link ClusterLinkManager} lock.
  */
@@ -24,7 +24,7 @@ final class LinkSupervisor {
     /** Applies once the node is unreachable. Until then, it is dialed at every tick. */
     private static final Duration DIAL_INTERVAL = Duration.ofMillis(500);
 
-    /** The time to reconnect or find a relay before a node counts as unreachable. */
+    /** The time to reconnect or find an indirect path before a node counts as unreachable. */
     private static final Duration PATH_GRACE = Duration.ofSeconds(1);
 
     /** Shorter, because the node has already been silent for the heartbeat timeout. */
@@ -43,18 +43,18 @@ final class LinkSupervisor {
     private static final Duration SYNC_JITTER_PER_NODE = Duration.ofMillis(200);
 
     private final ClusterLinkManager links;
-    private final RelayRouter relays;
+    private final IndirectPaths indirectPaths;
     private final ProtocolChannels channels;
     private final LinkSettings settings;
     private final Deadline nextSync = new Deadline();
 
     LinkSupervisor(
             ClusterLinkManager links,
-            RelayRouter relays,
+            IndirectPaths indirectPaths,
             ProtocolChannels channels,
             LinkSettings settings) {
         this.links = links;
-        this.relays = relays;
+        this.indirectPaths = indirectPaths;
         this.channels = channels;
         this.settings = settings;
     }
@@ -65,7 +65,7 @@ final class LinkSupervisor {
         }
         boolean needsPath = link.hasMembers() || !link.demandEnd.hasPassed();
         if (!link.isConnected()) {
-            relays.maintain(link, needsPath);
+            indirectPaths.maintain(link, needsPath);
             if (needsPath) {
                 dial(link);
             }

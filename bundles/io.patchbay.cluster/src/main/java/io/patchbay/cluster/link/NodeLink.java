@@ -105,9 +105,9 @@ public final class NodeLink {
         return paths.direct() != null;
     }
 
-    /** Returns the name of the node that relays the traffic, if any. */
-    public Optional<String> relay() {
-        return Optional.ofNullable(paths.relay()).map(LinkPaths.Relay::node);
+    /** Returns the name of the node that forwards the traffic, if any. */
+    public Optional<String> via() {
+        return Optional.ofNullable(paths.indirect()).map(LinkPaths.Indirect::node);
     }
 
     /** Returns the number of connections in use: the shared one and those of busy channels. */
@@ -214,9 +214,9 @@ public final class NodeLink {
                         + " through a third node",
                 node() == null ? 0 : 1);
         sink.gauge(
-                "link_relayed",
+                "link_indirect",
                 "Whether the traffic to the remote node passes through a third node",
-                relay().isPresent() ? 1 : 0);
+                via().isPresent() ? 1 : 0);
         sink.gauge(
                 "link_connections",
                 "Connections to the remote node: the shared one, and one per busy" + " channel",

@@ -16,7 +16,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 
 /**
- * Dispatches the frames of the connection that a link's membership messages, channels and relayed
+ * Dispatches the frames of the connection that a link's membership messages, channels and forwarded
  * traffic share. Confined to the connection's event loop.
  */
 record SharedConnectionHandler(ClusterLinkManager links, NodeLink link, LinkConnection connection)
@@ -26,8 +26,8 @@ record SharedConnectionHandler(ClusterLinkManager links, NodeLink link, LinkConn
     @Override
     public void receive(byte[] data, int offset, int length) {
         try {
-            if (length > 0 && FrameType.isRelayFrame(data[offset])) {
-                onRelayFrame(ByteBuffer.wrap(data, offset, length));
+            if (length > 0 && FrameType.isEnvelope(data[offset])) {
+                onEnvelope(ByteBuffer.wrap(data, offset, length));
             } else {
                 dispatch(link, data, offset, length);
             }
@@ -57,34 +57,34 @@ record SharedConnectionHandler(ClusterLinkManager links, NodeLink link, LinkConn
         }
     }
 
-    private void onRelayFrame(ByteBuffer frame) throws IOException {
+    private void onEnvelope(ByteBuffer frame) throws IOException {
         byte type = frame.get();
         var name = new byte[Short.toUnsignedInt(frame.getShort())];
         frame.get(name);
         String node = new String(name, UTF_8);
-        if (type == FrameType.RELAY_REQUEST) {
-            links.relays.forward(link, connection, node, frame);
-        } else if (type == FrameType.RELAY_FAILED) {
-            links.onRelayFailed(node, connection);
+        if (type == FrameType.FORWARD) {
+            links.indirectPaths.forward(link, connection, node, frame);
+        } else if (type == FrameType.FORWARD_FAILED) {
+            links.onIndirectPathFailed(node, connection);
         } else if (frame.hasRemaining()) {
-            onRelayed(node, frame.array(), frame.position(), frame.remaining());
+            onForwarded(node, frame.array(), frame.position(), frame.remaining());
         }
     }
 
     /** Accepts only probes from a node whose identity this node has not checked yet. */
-    private void onRelayed(String node, byte[] data, int offset, int length) throws IOException {
+    private void onForwarded(String node, byte[] data, int offset, int length) throws IOException {
         ControlMessage message =
                 data[offset] >= 0 ? ControlMessage.decode(data, offset, length) : null;
         NodeLink source = links.find(node);
-        if (message != null && message.has(RelayRouter.PROBE)) {
-            links.relays.onProbe(link, connection, node, message);
+        if (message != null && message.has(IndirectPaths.PROBE)) {
+            links.indirectPaths.onProbe(link, connection, node, message);
         } else if (source != null && source.paths.current() != null) {
-            links.relays.onRelayedFrame(source, connection);
+            links.indirectPaths.onForwardedFrame(source, connection);
             try {
                 dispatch(source, data, offset, length);
             } catch (IOException | HandshakeRejectedException e) {
-                LOG.warn("Cluster: invalid relayed message from node {}: {}", node, e.toString());
-                links.onRelayFailed(node, connection);
+                LOG.warn("Cluster: invalid forwarded message from node {}: {}", node, e.toString());
+                links.onIndirectPathFailed(node, connection);
             }
         }
     }

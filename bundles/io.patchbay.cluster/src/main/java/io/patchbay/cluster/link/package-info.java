@@ -1,4 +1,4 @@
-/** Links to other nodes: the direct and relayed paths to each node, and the channels on them. */
+/** Links to other nodes: the direct and indirect paths to each node, and the channels on them. */
 @NullMarked
 package io.patchbay.cluster.link;
 

@@ -73,7 +73,7 @@ final class NodeDiscovery {
         }
         boolean linked = links.all().stream().anyMatch(NodeLink::isConnected);
         loop.schedule(this::poll, linked ? CONNECTED_INTERVAL : DISCOVERY_INTERVAL);
-        // A relayed status can arrive after a newer one, and a stale vote blocks bootstrap.
+        // A forwarded status can arrive after a newer one, and a stale vote blocks bootstrap.
         if (++rounds % STATUS_ROUNDS == 0 || links.isBootstrapping()) {
             links.broadcastStatus();
         }

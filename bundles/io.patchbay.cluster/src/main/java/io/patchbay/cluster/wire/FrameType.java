@@ -9,13 +9,13 @@ public final class FrameType {
     public static final byte SWIM = -1;
 
     /** Asks the receiver to forward a frame: the target node's name, then the frame. */
-    public static final byte RELAY_REQUEST = -2;
+    public static final byte FORWARD = -2;
 
     /** A forwarded frame: the source node's name, then the frame. */
-    public static final byte RELAYED = -3;
+    public static final byte FORWARDED = -3;
 
-    /** Reports that the sender has no connection to the named target of a relay request. */
-    public static final byte RELAY_FAILED = -4;
+    /** Reports that the sender has no connection to the named target of a {@link #FORWARD}. */
+    public static final byte FORWARD_FAILED = -4;
 
     /** Opens a channel: a control message with the channel ID, protocol and index. */
     public static final byte OPEN = -5;
@@ -41,8 +41,8 @@ public final class FrameType {
     private FrameType() {}
 
     /** Returns whether a frame of this type starts with a node name. */
-    public static boolean isRelayFrame(byte type) {
-        return type <= RELAY_REQUEST && type >= RELAY_FAILED;
+    public static boolean isEnvelope(byte type) {
+        return type <= FORWARD && type >= FORWARD_FAILED;
     }
 
     /** Returns whether a frame of this type has the header of {@link #DATA}. */

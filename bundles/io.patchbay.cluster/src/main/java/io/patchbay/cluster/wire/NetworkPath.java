@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.ByteBuffer;
 
 /**
- * A way to send frames to a node: a connection to it, or to a node that relays. Frames sent by one
- * thread keep their order, but may be lost. Thread-safe.
+ * A way to send frames to a node: a connection to it, or to a node that forwards. Frames sent by
+ * one thread keep their order, but may be lost. Thread-safe.
  */
 public final class NetworkPath {
     private static final byte[] EMPTY = {};
@@ -24,11 +24,11 @@ public final class NetworkPath {
     }
 
     /** Returns the path to the target node through the node at the other end of the connection. */
-    public static NetworkPath relayed(LinkConnection connection, String target) {
-        return new NetworkPath(connection, envelope(FrameType.RELAY_REQUEST, target));
+    public static NetworkPath indirect(LinkConnection connection, String target) {
+        return new NetworkPath(connection, envelope(FrameType.FORWARD, target));
     }
 
-    /** Encodes the header of a relay frame: its type and a length-prefixed node name. */
+    /** Encodes the header of an envelope: its type and a length-prefixed node name. */
     public static byte[] envelope(byte type, String node) {
         byte[] name = node.getBytes(UTF_8);
         ByteBuffer header = ByteBuffer.allocate(1 + Short.BYTES + name.length);

@@ -19,7 +19,7 @@ public interface Cluster {
     /** Returns the local node, which never changes. */
     Node self();
 
-    /** Returns the local node and the members to which a direct or relayed path works. */
+    /** Returns the local node and the members to which a direct or indirect path works. */
     Set<Node> reachableNodes();
 
     /**

@@ -11,9 +11,9 @@ import org.osgi.annotation.versioning.ConsumerType;
  * <p>Register it as an OSGi service. The cluster opens channels between every two mutually
  * reachable nodes that both have the protocol. Each channel delivers complete messages in order,
  * and is mutually authenticated and encrypted if the cluster has certificates. A channel survives
- * connection resets and is relayed through a third node if necessary. It closes when the remote
- * node leaves or becomes unreachable, unless its handler is a {@link ResumableChannelHandler}, and
- * is replaced when the node returns.
+ * connection resets and takes an indirect path through a third node if necessary. It closes when
+ * the remote node leaves or becomes unreachable, unless its handler is a {@link
+ * ResumableChannelHandler}, and is replaced when the node returns.
  */
 @ConsumerType
 public interface ClusterProtocol {

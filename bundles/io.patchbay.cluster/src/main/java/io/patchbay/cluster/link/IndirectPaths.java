@@ -4,7 +4,7 @@ import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.cluster.config.LinkSettings;
 import io.patchbay.cluster.handshake.HandshakeRejectedException;
 import io.patchbay.cluster.handshake.HandshakeRequest;
-import io.patchbay.cluster.link.LinkPaths.Relay;
+import io.patchbay.cluster.link.LinkPaths.Indirect;
 import io.patchbay.cluster.wire.ControlMessage;
 import io.patchbay.cluster.wire.FrameType;
 import io.patchbay.cluster.wire.LinkConnection;
@@ -25,11 +25,11 @@ import java.util.concurrent.atomic.LongAdder;
  * through its neighbors and uses the first one that delivers a reply. Frames are forwarded over one
  * hop only. Guarded by the {@link ClusterLinkManager} lock unless noted otherwise.
  */
-final class RelayRouter {
-    /** The entry that marks a control message as a relay probe. */
+final class IndirectPaths {
+    /** The entry that marks a control message as a path probe. */
     static final String PROBE = "probe";
 
-    private static final Logger LOG = LoggerFactory.getLogger(RelayRouter.class);
+    private static final Logger LOG = LoggerFactory.getLogger(IndirectPaths.class);
     private static final String REQUEST = "request";
     private static final Duration SEARCH_INTERVAL = Duration.ofMillis(200);
     private static final int SEARCH_FANOUT = 3;
@@ -43,43 +43,43 @@ final class RelayRouter {
     private final LongAdder forwarded = new LongAdder();
     private final LongAdder dropped = new LongAdder();
 
-    RelayRouter(ClusterLinkManager links, LinkSettings settings) {
+    IndirectPaths(ClusterLinkManager links, LinkSettings settings) {
         this.links = links;
         this.settings = settings;
         this.timeout = settings.heartbeatInterval().plus(settings.heartbeatTimeout());
     }
 
-    /** Checks the relay of a link without a direct connection, or searches for one. */
+    /** Checks the indirect path of a link without a direct connection, or searches for one. */
     void maintain(NodeLink link, boolean needsPath) {
         LinkPaths paths = link.paths;
-        Relay relay = paths.relay();
-        if (relay != null && paths.relayTimeout.hasPassed()) {
-            drop(link, relay.path().connection());
-            relay = null;
+        Indirect indirect = paths.indirect();
+        if (indirect != null && paths.indirectTimeout.hasPassed()) {
+            drop(link, indirect.path().connection());
+            indirect = null;
         }
-        if (relay != null) {
-            if (paths.nextRelayProbe.renewIfPassed(settings.heartbeatInterval())) {
-                relay.path().send(probe(REQUEST));
+        if (indirect != null) {
+            if (paths.nextProbe.renewIfPassed(settings.heartbeatInterval())) {
+                indirect.path().send(probe(REQUEST));
             }
-        } else if (needsPath && paths.nextRelayProbe.renewIfPassed(SEARCH_INTERVAL)) {
+        } else if (needsPath && paths.nextProbe.renewIfPassed(SEARCH_INTERVAL)) {
             List<NetworkPath> neighbors = new ArrayList<>(links.directPaths());
             Collections.shuffle(neighbors);
             for (NetworkPath via :
                     neighbors.subList(0, Math.min(SEARCH_FANOUT, neighbors.size()))) {
-                NetworkPath.relayed(via.connection(), link.name()).send(probe(REQUEST));
+                NetworkPath.indirect(via.connection(), link.name()).send(probe(REQUEST));
             }
         }
     }
 
-    /** Stops relaying the link's traffic over the connection, and returns whether it did. */
+    /** Drops the link's indirect path if it uses the connection, and returns whether it did. */
     boolean drop(NodeLink link, LinkConnection connection) {
-        Relay relay = link.paths.relay();
-        if (relay == null || relay.path().connection() != connection) {
+        Indirect indirect = link.paths.indirect();
+        if (indirect == null || indirect.path().connection() != connection) {
             return false;
         }
-        LOG.info("Cluster: node {} no longer relays to node {}", relay.node(), link.name());
-        link.paths.setRelay(null);
-        link.paths.nextRelayProbe.set(Duration.ZERO);
+        LOG.info("Cluster: node {} no longer forwards to node {}", indirect.node(), link.name());
+        link.paths.setIndirect(null);
+        link.paths.nextProbe.set(Duration.ZERO);
         return true;
     }
 
@@ -97,41 +97,41 @@ final class RelayRouter {
                 }
                 NodeLink previous = links.find(source);
                 if (previous != null && !remote.node().equals(previous.peer)) {
-                    drop(previous, connection); // the relay is connected to a new process
+                    drop(previous, connection); // the third node is connected to a new process
                 }
                 NodeLink link = links.admit(remote);
-                NetworkPath path = NetworkPath.relayed(connection, source);
+                NetworkPath path = NetworkPath.indirect(connection, source);
                 if (message.get(PROBE).equals(REQUEST)) {
                     path.send(probe("reply"));
                 }
-                use(link, new Relay(via.name(), path));
+                use(link, new Indirect(via.name(), path));
                 links.onStatus(link, message);
                 links.reconcile(link);
             } catch (HandshakeRejectedException e) {
-                LOG.debug("Cluster: ignoring a relay probe of node {}: {}", source, e.getMessage());
+                LOG.debug("Cluster: ignoring a path probe of node {}: {}", source, e.getMessage());
             }
         }
     }
 
-    private void use(NodeLink link, Relay candidate) {
+    private void use(NodeLink link, Indirect candidate) {
         NetworkPath direct = link.paths.direct();
         if (direct != null) {
             direct.connection().ping(); // the remote node may have lost this connection
-        } else if (link.paths.relay() == null) {
+        } else if (link.paths.indirect() == null) {
             LOG.info(
-                    "Cluster: no direct connection to node {}; relaying through node {}",
+                    "Cluster: no direct connection to node {}; using an indirect path through node {}",
                     link.name(),
                     candidate.node());
-            link.paths.setRelay(candidate);
+            link.paths.setIndirect(candidate);
         }
-        onRelayedFrame(link, candidate.path().connection());
+        onForwardedFrame(link, candidate.path().connection());
     }
 
-    /** Records that the link's relay works if the frame came through it. Thread-safe. */
-    void onRelayedFrame(NodeLink link, LinkConnection connection) {
-        Relay relay = link.paths.relay();
-        if (relay != null && relay.path().connection() == connection) {
-            link.paths.relayTimeout.set(timeout);
+    /** Records that the link's indirect path works if the frame came through it. Thread-safe. */
+    void onForwardedFrame(NodeLink link, LinkConnection connection) {
+        Indirect indirect = link.paths.indirect();
+        if (indirect != null && indirect.path().connection() == connection) {
+            link.paths.indirectTimeout.set(timeout);
         }
     }
 
@@ -140,11 +140,11 @@ final class RelayRouter {
         NodeLink link = links.find(target);
         NetworkPath path = link == null ? null : link.paths.direct();
         if (path == null) {
-            byte[] failure = NetworkPath.envelope(FrameType.RELAY_FAILED, target);
+            byte[] failure = NetworkPath.envelope(FrameType.FORWARD_FAILED, target);
             from.send(failure, failure.length, failure, 0, 0);
             return;
         }
-        byte[] header = NetworkPath.envelope(FrameType.RELAYED, source.name());
+        byte[] header = NetworkPath.envelope(FrameType.FORWARDED, source.name());
         var body = new byte[frame.remaining()];
         frame.get(body);
         LinkConnection to = path.connection();
@@ -163,7 +163,7 @@ final class RelayRouter {
 
     /** Thread-safe. */
     void collect(Sink sink) {
-        String name = "patchbay_cluster_relay_frames_total";
+        String name = "patchbay_cluster_indirect_frames_total";
         String help =
                 "Frames that other nodes sent to each other through this node:"
                         + " `forwarded`, or `dropped` because of congestion and then retransmitted";
