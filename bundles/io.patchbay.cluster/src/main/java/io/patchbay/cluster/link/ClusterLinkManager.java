@@ -1,6 +1,5 @@
 package io.patchbay.cluster.link;
 
-import io.patchbay.cluster.config.SeedList;
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.cluster.channel.ChannelKey;
@@ -8,6 +7,7 @@ import io.patchbay.cluster.channel.ChannelResources;
 import io.patchbay.cluster.config.ClusterSettings;
 import io.patchbay.cluster.config.HostPortFormat;
 import io.patchbay.cluster.config.NodeContext;
+import io.patchbay.cluster.config.SeedList;
 import io.patchbay.cluster.handshake.HandshakeRejectedException;
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
 import io.patchbay.cluster.handshake.HandshakeRequest;
@@ -58,9 +58,6 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterLinkManager.class);
     private static final Duration IDENTITY_RETRY_DELAY = Duration.ofMillis(100);
 
-    /** How long this node looks for a path to a non-member that a membership message is for. */
-    private static final Duration DEMAND_TIMEOUT = Duration.ofSeconds(5);
-
     /** How long each step of a graceful departure may take. */
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(1);
 
@@ -107,9 +104,7 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
                 new HandshakeRequest(
                         settings.cluster(), context.self(), settings.address(), "", 0, Claim.EMPTY);
         this.context = context;
-        this.dialer =
-                new NodeDialer(
-                        context.loops(), context.listener(), settings.links());
+        this.dialer = new NodeDialer(context.loops(), context.listener(), settings.links());
         this.reachability = reachability;
         this.knownNodes = knownNodes;
         this.bootstrap = new ClusterBootstrapPolicy(settings, seeds, context.identity());
@@ -288,9 +283,7 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
 
     private void discard(NodeLink link, String reason) {
         links.remove(link.name());
-        link.setReachable(null);
-        link.terminateChannels(reason);
-        link.paths.close();
+        link.close(reason);
     }
 
     /**
@@ -313,7 +306,7 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
         if (!closed && !member.node().name().equals(self.node().name())) {
             NodeLink link = getOrCreateLink(member.node().name(), member.address());
             link.putMember(member);
-            link.nextOpen.set(Duration.ZERO);
+            link.delayOpen(Duration.ZERO);
             reconcile(link);
         }
     }
@@ -324,7 +317,7 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
         if (link == null || !link.removeMember(id)) {
             return;
         }
-        boolean isGone = node.equals(link.peer) && link.member() == null;
+        boolean isGone = node.equals(link.peer()) && link.member() == null;
         if (isGone && hasLeft) {
             LOG.info("Cluster: node {} has left", node);
             discard(link, "the node has left");
@@ -355,8 +348,7 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
         synchronized (this) {
             if (!closed) {
                 NodeLink link = getOrCreateLink(name, address);
-                link.paths.enqueue(message);
-                link.demandEnd.set(DEMAND_TIMEOUT);
+                link.enqueueMembershipMessage(message);
                 reconcile(link);
             }
         }
@@ -386,7 +378,7 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
         channels.add(protocol);
         swim.setProtocols(channels.names());
         for (NodeLink link : links.values()) {
-            link.nextOpen.set(Duration.ZERO);
+            link.delayOpen(Duration.ZERO);
             reconcile(link);
         }
     }
@@ -479,15 +471,14 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
         }
         checkIdentity(node.name(), remote.address(), remote.claim());
         NodeLink link = getOrCreateLink(node.name(), remote.address());
-        if (!node.equals(link.peer)) {
+        if (!node.equals(link.peer())) {
             NetworkPath path = link.paths.current();
             if (path != null) {
                 path.connection().ping(); // the previous process may have crashed
                 throw nameTaken(node, link.address());
             }
-            link.terminateChannels("the node has restarted");
+            link.onRestarted(node);
             bootstrap.seeds().forget(node.name());
-            link.peer = node;
         }
         link.setAddress(remote.address());
         markKnown(link);
@@ -517,7 +508,7 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
     /** Makes a connection that has completed its handshake the path of an admitted node. */
     private synchronized ConnectionHandler onConnected(
             NodeLink link, Node node, LinkConnection connection) {
-        if (!isActive(link) || !node.equals(link.peer)) {
+        if (!isActive(link) || !node.equals(link.peer())) {
             connection.abort(); // the link has changed since the admission
             return new SharedConnectionHandler(this, link, connection);
         }
@@ -561,8 +552,7 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
             try {
                 checkIdentity(link.name(), link.address(), HandshakeRequest.claimOf(message));
             } catch (HandshakeRejectedException e) {
-                link.paths.abort();
-                link.peer = null;
+                link.onPeerRejected();
                 reconcile(link);
                 throw e;
             }
@@ -621,8 +611,9 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
     public synchronized void broadcastStatus() {
         ControlMessage status = status();
         for (NodeLink link : links.values()) {
-            if (link.activePath != null) {
-                link.activePath.send(status);
+            NetworkPath path = link.activePath();
+            if (path != null) {
+                path.send(status);
             }
         }
     }

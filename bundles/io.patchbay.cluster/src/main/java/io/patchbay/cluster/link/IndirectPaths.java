@@ -96,7 +96,7 @@ final class IndirectPaths {
                     return;
                 }
                 NodeLink previous = links.find(source);
-                if (previous != null && !remote.node().equals(previous.peer)) {
+                if (previous != null && !remote.node().equals(previous.peer())) {
                     drop(previous, connection); // the third node is connected to a new process
                 }
                 NodeLink link = links.admit(remote);

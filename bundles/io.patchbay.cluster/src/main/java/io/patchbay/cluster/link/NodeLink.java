@@ -15,18 +15,31 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * The state kept for one other node: its membership, the paths to it, and the channels on them. The
- * node is reachable while it is a member and a path works. Guarded by the {@link
- * ClusterLinkManager} lock; the public methods are thread-safe.
+ * The state kept for one other node: its membership, the paths to it, and the channels on them. Its
+ * {@link LinkState} follows from these and from the time since the path was lost. Guarded by the
+ * {@link ClusterLinkManager} lock; the public methods are thread-safe.
  */
 public final class NodeLink {
     private static final Logger LOG = LoggerFactory.getLogger(NodeLink.class);
     private static final long SKEW_MAX_MS = 5_000;
+
+    /** How long this node looks for a path to a non-member that a membership message is for. */
+    private static final Duration DEMAND_TIMEOUT = Duration.ofSeconds(5);
+
+    /** The time to reconnect or find an indirect path before a node counts as unreachable. */
+    private static final Duration PATH_GRACE = Duration.ofSeconds(1);
+
+    /** Shorter, because the node has already been silent for the heartbeat timeout. */
+    private static final Duration PATH_GRACE_AFTER_TIMEOUT = Duration.ofMillis(500);
+
+    /** Added to the resume timeout, for reconnecting after the network has recovered. */
+    private static final Duration RECONNECT_ALLOWANCE = Duration.ofSeconds(3);
 
     final LinkPaths paths = new LinkPaths();
     final TrafficCounters traffic;
@@ -34,31 +47,36 @@ public final class NodeLink {
     /** At most one per key. May be read from any thread. */
     final List<ResumableChannel> channels = new CopyOnWriteArrayList<>();
 
-    /** Until then, the membership protocol needs a path even if the node is not a member. */
-    final Deadline demandEnd = new Deadline();
-
-    /** Until then, a node without a path still counts as reachable. */
-    final Deadline graceEnd = new Deadline();
-
-    final Deadline resumeEnd = new Deadline();
-    final Deadline nextSync = new Deadline();
-    final Deadline nextOpen = new Deadline();
-
-    /** The path that the channels were last told to use. */
-    @Nullable NetworkPath activePath;
-
-    /** The process that answered on the most recent path. */
-    @Nullable Node peer;
-
     /** Whether this node has ever had a path to the node. Otherwise the link is not listed. */
     volatile boolean isKnown;
-
-    /** Whether the membership tables must be synchronized after an outage. */
-    boolean needsSync;
 
     boolean isReconcileScheduled;
 
     private final String name;
+
+    /** Until then, the membership protocol needs a path even if the node is not a member. */
+    private final Deadline demandEnd = new Deadline();
+
+    /** The end of {@link LinkState#RECONNECTING}. */
+    private final Deadline graceEnd = new Deadline();
+
+    /** The end of {@link LinkState#SUSPENDED}. */
+    private final Deadline resumeEnd = new Deadline();
+
+    /** The earliest time to synchronize the membership tables, which gives gossip a head start. */
+    private final Deadline nextSync = new Deadline();
+
+    /** The earliest time to request missing channels, which paces the retries. */
+    private final Deadline nextOpen = new Deadline();
+
+    /** The path that the channels were last told to use. */
+    private @Nullable NetworkPath activePath;
+
+    /** The process that answered on the most recent path. */
+    private @Nullable Node peer;
+
+    /** Whether the membership tables must be synchronized after an outage. */
+    private boolean needsSync;
 
     /** Includes earlier processes of the node until the membership protocol removes them. */
     private final List<Member> members = new ArrayList<>();
@@ -96,8 +114,134 @@ public final class NodeLink {
         return reachableNode;
     }
 
-    void setReachable(@Nullable Node node) {
-        reachableNode = node;
+    @Nullable Node peer() {
+        return peer;
+    }
+
+    @Nullable NetworkPath activePath() {
+        return activePath;
+    }
+
+    /** Records that a new process has answered, which cannot resume the channels of the old one. */
+    void onRestarted(Node process) {
+        terminateChannels("the node has restarted");
+        peer = process;
+    }
+
+    /** Cuts off a node that has joined another cluster. */
+    void onPeerRejected() {
+        paths.abort();
+        peer = null;
+    }
+
+    /** Ends this link. The reason completes "because" in the log. */
+    void close(String reason) {
+        reachableNode = null;
+        terminateChannels(reason);
+        paths.close();
+    }
+
+    /** Moves the channels to a new path. */
+    void onPathFound(NetworkPath path) {
+        setActivePath(path);
+    }
+
+    /** Starts the timers of an outage. */
+    void onPathLost(Duration resumeTimeout) {
+        boolean hasTimedOut = activePath != null && activePath.connection().hasTimedOut();
+        graceEnd.set(hasTimedOut ? PATH_GRACE_AFTER_TIMEOUT : PATH_GRACE);
+        resumeEnd.set(resumeTimeout.plus(RECONNECT_ALLOWANCE));
+        setActivePath(null);
+    }
+
+    private void setActivePath(@Nullable NetworkPath path) {
+        activePath = path;
+        channels.forEach(channel -> channel.setPath(path));
+    }
+
+    private LinkState state() {
+        if (member() == null) {
+            return LinkState.NOT_MEMBER;
+        }
+        if (activePath != null) {
+            return LinkState.REACHABLE;
+        }
+        boolean wasReachable = Objects.equals(reachableNode, peer);
+        if (wasReachable && !graceEnd.hasPassed()) {
+            return LinkState.RECONNECTING;
+        }
+        return resumeEnd.hasPassed() ? LinkState.EXPIRED : LinkState.SUSPENDED;
+    }
+
+    /** Applies the current state to the channels, and returns whether {@link #node} has changed. */
+    boolean updateState() {
+        Node previous = reachableNode;
+        LinkState state = state();
+        switch (state) {
+            case NOT_MEMBER -> terminateChannels("the node is no longer a member");
+            case REACHABLE, RECONNECTING -> {
+                if (previous == null) {
+                    LOG.info("Cluster: node {} is reachable", peer);
+                }
+            }
+            case SUSPENDED -> {
+                if (previous != null) {
+                    LOG.warn(
+                            "Cluster: node {} is unreachable, directly and through other nodes",
+                            previous);
+                    needsSync = true;
+                    channels.forEach(ResumableChannel::suspend);
+                }
+            }
+            case EXPIRED ->
+                    terminateChannels("the node was unreachable for longer than resume.timeout");
+        }
+        if (!state.isReachable() && activePath == null) {
+            clearStatus();
+        }
+        reachableNode = state.isReachable() ? peer : null;
+        return !Objects.equals(previous, reachableNode);
+    }
+
+    /** Keeps a membership message until there is a path, and asks for one for a while. */
+    void enqueueMembershipMessage(byte[] message) {
+        paths.enqueue(message);
+        demandEnd.set(DEMAND_TIMEOUT);
+    }
+
+    boolean needsPath() {
+        return hasMembers() || !demandEnd.hasPassed();
+    }
+
+    /** Returns whether the link needs no attention until the next event. */
+    boolean isSettled() {
+        return paths.connectionCount() == 1 && reachableNode != null && !needsSync;
+    }
+
+    /** Returns whether an outage has left suspicions that the two nodes must refute. */
+    boolean needsSync() {
+        return needsSync;
+    }
+
+    boolean isSyncDue() {
+        return activePath != null && (needsSync || member() == null) && nextSync.hasPassed();
+    }
+
+    void delaySync(Duration delay) {
+        nextSync.set(delay);
+    }
+
+    /** Called after a synchronization with any node. Gossip passes it on to those with a path. */
+    void onSynchronized() {
+        needsSync &= activePath == null;
+    }
+
+    boolean isOpenDue() {
+        return nextOpen.hasPassed();
+    }
+
+    void delayOpen(Duration delay) {
+        nextOpen.set(delay);
     }
 
     /** Returns whether there is a direct connection to the node. */
@@ -168,7 +312,7 @@ public final class NodeLink {
     }
 
     /** Forgets what the node has reported, because it can no longer update it. */
-    void clearStatus() {
+    private void clearStatus() {
         vote = BootstrapVote.WAIT;
         skewMillis = 0;
     }

@@ -81,12 +81,12 @@ final class ProtocolChannels {
     /** Opens the missing channels of a reachable node and returns whether all are open. */
     boolean openMissing(NodeLink link) {
         Member member = link.member();
-        NetworkPath path = link.activePath;
+        NetworkPath path = link.activePath();
         if (link.node() == null || member == null || path == null) {
             return false;
         }
         boolean isComplete = true;
-        boolean isRetryDue = link.nextOpen.hasPassed();
+        boolean isRetryDue = link.isOpenDue();
         for (ClusterProtocol protocol : protocols.values()) {
             int count = member.protocols().contains(protocol.name()) ? protocol.channels() : 0;
             for (int i = 0; i < count; i++) {
@@ -97,7 +97,7 @@ final class ProtocolChannels {
                 }
                 isComplete = false;
                 if (isRetryDue) {
-                    link.nextOpen.set(OPEN_RETRY_DELAY);
+                    link.delayOpen(OPEN_RETRY_DELAY);
                     long id = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE);
                     sendOpen(channel == null ? create(link, path, protocol, i, id) : channel, path);
                 }
@@ -149,7 +149,7 @@ final class ProtocolChannels {
     /** Handles the remote node's request to open a channel. Thread-safe. */
     void onOpen(NodeLink link, ControlMessage request) {
         synchronized (links) {
-            NetworkPath path = link.activePath;
+            NetworkPath path = link.activePath();
             if (!links.isActive(link) || link.node() == null || path == null) {
                 return; // this node opens the channel once the remote node is reachable
             }
@@ -295,7 +295,7 @@ final class ProtocolChannels {
         public void onClosed(ResumableChannel channel) {
             synchronized (links) {
                 if (link.channels.remove(channel)) {
-                    link.nextOpen.set(REOPEN_DELAY);
+                    link.delayOpen(REOPEN_DELAY);
                     links.reconcile(link);
                 }
             }
