@@ -39,7 +39,7 @@ record PublishOptions(
     static final String PUBLISHED = "published";
 
     /** Inter-node option that marks an event to be retained but not dispatched. */
-    static final String RETAIN_ONLY = "past";
+    static final String RETAIN_ONLY = "retain_only";
 
     private static final String RESOURCE_KEY = "rkey";
     static final String RETAINED_TTL = "_retained_ttl";

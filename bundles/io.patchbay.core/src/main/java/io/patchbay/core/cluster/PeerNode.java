@@ -206,7 +206,8 @@ final class PeerNode {
             loopState
                     .incrementalTasks()
                     .addForEach(
-                            broker.registry().from(1), entry -> broker.removeRoute(remote, entry));
+                            broker.registry().entries(),
+                            entry -> broker.removeRoute(remote, entry));
         }
     }
 
@@ -216,7 +217,7 @@ final class PeerNode {
         loopState
                 .incrementalTasks()
                 .addForEach(
-                        dealer.registry().from(1),
+                        dealer.registry().entries(),
                         entry -> {
                             if (isStillNeeded.getAsBoolean()) {
                                 dealer.registrations().removeRoute(remote, entry);

@@ -92,8 +92,8 @@ final class RouteAdvertiser {
 
     private void sendSnapshot(Realm realm) {
         activeSnapshots += 2;
-        sendEntries(realm, realm.dealer().registry().from(1));
-        sendEntries(realm, realm.broker().registry().from(1));
+        sendEntries(realm, realm.dealer().registry().entries());
+        sendEntries(realm, realm.broker().registry().entries());
         Iterator<Uri> topics = realm.broker().retainedTopics();
         channel.sendInBatches(() -> sendRetained(realm, topics));
     }

@@ -81,8 +81,8 @@ final class RouteAntiEntropy {
                     remoteRealm.realm().uri());
             Realm realm = remoteRealm.realm();
             channel.advertiser.requestSync(realm);
-            requestVerification(remoteRealm, realm.dealer().registry().from(1));
-            requestVerification(remoteRealm, realm.broker().registry().from(1));
+            requestVerification(remoteRealm, realm.dealer().registry().entries());
+            requestVerification(remoteRealm, realm.broker().registry().entries());
         }
     }
 

@@ -56,7 +56,7 @@ record LocalRegistryQueries(Realm realm) {
         var registry = realm.dealer().registry();
         var sessions = new LinkedHashSet<Long>();
         if (procedure.equals(ANY)) {
-            Iterator<Registration> entries = registry.from(1);
+            Iterator<Registration> entries = registry.entries();
             while (sessions.size() < limit && entries.hasNext()) {
                 sessions.addAll(sessions(entries.next()));
             }

@@ -86,6 +86,11 @@ public class UriRegistry<E> {
         return ids.from(id);
     }
 
+    /** Returns all entries, like {@link #from}. */
+    public Iterator<E> entries() {
+        return from(Ids.MIN);
+    }
+
     /** Returns a weakly consistent stream in ascending ID order, starting at the given ID. */
     public Stream<E> streamFrom(long id) {
         return StreamSupport.stream(

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
@@ -42,22 +43,19 @@ final class RelayElection {
     private boolean isTopicUnavailable;
     private EventLoopExecutor.@Nullable Timer timer;
 
-    /**
-     * The state of a relay. The constant names are sent in heartbeats; {@code CARRYING} means
-     * active.
-     */
+    /** The state of a relay. The constant names are sent in heartbeats. */
     private enum State {
         /** Not forwarding, but available for election. */
         READY,
-        CARRYING,
+        ACTIVE,
         LEAVING
     }
 
     /** Another relay from which a heartbeat was received. */
     private static final class Candidate {
         private final long id;
-        private long lastLocalHeartbeat;
-        private long lastRemoteHeartbeat;
+        private OptionalLong lastLocalHeartbeat = OptionalLong.empty();
+        private OptionalLong lastRemoteHeartbeat = OptionalLong.empty();
         private State state = State.READY;
 
         Candidate(long id) {
@@ -65,19 +63,20 @@ final class RelayElection {
         }
 
         boolean outranks(long otherId, long now) {
-            return isAliveInBothRealms(now) && (state == State.CARRYING || id < otherId);
+            return isAliveInBothRealms(now) && (state == State.ACTIVE || id < otherId);
         }
 
         boolean isAliveInBothRealms(long now) {
-            return lastLocalHeartbeat != 0
-                    && lastRemoteHeartbeat != 0
-                    && now - Math.min(lastLocalHeartbeat, lastRemoteHeartbeat)
-                            < HEARTBEAT_TIMEOUT.toNanos();
+            return isRecent(lastLocalHeartbeat, now) && isRecent(lastRemoteHeartbeat, now);
         }
 
         boolean isExpired(long now) {
-            return now - Math.max(lastLocalHeartbeat, lastRemoteHeartbeat)
-                    > HEARTBEAT_TIMEOUT.toNanos();
+            return !isRecent(lastLocalHeartbeat, now) && !isRecent(lastRemoteHeartbeat, now);
+        }
+
+        private static boolean isRecent(OptionalLong heartbeat, long now) {
+            return heartbeat.isPresent()
+                    && now - heartbeat.getAsLong() < HEARTBEAT_TIMEOUT.toNanos();
         }
     }
 
@@ -152,7 +151,7 @@ final class RelayElection {
     }
 
     private void announce() {
-        if (state == State.CARRYING && candidates.isEmpty()) {
+        if (state == State.ACTIVE && candidates.isEmpty()) {
             becomeActive(); // resume after an outage
         } else {
             state = State.READY;
@@ -192,7 +191,7 @@ final class RelayElection {
     }
 
     private void onHeartbeat(RelayClient client, long relayId, String stateName) {
-        long now = loop.nanoTime() | 1;
+        long now = loop.nanoTime();
         if (relayId == id) {
             pause();
             onStandby.accept("the relay connects the realm to itself");
@@ -201,13 +200,13 @@ final class RelayElection {
         boolean isNew = !candidates.containsKey(relayId);
         Candidate candidate = candidates.computeIfAbsent(relayId, Candidate::new);
         if (client == localClient) {
-            candidate.lastLocalHeartbeat = now;
+            candidate.lastLocalHeartbeat = OptionalLong.of(now);
         } else {
-            candidate.lastRemoteHeartbeat = now;
+            candidate.lastRemoteHeartbeat = OptionalLong.of(now);
         }
         candidate.state =
                 switch (stateName) {
-                    case "CARRYING" -> State.CARRYING;
+                    case "ACTIVE" -> State.ACTIVE;
                     case "LEAVING" -> State.LEAVING;
                     default -> State.READY;
                 };
@@ -216,10 +215,10 @@ final class RelayElection {
             if (state == State.READY && timer != null) {
                 schedule(ELECTION_DELAY, this::elect);
             }
-        } else if (isNew || (state == State.CARRYING && candidate.state == State.READY)) {
+        } else if (isNew || (state == State.ACTIVE && candidate.state == State.READY)) {
             loop.execute(this::publishState); // announce this relay to the candidate
-        } else if (state == State.CARRYING
-                && candidate.state == State.CARRYING
+        } else if (state == State.ACTIVE
+                && candidate.state == State.ACTIVE
                 && candidate.isAliveInBothRealms(now)
                 && relayId < id) {
             state = State.READY;
@@ -229,7 +228,7 @@ final class RelayElection {
 
     /** Activates this relay unless another candidate is active or has a lower ID. */
     private void elect() {
-        long now = loop.nanoTime() | 1;
+        long now = loop.nanoTime();
         candidates.values().removeIf(candidate -> candidate.isExpired(now));
         if (candidates.values().stream().anyMatch(other -> other.outranks(id, now))) {
             schedule(HEARTBEAT_INTERVAL, this::heartbeat);
@@ -241,7 +240,7 @@ final class RelayElection {
 
     private void heartbeat() {
         publishState();
-        if (state == State.CARRYING) {
+        if (state == State.ACTIVE) {
             schedule(HEARTBEAT_INTERVAL, this::heartbeat);
         } else {
             elect();
@@ -249,8 +248,8 @@ final class RelayElection {
     }
 
     private void becomeActive() {
-        boolean isNew = state != State.CARRYING;
-        state = State.CARRYING;
+        boolean isNew = state != State.ACTIVE;
+        state = State.ACTIVE;
         if (isNew) {
             publishState();
         }
