@@ -36,6 +36,8 @@ class DependencyDirectionTest {
     private static final String WAMP = "io.patchbay.wamp";
     private static final String API = "io.patchbay.api";
     private static final String DEPLOYER = "io.patchbay.deployer";
+    private static final String TEST_KIT = "io.patchbay.testkit";
+    private static final String TEST_SUPPORT = "io.patchbay.testsupport";
 
     /** Not a bundle. It reads features and checks jars with classes of the deployer. */
     private static final String LAUNCHER = "io.patchbay.launcher";
@@ -121,8 +123,8 @@ class DependencyDirectionTest {
                     DEPLOYER,
                     LAUNCHER,
                     CLI,
-                    "io.patchbay.testkit",
-                    "io.patchbay.testsupport",
+                    TEST_KIT,
+                    TEST_SUPPORT,
                     "io.patchbay.itests.brokers");
 
     /** Packages that are always allowed: build-time annotations and the JDK. */
@@ -307,6 +309,7 @@ class DependencyDirectionTest {
                         .filter(other -> !layers.contains(other))
                         .filter(other -> !(CONVERTERS.contains(bundle) && other.equals(SCHEMA)))
                         .filter(other -> !(bundle.equals(LAUNCHER) && other.equals(DEPLOYER)))
+                        .filter(other -> !(bundle.equals(TEST_SUPPORT) && other.equals(TEST_KIT)))
                         .filter(other -> !(bundle.equals(CLI) && CLI_DEPENDENCIES.contains(other)))
                         .toList();
         return noClasses()

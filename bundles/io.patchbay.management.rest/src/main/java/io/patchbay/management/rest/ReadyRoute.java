@@ -4,6 +4,7 @@ import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
+import io.patchbay.management.rest.api.JsonResponse;
 import io.patchbay.support.plugin.PluginGuard;
 
 import org.osgi.framework.Bundle;

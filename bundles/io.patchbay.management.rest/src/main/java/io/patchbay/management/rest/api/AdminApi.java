@@ -10,7 +10,6 @@ import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.WampException;
 import io.patchbay.http.spi.HttpCredentials;
-import io.patchbay.management.rest.JsonResponse;
 import io.patchbay.spi.management.ManagementCatalog;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.support.http.PathTrie.Match;

@@ -5,7 +5,6 @@ import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;
 import io.patchbay.http.spi.HttpCredentials;
-import io.patchbay.management.rest.JsonResponse;
 import io.patchbay.support.crypto.RandomSecrets;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;

@@ -5,7 +5,6 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.LocalSession;
-import io.patchbay.management.rest.JsonResponse;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;

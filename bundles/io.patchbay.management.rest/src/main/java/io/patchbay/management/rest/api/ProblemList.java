@@ -2,7 +2,6 @@ package io.patchbay.management.rest.api;
 
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
-import io.patchbay.management.rest.JsonResponse;
 import io.patchbay.support.health.NodeHealth;
 import io.patchbay.support.health.Problem;
 

@@ -1,4 +1,4 @@
-package io.patchbay.management.rest;
+package io.patchbay.management.rest.api;
 
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.json.Json;
