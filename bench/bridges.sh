@@ -71,7 +71,7 @@ start_bridge() { # LINK: the link to which events from "load publish" are mapped
     cat >"$work_dir/router/etc/bridges.json" <<EOF
 { "links": [$1],
   "subscriptions": [{ "name": "bench", "bridge": "broker", "match": { "realm": "realm1", "topic": "com.bench.publish" },
-    "queue": { "max_bytes": 32000000, "when_full": "slow_publisher" },
+    "queue": { "bytes_max": 32000000, "when_full": "slow_publisher" },
     "action": { "topic": "events", "value": "{{event.args |> head}}", "options": { "encoding": "string" } } }] }
 EOF
     start_router router "$router" PATCHBAY_RAWSOCKET_PORT="$wamp_port" PATCHBAY_ADMIN_PORT="$admin_port"

@@ -59,7 +59,7 @@ final class FixedLimitFixture implements AutoCloseable {
     private static final String OUTBOUND =
             """
             {"name": "%1$s", "bridge": "%2$s", "match": {"realm": "noisy", "topic": "%3$s"},
-             "delivery": "%4$s", "queue": {"when_full": "drop_oldest", "max_bytes": "200MiB"},
+             "delivery": "%4$s", "queue": {"when_full": "drop_oldest", "bytes_max": "200MiB"},
              "action": {"topic": "%3$s", "value": "{{event.args |> head}}", "options": %5$s}}
             """;
     private static final String INBOUND =

@@ -47,10 +47,10 @@ final class MqttRoundTrip {
     private static final String SPEC =
             """
             {"links": [{"name": "%1$s", "connector": "mqtt", "endpoint": "localhost:1883",
-               "version": "%2$s", "max_packet_size": %3$d}],
+               "version": "%2$s", "packet_bytes_max": %3$d}],
              "subscriptions": [
                {"name": "%1$s-in", "bridge": "%1$s",
-                "from": {"topics": "%1$s/in/+/#", "encoding": "raw", "max_message_size": %4$d},
+                "from": {"topics": "%1$s/in/+/#", "encoding": "raw", "message_bytes_max": %4$d},
                 "action": {"type": "wamp_publish", "realm": "realm1",
                   "kwargs": {"topic": "{{record.topic}}", "headers": "{{record.header_list}}"}}},
                {"name": "%1$s-mapped", "bridge": "%1$s",

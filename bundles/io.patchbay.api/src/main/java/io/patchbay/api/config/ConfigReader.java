@@ -248,11 +248,13 @@ public final class ConfigReader {
     /**
      * Returns a required integer in the inclusive range.
      *
-     * <p>If the last word of the key is {@code ms}, {@code s} or {@code bytes}, the value may have
-     * a {@linkplain Units unit} and is converted: {@code timeout.ms = 30s} yields 30000.
+     * <p>If the key ends in the word {@code ms}, {@code s}, {@code bytes} or {@code bytes_max}, the
+     * value may have a {@linkplain Units unit} and is converted: {@code timeout.ms = 30s} yields
+     * 30000.
      */
     public long getLong(String key, long min, long max) {
-        return number(key, key.substring(key.replace('_', '.').lastIndexOf('.') + 1), min, max);
+        String lastWord = key.substring(key.replace('_', '.').lastIndexOf('.') + 1);
+        return number(key, key.endsWith("bytes_max") ? "bytes" : lastWord, min, max);
     }
 
     /** Like {@link #getLong(String, long, long)}, with a default for an absent or blank value. */

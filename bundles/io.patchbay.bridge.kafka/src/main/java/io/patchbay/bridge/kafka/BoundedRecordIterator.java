@@ -126,7 +126,7 @@ final class BoundedRecordIterator implements CloseableIterator<Record> {
             input.skipNBytes(size - (long) prefix.remaining());
             return withoutContent(
                     prefix,
-                    "the record has %d bytes, more than max_message_size (%d)"
+                    "the record has %d bytes, more than message_bytes_max (%d)"
                             .formatted(size, limits.maxRecordBytes()));
         }
         ByteBuffer body = readBody(size);

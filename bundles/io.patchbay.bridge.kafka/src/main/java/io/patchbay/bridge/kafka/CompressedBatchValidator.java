@@ -97,7 +97,7 @@ final class CompressedBatchValidator {
     private static void requireWithinLimit(int size, int maxBytes) {
         if (size < 0 || size > maxBytes) {
             throw new InvalidRecordException(
-                    "the batch expands to more than " + maxBytes + " bytes; see max_message_size");
+                    "the batch expands to more than " + maxBytes + " bytes; see message_bytes_max");
         }
     }
 }

@@ -86,7 +86,7 @@ record ConsumerSettings(
         int maxRecordBytes =
                 (int)
                         options.getSize(
-                                "max_message_size",
+                                "message_bytes_max",
                                 MemoryPolicy.KAFKA_RECORD.intBytes(),
                                 1,
                                 1 << 30);
@@ -144,7 +144,7 @@ record ConsumerSettings(
         return new ResponseLimit(
                 number(ConsumerConfig.FETCH_MAX_BYTES_CONFIG)
                         + ClientMemory.batchBytes(maxRecordBytes),
-                "raise max_message_size if the topic has batches of this size");
+                "raise message_bytes_max if the topic has batches of this size");
     }
 
     private long number(String key) {

@@ -61,7 +61,7 @@ class BoundedRecordIteratorTest {
             assertThat(records.next().offset()).isEqualTo(1);
             assertThatThrownBy(records::next)
                     .isInstanceOf(InvalidRecordException.class)
-                    .hasMessageContaining("max_message_size");
+                    .hasMessageContaining("message_bytes_max");
         }
     }
 

@@ -368,7 +368,7 @@ class KafkaConnectorIT {
             }
         }
         var handler = new RecordingRecordHandler(true);
-        ConfigReader options = options("topics", topic, "max_message_size", "1MiB");
+        ConfigReader options = options("topics", topic, "message_bytes_max", "1MiB");
         try (BrokerConnection connection = KafkaFixture.connect();
                 Source ignored = connection.source("in-" + topic, 0, options, handler)) {
             handler.awaitRecords(12);
@@ -379,7 +379,7 @@ class KafkaConnectorIT {
                 .containsExactly(2L, 3L, 4L, 5L, 6L, 7L, 8L, 9L, 10L, 11L, 12L, 13L);
         assertThat(handler.deadLetterCauses)
                 .satisfiesExactly(
-                        cause -> assertThat(cause).contains("max_message_size"),
+                        cause -> assertThat(cause).contains("message_bytes_max"),
                         cause -> assertThat(cause).contains("4097 headers"));
     }
 

@@ -209,7 +209,7 @@ final class InboundPacketStream extends InputStream {
     private void deliver(byte[] body) throws IOException {
         String oversize =
                 isOversized()
-                        ? "the message of %d bytes exceeds max_message_size (%d); its content was discarded"
+                        ? "the message of %d bytes exceeds message_bytes_max (%d); its content was discarded"
                                 .formatted(publishLength, maxMessageBytes)
                         : null;
         publishBody = null;

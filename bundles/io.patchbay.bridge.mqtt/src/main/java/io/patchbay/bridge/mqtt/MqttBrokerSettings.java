@@ -76,7 +76,7 @@ record MqttBrokerSettings(
                 (int) keepAlive,
                 (int)
                         settings.getSize(
-                                "max_packet_size",
+                                "packet_bytes_max",
                                 MAX_PACKET_BYTES,
                                 MIN_PACKET_BYTES,
                                 MAX_PACKET_BYTES),

@@ -40,7 +40,7 @@ record SourceOptions(
                         MqttStringValidator.readClientId(options),
                         (int)
                                 options.getSize(
-                                        "max_message_size",
+                                        "message_bytes_max",
                                         DEFAULT_MAX_MESSAGE_BYTES,
                                         1,
                                         MqttBrokerSettings.MAX_PACKET_BYTES));

@@ -451,9 +451,9 @@ class MqttConnectorIT {
     void enforcesConfiguredSizeLimitsInBothDirections(String version) throws Exception {
         String topic = uniqueTopic();
         var handler = new RecordingRecordHandler(true);
-        ConfigReader from = options("topics", topic, "max_message_size", "1KiB");
+        ConfigReader from = options("topics", topic, "message_bytes_max", "1KiB");
         try (BrokerConnection connection =
-                        connect(mosquitto(), "version", version, "max_packet_size", "200KiB");
+                        connect(mosquitto(), "version", version, "packet_bytes_max", "200KiB");
                 Sink sink = connection.sink("out-" + topic, options());
                 Source ignored = connection.source("in-" + topic, 0, from, handler)) {
             assertThat(send(sink, record(topic, "x".repeat(200 << 10))))
@@ -469,7 +469,7 @@ class MqttConnectorIT {
         assertThat(handler.deadLetterCauses)
                 .singleElement()
                 .asString()
-                .contains("max_message_size");
+                .contains("message_bytes_max");
     }
 
     @Test

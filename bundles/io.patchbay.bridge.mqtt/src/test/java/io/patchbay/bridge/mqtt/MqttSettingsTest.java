@@ -42,7 +42,7 @@ class MqttSettingsTest {
                     link; endpoint; wss://user:hunter2@a/mqtt
                     link; tls; true
                     link; keep_alive; 1d
-                    link; max_packet_size; 1GiB
+                    link; packet_bytes_max; 1GiB
                     from; topics; a/#/b
                     from; topics; a+
                     from; group; a/b

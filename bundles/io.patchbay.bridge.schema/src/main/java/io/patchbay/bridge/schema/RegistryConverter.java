@@ -73,7 +73,7 @@ final class RegistryConverter implements Converter {
         ConfigReader section = settings.getSection("registry");
         section.requireDurationUnit("refresh");
         refreshInterval = section.getDuration("refresh", Duration.ofMinutes(1));
-        maxCacheBytes = section.getSize("cache_max_bytes", 1 << 20, 0, 1 << 30);
+        maxCacheBytes = section.getSize("cache_bytes_max", 1 << 20, 0, 1 << 30);
         registry = new SchemaRegistryClient(section, usage.baseDirectory());
         memory = budget.openUnsheddable("a schema cache");
     }

@@ -199,7 +199,7 @@ class RegistryConverterTest {
 
     @Test
     void evictsTheLeastRecentlyUsedSchema() throws Exception {
-        registry.put("cache_max_bytes", 2100);
+        registry.put("cache_bytes_max", 2100);
         Converter converter = decoder();
         for (int id : List.of(1, 2, 1, 3, 1, 2)) {
             responses.put("GET /schemas/ids/" + id, referring("s"));

@@ -73,7 +73,7 @@ public abstract class RunningMapping implements AutoCloseable {
         this.converters = context.converters().newScope(() -> !canUseLink());
         this.deadLetters =
                 new DeadLetterQueue(
-                        directory().resolve("dead-letters"), spec.deadLetters().maxBytes());
+                        directory().resolve("dead-letters"), spec.deadLetters().bytesMax());
         this.thread =
                 Thread.ofPlatform().name("bridge-" + spec.name()).daemon().unstarted(this::run);
     }

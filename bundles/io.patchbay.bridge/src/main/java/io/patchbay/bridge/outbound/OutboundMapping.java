@@ -107,7 +107,7 @@ public final class OutboundMapping extends RunningMapping {
             Outbox target, @Nullable ReplicationHandle replication) {
         MappingSpec.Queue queue = spec().queue();
         var limits =
-                new OutboxWriter.QueueLimits(queue.maxBytes(), queue.whenFull(), spec().delivery());
+                new OutboxWriter.QueueLimits(queue.bytesMax(), queue.whenFull(), spec().delivery());
         // Acknowledgements wait for replication only if the mapping requires two copies.
         Supplier<CompletionStage<Void>> whenReplicated =
                 replication == null || queue.copies() == 1
@@ -133,7 +133,7 @@ public final class OutboundMapping extends RunningMapping {
      */
     private CompletionStage<Void> takeOver(List<QueuedEvent> events) {
         Outbox currentOutbox = outbox;
-        if (currentOutbox == null || currentOutbox.bytes() > spec().queue().maxBytes() / 2) {
+        if (currentOutbox == null || currentOutbox.bytes() > spec().queue().bytesMax() / 2) {
             return CompletableFuture.failedFuture(
                     new IOException("the queue is not open or is more than half full"));
         }

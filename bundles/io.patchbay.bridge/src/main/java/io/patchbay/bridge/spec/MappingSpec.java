@@ -109,7 +109,7 @@ public record MappingSpec(
      * @param maxAge the age at which an event is dropped; zero for no limit
      */
     public record Queue(
-            @WhenAbsent(value = "1GiB", min = 1 << 16, max = 1L << 50) long maxBytes,
+            @WhenAbsent(value = "1GiB", min = 1 << 16, max = 1L << 50) long bytesMax,
             @WhenAbsent(value = "1", min = 1, max = 2) int copies,
             @WhenAbsent("0") Duration maxAge,
             @WhenAbsent("drop_newest") OverflowPolicy whenFull) {}
@@ -125,7 +125,7 @@ public record MappingSpec(
      * @param topic the topic on the mapping's link to which dead letters are moved
      */
     public record DeadLetters(
-            @WhenAbsent(value = "256MiB", min = 1 << 16, max = 1L << 50) long maxBytes,
+            @WhenAbsent(value = "256MiB", min = 1 << 16, max = 1L << 50) long bytesMax,
             Optional<String> topic) {}
 
     /** Parses a mapping and rejects unknown keys. */

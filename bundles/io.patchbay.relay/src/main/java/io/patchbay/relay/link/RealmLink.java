@@ -100,7 +100,7 @@ public final class RealmLink {
         this.loop = context.transport().loop();
         this.name = relay.name() + " (" + realm.uri() + ")";
         this.rejectionLog = new RejectionLog(name);
-        this.offlineBuffer = new OfflineBuffer(relay.outage().maxBytes());
+        this.offlineBuffer = new OfflineBuffer(relay.outage().bytesMax());
         this.localClient = new RelayClient(loop);
         this.remoteClient = new RelayClient(loop);
         long id = Ids.random();

@@ -65,5 +65,5 @@ public record RelaySpec(
     /** How long and how many bytes per realm are buffered while the relay is disconnected. */
     public record Outage(
             @WhenAbsent("30s") Duration maxTime,
-            @WhenAbsent(value = "8MiB", max = 1 << 30) int maxBytes) {}
+            @WhenAbsent(value = "8MiB", max = 1 << 30) int bytesMax) {}
 }

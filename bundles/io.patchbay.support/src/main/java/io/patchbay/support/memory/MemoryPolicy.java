@@ -107,7 +107,7 @@ public enum MemoryPolicy {
     /** The default {@code fetch.max.bytes} of a Kafka consumer, which applies to each broker. */
     KAFKA_FETCH(Kind.CHARGED, 1, 48, mib(1), mib(8)),
 
-    /** The default {@code max_message_size}. Converting a record takes several copies. */
+    /** The default {@code message_bytes_max}. Converting a record takes several copies. */
     KAFKA_RECORD(Kind.CHARGED, 1, 8, mib(2), mib(64));
 
     /** What a share is a fraction of, and how it adds to the others. */
