@@ -102,6 +102,5 @@ nav:
           - Sharded subscriptions: reference/sharded-subscription.md
           - Event history: reference/event-history.md
           - Testaments: reference/testaments.md
-          - Trust levels: reference/trust-levels.md
           - Payload passthru mode: reference/payload-passthru.md
   - Decisions: decisions/README.md

@@ -17,9 +17,6 @@ import java.util.concurrent.CompletionStage;
  */
 @ProviderType
 public interface SessionPermissions {
-    /** The result of {@link #trustLevel} if the realm assigns no trust level. */
-    int NO_TRUST_LEVEL = -1;
-
     /**
      * Returns whether the action is allowed on every URI that the given URI or pattern matches.
      * Returns {@code false} if that depends on a dynamic authorizer; see {@link #askAuthorizer}.
@@ -29,15 +26,6 @@ public interface SessionPermissions {
     /** Like {@link #isAllowed}, but considers only the grants and ignores dynamic authorizers. */
     default boolean isGranted(Action action, Uri uri, MatchPolicy match) {
         return isAllowed(action, uri, match);
-    }
-
-    /**
-     * Returns the trust level of the session's calls or publications to a URI, where 0 is the
-     * lowest, or {@link #NO_TRUST_LEVEL}. Specification: Advanced Profile, "Call Trust Levels" and
-     * "Publication Trust Levels".
-     */
-    default int trustLevel(Uri uri) {
-        return NO_TRUST_LEVEL;
     }
 
     /**

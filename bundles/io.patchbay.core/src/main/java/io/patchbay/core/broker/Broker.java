@@ -473,19 +473,13 @@ public final class Broker {
                         || session.policy().publisherDisclosure() == DisclosurePolicy.ALWAYS
                         || (session.isDisclosedByAuthorizer(Action.PUBLISH, topic)
                                 && session.policy().mayDisclosePublishers());
-        int trust = session.trustLevel(topic, Feature.PUBLICATION_TRUSTLEVELS);
-        if (!isDisclosed && trust < 0) {
+        if (!isDisclosed) {
             return options.custom();
         }
         var details = new LinkedHashMap<String, Object>(options.custom().asMap());
-        if (isDisclosed) {
-            details.put("publisher", session.id());
-            details.put("publisher_authid", session.identity().authid());
-            details.put("publisher_authrole", session.identity().authrole());
-        }
-        if (trust >= 0) {
-            details.put("trustlevel", (long) trust);
-        }
+        details.put("publisher", session.id());
+        details.put("publisher_authid", session.identity().authid());
+        details.put("publisher_authrole", session.identity().authrole());
         return Dict.of(details);
     }
 

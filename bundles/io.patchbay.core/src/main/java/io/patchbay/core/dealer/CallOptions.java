@@ -36,12 +36,6 @@ record CallOptions(
         @Nullable String key,
         Dict custom,
         int customBytes) {
-    /**
-     * Key of the caller's trust level in INVOCATION.Details and in CALL.Options between nodes.
-     * Ignored when sent by a client.
-     */
-    static final String TRUST_LEVEL = "trustlevel";
-
     static final CallOptions NONE =
             new CallOptions(false, false, false, -1, false, null, Dict.EMPTY, 0);
 
@@ -107,10 +101,9 @@ record CallOptions(
      *
      * @param receivesProgress whether the caller accepts progressive results
      * @param timeout in milliseconds, or 0 for none
-     * @param trustLevel the caller's trust level, or negative to omit it
      */
-    Dict forwarded(boolean receivesProgress, long timeout, int trustLevel) {
-        if (this == NONE && timeout == 0 && trustLevel < 0) {
+    Dict forwarded(boolean receivesProgress, long timeout) {
+        if (this == NONE && timeout == 0) {
             return Dict.EMPTY;
         }
         var options = new LinkedHashMap<String, Object>(custom.asMap());
@@ -122,9 +115,6 @@ record CallOptions(
         }
         if (timeout > 0) {
             options.put("timeout", timeout);
-        }
-        if (trustLevel >= 0) {
-            options.put(TRUST_LEVEL, (long) trustLevel);
         }
         if (isPartitioned) {
             options.put("runmode", "partition");

@@ -33,8 +33,7 @@ final class InvocationDetails {
                 && !isPattern
                 && !isDisclosed
                 && !includesSessionInfo
-                && !forwardsTimeout
-                && call.trustLevel < 0) {
+                && !forwardsTimeout) {
             return Dict.EMPTY;
         }
         var details = new LinkedHashMap<String, Object>(options.custom().asMap());
@@ -57,9 +56,6 @@ final class InvocationDetails {
         }
         if (forwardsTimeout) {
             details.put("timeout", timeout);
-        }
-        if (call.trustLevel >= 0) {
-            details.put(CallOptions.TRUST_LEVEL, (long) call.trustLevel);
         }
         return Dict.of(details);
     }

@@ -1,7 +1,6 @@
 package io.patchbay.core.dealer;
 
 import io.patchbay.core.session.RouterSession;
-import io.patchbay.spi.realm.Feature;
 import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.support.trace.Span;
 import io.patchbay.wamp.Dict;
@@ -34,9 +33,6 @@ public final class PendingCall {
 
     /** The time at which the call was routed, on the clock of the caller's event loop. */
     final long startNanos;
-
-    /** The caller's trust level, or negative if it is not reported to the callee. */
-    final int trustLevel;
 
     /** The selected callee. Changes only when the call is dequeued or rerouted. */
     Callee callee;
@@ -103,10 +99,6 @@ public final class PendingCall {
                         + (options.customBytes() == 0
                                 ? 0
                                 : 2 * DecodeBudget.sizeOf(options.custom().asMap()));
-        this.trustLevel =
-                caller.isRemote()
-                        ? (int) message.options().integer(CallOptions.TRUST_LEVEL, -1)
-                        : caller.trustLevel(procedure, Feature.CALL_TRUSTLEVELS);
     }
 
     /** Ends the call's span, if it is traced. The error is {@code null} after a result. */

@@ -64,7 +64,7 @@ final class RemoteCallee extends Callee {
 
     @Override
     Dict details(PendingCall call, long timeout) {
-        Dict options = call.options.forwarded(call.receivesProgress, timeout, call.trustLevel);
+        Dict options = call.options.forwarded(call.receivesProgress, timeout);
         return registration().match() == MatchPolicy.EXACT
                 ? options
                 : options.with("match", registration().match().wireName())

@@ -369,16 +369,6 @@ public final class RouterSession implements Session, FlowControlled {
         }
     }
 
-    /**
-     * Returns the session's trust level for the URI, or a negative value if none is reported.
-     *
-     * @param feature the trust level feature that must be enabled
-     */
-    public int trustLevel(Uri uri, Feature feature) {
-        int level = permissions().trustLevel(uri);
-        return level < 0 || policy.isEnabled(feature) ? level : SessionPermissions.NO_TRUST_LEVEL;
-    }
-
     /** Clears the overload flag unless the outbound limit is still exceeded. */
     public void onInvocationRemoved() {
         if (overloaded && !isOverOutboundLimit()) {

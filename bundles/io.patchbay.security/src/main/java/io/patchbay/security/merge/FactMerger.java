@@ -2,7 +2,6 @@ package io.patchbay.security.merge;
 
 import io.patchbay.security.record.RealmQuotasCodec;
 import io.patchbay.security.record.RecordId;
-import io.patchbay.security.record.TrustRule;
 import io.patchbay.security.record.UserRecord;
 import io.patchbay.security.record.UserRevision;
 
@@ -94,8 +93,7 @@ final class FactMerger {
                     "disabled_features",
                     RealmQuotasCodec.FIELD ->
                     fact == null ? -1 : fact.target();
-            case Fact.AUTHENTICATORS, SHARED_AUTHENTICATORS, TrustRule.FIELD ->
-                    fact == null ? 1 : 0;
+            case Fact.AUTHENTICATORS, SHARED_AUTHENTICATORS -> fact == null ? 1 : 0;
             default -> 0;
         };
     }

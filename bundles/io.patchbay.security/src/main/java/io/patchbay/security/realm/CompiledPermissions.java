@@ -29,7 +29,6 @@ final class CompiledPermissions {
     private final List<GrantIndex> active;
     private final List<GrantIndex> inactive;
     private final int globalActions;
-    private final TrustLevels trust;
 
     /**
      * A two-way set-associative cache. Entries are immutable, so a data race at worst repeats a
@@ -40,7 +39,7 @@ final class CompiledPermissions {
     private record CacheEntry(Uri uri, int actions) {}
 
     CompiledPermissions(List<CompiledGrant> grants) {
-        this(List.of(new GrantIndex(grants)), List.of(), TrustLevels.NONE, size -> true);
+        this(List.of(new GrantIndex(grants)), List.of(), size -> true);
     }
 
     /**
@@ -49,11 +48,7 @@ final class CompiledPermissions {
      * @param cacheBudget reserves a number of cache entries, or returns {@code false}
      */
     CompiledPermissions(
-            List<GrantIndex> active,
-            List<GrantIndex> inactive,
-            TrustLevels trust,
-            IntPredicate cacheBudget) {
-        this.trust = trust;
+            List<GrantIndex> active, List<GrantIndex> inactive, IntPredicate cacheBudget) {
         this.active = List.copyOf(active);
         this.inactive = List.copyOf(inactive);
         this.globalActions = combine(GrantIndex::globalEffects);
@@ -104,11 +99,6 @@ final class CompiledPermissions {
                 || (match == MatchPolicy.EXACT
                         ? (allowedActions(uri) & bit) != 0
                         : allowsPattern(bit, uri, match));
-    }
-
-    /** See {@link io.patchbay.api.permission.SessionPermissions#trustLevel}. */
-    int trustLevel(Uri uri) {
-        return trust.levelFor(uri);
     }
 
     private boolean allowsPattern(int bit, Uri pattern, MatchPolicy match) {

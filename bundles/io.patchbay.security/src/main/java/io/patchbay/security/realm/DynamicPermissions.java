@@ -96,11 +96,6 @@ record DynamicPermissions(
     }
 
     @Override
-    public int trustLevel(Uri uri) {
-        return granted.trustLevel(uri);
-    }
-
-    @Override
     public boolean isCurrent() {
         return granted.isCurrent();
     }

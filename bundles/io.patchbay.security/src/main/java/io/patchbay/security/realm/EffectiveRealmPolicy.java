@@ -317,10 +317,7 @@ public final class EffectiveRealmPolicy {
     CompiledPermissions permissions(
             String username, Collection<String> activeGroups, Collection<String> memberGroups) {
         String role = RoleNameFormat.user(username);
-        boolean isNamed =
-                grants.containsKey(role)
-                        || state.realm().trustRules().stream()
-                                .anyMatch(rule -> rule.roles().contains(role));
+        boolean isNamed = grants.containsKey(role);
         return permissions(
                 RoleSet.of(isNamed ? username : "", known(activeGroups), known(memberGroups)));
     }
@@ -363,10 +360,7 @@ public final class EffectiveRealmPolicy {
                 .filter(name -> !activeGroups.contains(name))
                 .forEach(name -> collect(RoleNameFormat.group(name), inactive));
         return new CompiledPermissions(
-                active,
-                inactive,
-                TrustLevels.of(state.realm().trustRules(), roles, activeGroups),
-                size -> cachedUris.addAndGet(size) <= MAX_CACHED_URIS);
+                active, inactive, size -> cachedUris.addAndGet(size) <= MAX_CACHED_URIS);
     }
 
     private void collect(String role, List<GrantIndex> target) {

@@ -10,7 +10,7 @@ import java.util.List;
  * all groups of the user. Immutable.
  *
  * @param base {@code all} or {@code anonymous}
- * @param user the username if a grant or trust rule names the user, otherwise empty
+ * @param user the username if a grant names the user, otherwise empty
  * @param activeGroups the active groups, sorted
  * @param memberGroups the groups of the user, sorted
  */

@@ -329,11 +329,8 @@ public final class StoredRealmSecurity implements RealmSecurity {
     @Override
     public SessionPermissions permissions(Identity identity) {
         EffectiveRealmPolicy policy = currentPolicy;
-        if (identity.authrole().equals(Identity.TRUSTED)) {
-            return new UnrestrictedPermissions(policy, CompiledPermissions.NONE);
-        }
-        if (!policy.isSecured()) {
-            return new UnrestrictedPermissions(policy, policy.permissions(RoleSet.ANONYMOUS));
+        if (identity.authrole().equals(Identity.TRUSTED) || !policy.isSecured()) {
+            return new UnrestrictedPermissions(policy);
         }
         SessionPermissions granted =
                 identity.authprovider().equals(Identity.REALM_USER)
@@ -436,8 +433,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
     }
 
     /** The permissions of internal sessions, and of all sessions if security is disabled. */
-    private record UnrestrictedPermissions(
-            EffectiveRealmPolicy policy, CompiledPermissions trustSource)
+    private record UnrestrictedPermissions(EffectiveRealmPolicy policy)
             implements SessionPermissions {
         @Override
         public Set<String> groupsOf(List<String> roles) {
@@ -447,11 +443,6 @@ public final class StoredRealmSecurity implements RealmSecurity {
         @Override
         public boolean isAllowed(Action action, Uri uri, MatchPolicy match) {
             return true;
-        }
-
-        @Override
-        public int trustLevel(Uri uri) {
-            return trustSource.trustLevel(uri);
         }
 
         @Override
@@ -482,11 +473,6 @@ public final class StoredRealmSecurity implements RealmSecurity {
         @Override
         public boolean isAllowed(Action action, Uri uri, MatchPolicy match) {
             return permissions.isAllowed(action, uri, match);
-        }
-
-        @Override
-        public int trustLevel(Uri uri) {
-            return permissions.trustLevel(uri);
         }
 
         @Override

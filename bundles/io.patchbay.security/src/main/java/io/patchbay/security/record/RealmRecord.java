@@ -23,7 +23,6 @@ import java.util.Set;
  * @param isSso whether it stores the credentials of other realms' users
  * @param inheritable the settings that fall back to the prototype if unset
  * @param rules the routing rules
- * @param trustRules the trust level rules for callers and publishers; the first match applies
  * @param passwordOpts the password hashing options
  * @param info free-form additional data
  * @param dynamicAuth the dynamic authenticators and authorizer
@@ -37,7 +36,6 @@ public record RealmRecord(
         boolean isSso,
         InheritableSettings inheritable,
         RealmRules rules,
-        List<TrustRule> trustRules,
         Map<String, Object> passwordOpts,
         Map<String, Object> info,
         DynamicAuthConfig dynamicAuth,
@@ -75,8 +73,7 @@ public record RealmRecord(
                     "publisher_disclosure",
                     "retention",
                     "history",
-                    RealmQuotasCodec.FIELD,
-                    TrustRule.FIELD);
+                    RealmQuotasCodec.FIELD);
 
     /**
      * The private keys of a realm. Never exposed.
@@ -102,7 +99,6 @@ public record RealmRecord(
                         realm.get("is_sso_realm").asBoolean(false),
                         InheritableSettings.read(realm),
                         RealmRulesCodec.read(realm),
-                        TrustRule.read(realm.get(TrustRule.FIELD)),
                         realm.get("password_opts").asMap(),
                         realm.get("info").asMap(),
                         DynamicAuthConfig.read(realm),
@@ -204,7 +200,6 @@ public record RealmRecord(
                 isSso,
                 settings,
                 rules,
-                trustRules,
                 passwordOpts,
                 info,
                 dynamicAuth,
@@ -222,9 +217,6 @@ public record RealmRecord(
         json.put("is_sso_realm", isSso);
         inheritable.write(json);
         RealmRulesCodec.write(rules, json);
-        if (!trustRules.isEmpty()) {
-            json.put(TrustRule.FIELD, trustRules.stream().map(TrustRule::toJson).toList());
-        }
         json.put("password_opts", passwordOpts);
         json.put("info", info);
         dynamicAuth.write(json);

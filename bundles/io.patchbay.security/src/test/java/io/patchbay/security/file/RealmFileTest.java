@@ -83,8 +83,6 @@ class RealmFileTest {
                         + "| /0/grants/0/match is \"exact\", expected \"prefix\" or no value",
                 "[{'uri': 'a', 'grants': [{'roles': 'all', 'permissions': [], 'resources': [{'uri': '', 'match': 'wildcard'}]}]}]"
                         + "| /0/grants/0/resources/0/match is \"wildcard\", expected \"prefix\"",
-                "[{'uri': 'a', 'trust_levels': [{'uri': '*', 'match': 'exact', 'level': 1}]}]"
-                        + "| /0/trust_levels/0/match is \"exact\", expected \"prefix\"",
                 "[{'uri': 'a', 'retention': {'event_max': 1}}]"
                         + "| /0/retention/event_max is an unknown key",
                 "[{'uri': 'a', 'history': [{'uri': 'x', 'durable': true}]}]"
@@ -138,15 +136,6 @@ class RealmFileTest {
                         + "| /0/retention/bytes_max is 3000000000, expected an integer",
                 "[{'uri': 'a', 'retention': {'event_bytes_max': '1k'}}]"
                         + "| /0/retention/event_bytes_max is \"1k\", expected an integer",
-                "[{'uri': 'a', 'trust_levels': {}}]| /0/trust_levels is an object, expected an array of",
-                "[{'uri': 'a', 'trust_levels': [{'uri': 'b'}]}]"
-                        + "| /0/trust_levels/0/level is missing, expected a non-negative integer",
-                "[{'uri': 'a', 'trust_levels': [{'uri': 'b', 'level': -1}]}]"
-                        + "| /0/trust_levels/0/level is -1, expected an integer from 0",
-                "[{'uri': 'a', 'trust_levels': [{'uri': 'b', 'level': 1, 'role': 'x'}]}]"
-                        + "| /0/trust_levels/0/role is an unknown key",
-                "[{'uri': 'a', 'trust_levels': [{'uri': 'b', 'level': 1, 'roles': ['user/']}]}]"
-                        + "| /0/trust_levels/0/roles/0 is \"user/\", expected \"all\"",
                 "[{'uri': 'a', 'sources': {}}]| /0/sources is an object, expected an array of sources",
                 "[{'uri': 'a', 'sources': [1]}]| /0/sources/0 is 1, expected an object",
                 "[{'uri': 'a', 'sources': [{'usernames': 'all', 'authmethod': 'x', 'cidr': 'y'}]}]"

@@ -704,32 +704,6 @@ class OperationExecutorTest {
     }
 
     @Test
-    void setsAndClearsTrustLevels() {
-        Uri uri = Uri.of("com.new");
-        join(realms.create(Map.of("uri", "com.new")));
-        Map<String, Object> rule = Map.of("uri", "com.shop.", "roles", "staff", "level", 3);
-
-        join(realms.update(uri, Map.of("trust_levels", List.of(rule))));
-        assertThat(realms.get(uri))
-                .containsEntry(
-                        "trust_levels",
-                        List.of(
-                                Map.of(
-                                        "uri",
-                                        "com.shop.",
-                                        "match",
-                                        "prefix",
-                                        "roles",
-                                        List.of("group/staff"),
-                                        "level",
-                                        3)));
-
-        join(realms.update(uri, Map.of("trust_levels", List.of())));
-        assertThat(realms.get(uri)).doesNotContainKey("trust_levels");
-        join(realms.delete(uri, true));
-    }
-
-    @Test
     void rejectsDeletionOfReferencedRealm() {
         assertRejected(
                 () -> join(realms.delete(Uri.of("com.sso"), true)),

@@ -309,7 +309,6 @@ class SessionPermissionsTest {
                         false,
                         new InheritableSettings(null, null, isSecured, SSO, null, null),
                         rules(),
-                        List.of(),
                         Map.of(),
                         Map.of(),
                         DynamicAuthConfig.NONE,
