@@ -39,8 +39,6 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.spi</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.core</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.security</artifactId></dependency>
-    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.auth.cryptosign</artifactId></dependency>
-    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.auth.ticket</artifactId></dependency>
     <dependency>
       <!-- Provides the in-memory store; its test libraries are excluded. -->
       <groupId>io.patchbay</groupId><artifactId>io.patchbay.testsupport</artifactId>

@@ -1,6 +1,5 @@
 package io.patchbay.bench;
 
-import io.patchbay.bench.load.ClusterCommand;
 import io.patchbay.bench.load.LoadCommand;
 import io.patchbay.bench.micro.MicroCommand;
 import io.patchbay.bench.report.ReportCommand;
@@ -19,7 +18,6 @@ import picocli.CommandLine.ScopeType;
         subcommands = {
             LoadCommand.class,
             BatchCommand.class,
-            ClusterCommand.class,
             RelayCommand.class,
             HelloCommand.class,
             ReportCommand.class,

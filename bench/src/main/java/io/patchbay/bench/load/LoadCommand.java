@@ -11,13 +11,9 @@ import picocli.CommandLine.Command;
             PubSubCommand.class,
             PublishCommand.class,
             IdleCommand.class,
-            IdleHttpCommand.class,
-            SlowHttpCommand.class,
             LoginsCommand.class,
             StormCommand.class,
-            ScaleCommand.class,
             MqttCommand.class
         },
-        synopsisSubcommandLabel =
-                "(rpc | pubsub | publish | idle | idle-http | slow-http | logins | storm | scale | mqtt)")
+        synopsisSubcommandLabel = "(rpc | pubsub | publish | idle | logins | storm | mqtt)")
 public final class LoadCommand {}

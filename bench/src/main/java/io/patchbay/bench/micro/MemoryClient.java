@@ -16,11 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.UnaryOperator;
 
 /**
  * A client on an in-memory connection. It allocates nothing in steady state, so all measured
@@ -74,21 +72,6 @@ final class MemoryClient implements Connection {
                         List.of(identity.authmethod()));
         deliver(format.encode(Message.HELLO, MemoryRouter.REALM, details));
         expect(Message.WELCOME);
-    }
-
-    /**
-     * Authenticates and then leaves the realm.
-     *
-     * @param hello the encoded HELLO message
-     * @param challengeHandler computes the AUTHENTICATE signature from the text of the CHALLENGE
-     *     message
-     */
-    void login(byte[] hello, UnaryOperator<String> challengeHandler) {
-        deliver(hello);
-        String challenge = new String(incoming.array(), 0, incoming.size(), StandardCharsets.UTF_8);
-        deliver(format.encode(Message.AUTHENTICATE, challengeHandler.apply(challenge), Map.of()));
-        expect(Message.WELCOME);
-        deliver(format.encode(Message.GOODBYE, Map.of(), "wamp.close.close_realm"));
     }
 
     /**

@@ -18,7 +18,6 @@ import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.core.session.SessionContext;
 import io.patchbay.security.authentication.LoginService;
 import io.patchbay.security.authentication.RealmPasswordHasher;
-import io.patchbay.security.authentication.TokenResolver;
 import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.security.dynamic.DynamicAuthenticator;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
@@ -47,7 +46,7 @@ final class MemoryRouter implements SessionContext {
     static final String REALM = "realm1";
 
     /** A realm definition with authorization disabled. */
-    static final String UNSECURED_REALM =
+    private static final String UNSECURED_REALM =
             """
             [{"uri": "realm1", "authmethods": ["anonymous"], "security_enabled": false,
               "sources": [
@@ -67,8 +66,8 @@ final class MemoryRouter implements SessionContext {
                     100_000,
                     100_000,
                     true);
-    private final Identity identity;
-    private final StoredRealmDirectory directory;
+    private final Identity identity =
+            new Identity("anybody", "anonymous", "anonymous", "static", Dict.EMPTY);
     private final RouterCounters counters = new RouterCounters();
     private final RealmRegistry realms =
             new RealmRegistry(
@@ -84,51 +83,18 @@ final class MemoryRouter implements SessionContext {
 
     /** Creates a router with anonymous access and no authorization. */
     MemoryRouter() throws IOException {
-        this(
-                UNSECURED_REALM,
-                new Identity("anybody", "anonymous", "anonymous", "static", Dict.EMPTY));
-    }
-
-    /**
-     * Creates a router that accepts every client.
-     *
-     * @param realms the contents of a realm file
-     * @param identity the identity assigned to every session
-     */
-    MemoryRouter(String realms, Identity identity) throws IOException {
-        this(
-                realms,
-                identity,
-                (realm, kind, token) -> Optional.empty(),
-                new SecurityRepository(new MemoryStore()));
         handshakeService.add(identity.authmethod(), acceptAll());
-    }
-
-    /**
-     * Creates a router without authentication methods.
-     *
-     * @param realms the contents of a realm file
-     * @param identity the identity with which clients join
-     * @param tokenResolver resolves tokens to their subjects
-     * @param repository stores the realms
-     */
-    MemoryRouter(
-            String realms,
-            Identity identity,
-            TokenResolver tokenResolver,
-            SecurityRepository repository)
-            throws IOException {
-        this.identity = identity;
+        var repository = new SecurityRepository(new MemoryStore());
         var procedureClient = new AuthProcedureClient(AuthProcedureClient.Limits.DEFAULT);
         Path file = Files.createTempFile("realms", ".json");
         try {
-            Files.writeString(file, realms);
+            Files.writeString(file, UNSECURED_REALM);
             var hashExecutor = new PasswordHashExecutor(new PasswordHashExecutor.Limits(1, 64));
             var loginService =
                     new LoginService(
                             hashExecutor,
                             new DynamicAuthenticator(procedureClient),
-                            tokenResolver,
+                            (realm, kind, token) -> Optional.empty(),
                             new DummyPasswordRecords(new byte[] {1}),
                             (realm, credentialOwner, password) -> {},
                             (realm, username) -> {},
@@ -136,7 +102,7 @@ final class MemoryRouter implements SessionContext {
                             System::nanoTime);
             new RealmFileWatcher(file, repository, new RealmPasswordHasher(hashExecutor))
                     .reloadIfChanged();
-            directory =
+            var directory =
                     new StoredRealmDirectory(
                             repository,
                             loginService,
@@ -144,22 +110,14 @@ final class MemoryRouter implements SessionContext {
                                     procedureClient,
                                     DynamicAuthorizer.CacheSettings.DEFAULT,
                                     System::nanoTime));
-            directory.watch(this.realms.directoryListener());
+            directory.watch(realms.directoryListener());
         } finally {
             Files.delete(file);
         }
     }
 
-    StoredRealmDirectory directory() {
-        return directory;
-    }
-
-    void addAuthMethod(String name, AuthMethod method) {
-        handshakeService.add(name, method);
-    }
-
     /** Connects a new client without joining the realm. */
-    MemoryClient connect(SerializerKind wire) {
+    private MemoryClient connect(SerializerKind wire) {
         MemoryClient client = new MemoryClient(loop, wire.format());
         Serializer serializer = serializers.computeIfAbsent(wire, SerializerKind::serializer);
         client.attach(

@@ -64,7 +64,7 @@ class LoadCommandTest {
 
     @Test
     void countsFailedCallsWithoutAborting() throws IOException {
-        JsonNode result = load("scale", "--kind", "rpc", "--match", "prefix", "--count", "5");
+        JsonNode result = load("rpc", "--procedure", "com.bench.missing");
 
         assertThat(result.get("errors").asInt()).isPositive();
         assertThat(result.get("first_error").asText()).contains("no_such_procedure");
@@ -141,24 +141,6 @@ class LoadCommandTest {
         JsonNode report = load("logins", "--user", "joe", "--password", "wrong");
 
         assertThat(report.get("failure").asText()).contains("login failed", "rejected");
-    }
-
-    @Test
-    void scaleReachesEveryEntry() throws IOException {
-        assertThat(load("scale", "--kind", "rpc", "--count", "300").get("errors").asInt()).isZero();
-
-        JsonNode events =
-                load(
-                        "scale",
-                        "--kind=pubsub",
-                        "--match=prefix",
-                        "--count=300",
-                        "--heap",
-                        "--pid=" + pid());
-
-        assertThat(events.get("events").asInt()).isPositive();
-        assertThat(events.get("errors").asInt()).isZero();
-        assertThat(events.has("heap_bytes_per_entry")).isTrue();
     }
 
     @Test

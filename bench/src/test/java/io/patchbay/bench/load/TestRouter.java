@@ -20,7 +20,8 @@ import java.util.stream.StreamSupport;
 /**
  * A minimal router for testing the load generator: JSON over RawSocket, no validation and one
  * global lock. It rejects the realm {@code closed} and passwords other than {@code open sesame},
- * fails calls to unknown procedures, and optionally drops every tenth event.
+ * fails calls to unknown procedures and to {@code *.missing}, and optionally drops every tenth
+ * event.
  */
 final class TestRouter implements AutoCloseable {
     private final ObjectMapper json = new ObjectMapper();
@@ -106,7 +107,7 @@ final class TestRouter implements AutoCloseable {
 
     private void call(Peer sender, JsonNode message) throws IOException {
         Peer callee = callees.get(message.get(3).asText());
-        if (callee == null) {
+        if (callee == null || message.get(3).asText().endsWith(".missing")) {
             sender.send(
                     MessageType.ERROR,
                     MessageType.CALL,

@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.wamp.Message;
 
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 
@@ -27,31 +25,6 @@ class BenchmarksTest {
         for (int request = 1; request < 10; request++) {
             assertThat(benchmark.call()).isEqualTo(request);
         }
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void authorizationBenchmarkCompletesEveryCall(boolean secured) throws IOException {
-        AuthorizationBenchmark benchmark = new AuthorizationBenchmark();
-        benchmark.secured = secured;
-        benchmark.procedures = 1000;
-        benchmark.prepare();
-
-        for (int request = 1; request < 1500; request++) {
-            assertThat(benchmark.call()).isEqualTo(request);
-        }
-    }
-
-    @Test
-    void loginBenchmarkAuthenticatesWithTicketAndCryptosign() throws Exception {
-        LoginBenchmark benchmark = new LoginBenchmark();
-        benchmark.prepare();
-
-        for (int i = 0; i < 3; i++) {
-            benchmark.ticket();
-            benchmark.cryptosign();
-        }
-        benchmark.close();
     }
 
     @ParameterizedTest
