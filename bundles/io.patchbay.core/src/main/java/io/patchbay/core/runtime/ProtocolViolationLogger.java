@@ -15,24 +15,22 @@ public final class ProtocolViolationLogger {
     private static final int MAX_LINES = 100;
 
     private final LogThrottle logThrottle = new LogThrottle(MAX_LINES_PER_ADDRESS, MAX_LINES);
-    private long suppressed;
 
     /**
      * Logs a violation unless a limit has been reached in the current window.
      *
      * @param reason may quote client input; control characters are replaced
      */
-    public synchronized void log(SocketAddress peer, String reason, long nowNanos) {
+    public void log(SocketAddress peer, String reason, long nowNanos) {
         Object address = peer instanceof InetSocketAddress inet ? inet.getHostString() : peer;
         if (!logThrottle.tryAcquire(address, nowNanos)) {
-            suppressed++;
             return;
         }
+        long suppressed = logThrottle.takeSuppressed();
         LOG.warn(
                 "Closing connection from {} after a protocol violation: {}{}",
                 peer,
                 reason.replaceAll("\\p{Cc}", "?"),
                 suppressed == 0 ? "" : " (" + suppressed + " earlier violations were not logged)");
-        suppressed = 0;
     }
 }

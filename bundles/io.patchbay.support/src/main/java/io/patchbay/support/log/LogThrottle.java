@@ -16,6 +16,7 @@ public final class LogThrottle {
     private final Map<Object, Integer> counts = new HashMap<>();
     private long windowStartNanos;
     private int total;
+    private long suppressed;
 
     /** Creates a throttle with the given positive numbers of messages per window. */
     public LogThrottle(int maxPerKey, int maxTotal) {
@@ -30,15 +31,30 @@ public final class LogThrottle {
      * @param nowNanos the time on a monotonic clock
      */
     public synchronized boolean tryAcquire(Object key, long nowNanos) {
+        boolean hasRoom = hasRoom(key, nowNanos);
+        if (hasRoom) {
+            counts.merge(key, 1, Integer::sum);
+            total++;
+        } else {
+            suppressed++;
+        }
+        return hasRoom;
+    }
+
+    /** Returns the number of messages that were refused since the last call. */
+    public synchronized long takeSuppressed() {
+        long count = suppressed;
+        suppressed = 0;
+        return count;
+    }
+
+    /** Returns what {@link #tryAcquire} would, without counting a message. */
+    synchronized boolean hasRoom(Object key, long nowNanos) {
         if (total == 0 || nowNanos - windowStartNanos >= WINDOW_NANOS) {
             windowStartNanos = nowNanos;
             total = 0;
             counts.clear();
         }
-        if (total >= maxTotal || counts.merge(key, 1, Integer::sum) > maxPerKey) {
-            return false;
-        }
-        total++;
-        return true;
+        return total < maxTotal && counts.getOrDefault(key, 0) < maxPerKey;
     }
 }

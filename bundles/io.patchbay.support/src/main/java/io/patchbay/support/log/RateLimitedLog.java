@@ -4,9 +4,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.spi.LoggingEventBuilder;
 
-import java.util.HashMap;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -19,17 +16,14 @@ public final class RateLimitedLog {
     private static final int MAX_PER_SUBJECT = 5;
     private static final int MAX_PER_SOURCE = 30;
     private static final int MAX_TOTAL = 300;
-    private static final long WINDOW_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Logger log;
     private final LongSupplier nanoTime;
-    private final Map<Key, Integer> counts = new HashMap<>();
-    private long windowStartNanos;
-    private int total;
-    private long suppressed;
+    private final LogThrottle bySource = new LogThrottle(MAX_PER_SOURCE, MAX_TOTAL);
+    private final LogThrottle bySubject = new LogThrottle(MAX_PER_SUBJECT, MAX_TOTAL);
 
     /** Holds only the hash of the subject, whose size a peer controls. */
-    private record Key(Object source, @Nullable Integer subjectHash) {}
+    private record Key(Object source, int subjectHash) {}
 
     public RateLimitedLog(Logger log) {
         this(log, System::nanoTime);
@@ -49,34 +43,19 @@ public final class RateLimitedLog {
      * @param fields alternating names and values; see {@link LogFields#add}
      */
     public void warn(Object source, Object subject, String message, @Nullable Object... fields) {
-        long omitted = log.isWarnEnabled() ? acquire(source, subject) : -1;
-        if (omitted >= 0) {
+        if (log.isWarnEnabled() && tryAcquire(source, new Key(source, subject.hashCode()))) {
+            long omitted = bySource.takeSuppressed() + bySubject.takeSuppressed();
             LoggingEventBuilder line = LogFields.add(log.atWarn(), fields);
             (omitted == 0 ? line : line.addKeyValue("suppressed", omitted)).log(message);
         }
     }
 
-    /** Returns the number of lines omitted since the last one, or -1 to omit this one too. */
-    private synchronized long acquire(Object source, Object subject) {
+    /** An omitted line counts against neither limit, so that it does not hide other lines. */
+    private synchronized boolean tryAcquire(Object source, Key subject) {
         long now = nanoTime.getAsLong();
-        if (total == 0 || now - windowStartNanos >= WINDOW_NANOS) {
-            windowStartNanos = now;
-            total = 0;
-            counts.clear();
+        if (!bySubject.hasRoom(subject, now)) {
+            return bySubject.tryAcquire(subject, now); // counts the omission
         }
-        var sourceKey = new Key(source, null);
-        var subjectKey = new Key(source, subject.hashCode());
-        if (total >= MAX_TOTAL
-                || counts.getOrDefault(sourceKey, 0) >= MAX_PER_SOURCE
-                || counts.getOrDefault(subjectKey, 0) >= MAX_PER_SUBJECT) {
-            suppressed++;
-            return -1;
-        }
-        total++;
-        counts.merge(sourceKey, 1, Integer::sum);
-        counts.merge(subjectKey, 1, Integer::sum);
-        long omitted = suppressed;
-        suppressed = 0;
-        return omitted;
+        return bySource.tryAcquire(source, now) && bySubject.tryAcquire(subject, now);
     }
 }
