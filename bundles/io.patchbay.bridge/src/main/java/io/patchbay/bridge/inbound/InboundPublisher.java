@@ -15,7 +15,6 @@ import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.bridge.support.ReplayRejectedException;
-import io.patchbay.support.memory.SizeEstimator;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.format.ValueReader;
 
@@ -400,7 +399,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         if (inFlight.isEmpty()) {
             lastResultNanos = System.nanoTime();
         }
-        pending.requestBytes = SizeEstimator.heapSize(request.payload());
+        pending.requestBytes = request.payload().heapSize();
         requestMemory.add(pending.requestBytes);
         inFlight.add(pending);
         queue.inFlight++;
@@ -420,7 +419,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     private void onResult(KeyedQueue queue, PendingRecord pending, @Nullable Throwable failure) {
         Throwable cause = failure == null ? null : ErrorMessages.unwrap(failure);
         if (cause instanceof WampException error
-                && SizeEstimator.heapSize(error.payload()) > MAX_ERROR_PAYLOAD_BYTES) {
+                && error.payload().heapSize() > MAX_ERROR_PAYLOAD_BYTES) {
             cause = new WampException(error.error(), Payload.EMPTY);
         }
         if (cause != null && FailureKind.of(cause) != FailureKind.PERMANENT) {

@@ -15,7 +15,6 @@ import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.support.concurrent.InFlightCounter;
 import io.patchbay.support.memory.MemoryPolicy;
-import io.patchbay.support.memory.SizeEstimator;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
@@ -235,7 +234,7 @@ final class RequestHandler implements RecordHandler, AutoCloseable {
         }
 
         private CompletionStage<Void> call(LocalSession session, InboundConverter.Request request) {
-            charge(this, SizeEstimator.heapSize(request.payload()));
+            charge(this, request.payload().heapSize());
             count(stats.delivered);
             LocalSession.Call call =
                     session.startCall(
@@ -263,7 +262,7 @@ final class RequestHandler implements RecordHandler, AutoCloseable {
                     failure != null && ErrorMessages.unwrap(failure) instanceof WampException error
                             ? error.payload()
                             : Objects.requireNonNullElse(result, Payload.EMPTY);
-            if (!admitResponse(this, SizeEstimator.heapSize(payload))) {
+            if (!admitResponse(this, payload.heapSize())) {
                 outcome.completeExceptionally(
                         new WampException(
                                 WampError.UNAVAILABLE,

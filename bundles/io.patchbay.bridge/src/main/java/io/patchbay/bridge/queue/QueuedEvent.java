@@ -1,6 +1,5 @@
 package io.patchbay.bridge.queue;
 
-import io.patchbay.support.memory.SizeEstimator;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.format.DecodeBudget;
@@ -33,7 +32,7 @@ public record QueuedEvent(
         return OVERHEAD_BYTES
                 + topic.length()
                 + (details.isEmpty() ? 0 : DecodeBudget.sizeOf(details.asMap()))
-                + SizeEstimator.heapSize(payload);
+                + payload.heapSize();
     }
 
     /** Returns a copy with the current time and no ID, as if newly published. */

@@ -10,21 +10,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Estimates the size in bytes of WAMP values, including nested values. The encoded size is for
- * limits that a client can relate to its messages. The heap size, which {@link DecodeBudget#sizeOf}
- * defines, is for memory budgets.
+ * Estimates the encoded size in bytes of WAMP values, for limits that a client can relate to its
+ * messages. Memory budgets use {@link DecodeBudget#sizeOf} and {@link Payload#heapSize} instead.
  */
 public final class SizeEstimator {
     private static final int VALUE_OVERHEAD_BYTES = 8;
 
     private SizeEstimator() {}
-
-    /** Returns the heap size of a payload, which is its length unless it is decoded. */
-    public static long heapSize(Payload payload) {
-        return payload.format() == null
-                ? DecodeBudget.sizeOf(payload.args()) + DecodeBudget.sizeOf(payload.kwargs())
-                : payload.length();
-    }
 
     /** Returns the encoded length of a payload, or an estimate if it is decoded. */
     public static long encodedSize(Payload payload) {
