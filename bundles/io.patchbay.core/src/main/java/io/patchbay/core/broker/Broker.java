@@ -471,7 +471,7 @@ public final class Broker {
         boolean isDisclosed =
                 options.disclosesMe()
                         || session.policy().publisherDisclosure() == DisclosurePolicy.ALWAYS
-                        || (session.isDisclosedByAuthorizer(Action.PUBLISH, topic)
+                        || (session.authorization().isDisclosedByAuthorizer(Action.PUBLISH, topic)
                                 && session.policy().mayDisclosePublishers());
         if (!isDisclosed) {
             return options.custom();
@@ -498,8 +498,9 @@ public final class Broker {
             return;
         }
         retained.dropExpired(publication.publisher().loop().nanoTime());
-        var event = publication.toRetainedEvent(publishedMicros, options.ttlNanos(), message);
-        if (!retained.retain(event, policy.retention()) && options.ttlNanos() >= 0) {
+        var event = publication.toRetainedEvent(publishedMicros, options, message);
+        if (!retained.retain(event, policy.retention())
+                && options.retainMode() != RetainMode.CLEAR) {
             counters.retainedEventsRejected.increment();
         }
     }

@@ -58,7 +58,7 @@ final class PerLoopSubscribers {
             if (subscriber != null
                     && event.matchesShard(subscriber.shardKey)
                     && publication.isEligible(subscriber.session)) {
-                subscriber.session.deliver(event, publication.publisher());
+                subscriber.session.queue().deliver(event, publication.publisher());
             }
         }
     }

@@ -157,10 +157,9 @@ final class Publication implements Consumer<Subscription> {
      * Creates the retained event.
      *
      * @param publishedMicros the publication time from {@link io.patchbay.core.runtime.WallClock}
-     * @param ttlNanos the time to live, or 0 for no expiry
      */
-    RetainedEvent toRetainedEvent(long publishedMicros, long ttlNanos, Publish message) {
-        long deadline = publisher.loop().nanoTime() + ttlNanos;
+    RetainedEvent toRetainedEvent(long publishedMicros, PublishOptions options, Publish message) {
+        long deadline = publisher.loop().nanoTime() + options.ttl().toNanos();
         return new RetainedEvent(
                 topic,
                 id,
@@ -169,7 +168,7 @@ final class Publication implements Consumer<Subscription> {
                 detachedPayload(),
                 filter,
                 deadline,
-                ttlNanos == 0,
+                options.retainMode() == RetainMode.INDEFINITE,
                 EventSizeEstimator.of(message));
     }
 

@@ -17,9 +17,8 @@ import java.util.Set;
  * @param excludesMe whether the publisher is excluded from the event
  * @param disclosesMe whether to disclose the publisher to subscribers
  * @param filter the eligible and exclude lists
- * @param retain whether to retain the event for later subscribers
- * @param ttlNanos the time to live of the retained event, 0 for no expiry, or negative if it only
- *     clears older ones
+ * @param retainMode what happens to the retained events of the topic
+ * @param ttl the time to live of an {@link RetainMode#EXPIRING} event, otherwise zero
  * @param resourceKey the {@code rkey} that selects the shard, or {@code null}
  * @param custom attributes passed to subscribers unchanged
  */
@@ -28,8 +27,8 @@ record PublishOptions(
         boolean excludesMe,
         boolean disclosesMe,
         SubscriberFilter filter,
-        boolean retain,
-        long ttlNanos,
+        RetainMode retainMode,
+        Duration ttl,
         @Nullable String resourceKey,
         Dict custom) {
     /** Inter-node option that carries the {@code EVENT.Details}. */
@@ -59,23 +58,38 @@ record PublishOptions(
 
     static final PublishOptions NONE =
             new PublishOptions(
-                    false, true, false, SubscriberFilter.ALL, false, 0, null, Dict.EMPTY);
+                    false,
+                    true,
+                    false,
+                    SubscriberFilter.ALL,
+                    RetainMode.NONE,
+                    Duration.ZERO,
+                    null,
+                    Dict.EMPTY);
 
     /**
      * @throws InvalidOptionException if an option has an invalid value
      */
     static PublishOptions of(Dict options) {
-        return options.isEmpty()
-                ? NONE
-                : new PublishOptions(
-                        isAcknowledged(options),
-                        options.bool("exclude_me", true),
-                        options.bool("disclose_me", false),
-                        SubscriberFilter.of(options),
-                        options.bool(RETAIN, false),
-                        parseTtlNanos(options),
-                        options.string(RESOURCE_KEY),
-                        options.custom().without(RETAINED_TTL).without(RETAINED_RESTORE));
+        if (options.isEmpty()) {
+            return NONE;
+        }
+        Duration ttl = parseTtl(options);
+        RetainMode retainMode = parseRetainMode(options, ttl);
+        return new PublishOptions(
+                isAcknowledged(options),
+                options.bool("exclude_me", true),
+                options.bool("disclose_me", false),
+                SubscriberFilter.of(options),
+                retainMode,
+                retainMode == RetainMode.EXPIRING ? ttl : Duration.ZERO,
+                options.string(RESOURCE_KEY),
+                options.custom().without(RETAINED_TTL).without(RETAINED_RESTORE));
+    }
+
+    /** Returns whether the event replaces the retained events of its topic. */
+    boolean retain() {
+        return retainMode != RetainMode.NONE;
     }
 
     static boolean isAcknowledged(Dict options) {
@@ -89,8 +103,8 @@ record PublishOptions(
                 excludesMe,
                 disclosesMe,
                 filter,
-                retain,
-                ttlNanos,
+                retainMode,
+                ttl,
                 resourceKey,
                 attributes);
     }
@@ -103,7 +117,10 @@ record PublishOptions(
      * @param publishedMicros the publication time, used only for retained events
      */
     Dict forwarded(Dict original, Dict details, long publishedMicros) {
-        if (details.isEmpty() && !retain && resourceKey == null && filter == SubscriberFilter.ALL) {
+        if (details.isEmpty()
+                && !retain()
+                && resourceKey == null
+                && filter == SubscriberFilter.ALL) {
             return Dict.EMPTY;
         }
         var options = new LinkedHashMap<String, Object>();
@@ -113,7 +130,7 @@ record PublishOptions(
                 options.put(option.getKey(), option.getValue());
             }
         }
-        if (retain) {
+        if (retain()) {
             options.put(PUBLISHED, publishedMicros);
         }
         if (!details.isEmpty()) {
@@ -122,7 +139,18 @@ record PublishOptions(
         return Dict.of(options);
     }
 
-    private static long parseTtlNanos(Dict options) {
+    private static RetainMode parseRetainMode(Dict options, Duration ttl) {
+        boolean clears = options.bool(RETAINED_CLEAR, false);
+        if (!options.bool(RETAIN, false)) {
+            return RetainMode.NONE;
+        }
+        if (clears) {
+            return RetainMode.CLEAR;
+        }
+        return ttl.isZero() ? RetainMode.INDEFINITE : RetainMode.EXPIRING;
+    }
+
+    private static Duration parseTtl(Dict options) {
         long seconds = options.integer(RETAINED_TTL, 0);
         if (seconds < 0 || seconds > Integer.MAX_VALUE) {
             throw new InvalidOptionException(
@@ -130,6 +158,6 @@ record PublishOptions(
                     seconds,
                     "seconds up to " + Integer.MAX_VALUE + ", or 0 for no expiry");
         }
-        return options.bool(RETAINED_CLEAR, false) ? -1 : Duration.ofSeconds(seconds).toNanos();
+        return Duration.ofSeconds(seconds);
     }
 }

@@ -35,13 +35,13 @@ final class RetainedEventReplay {
 
     /** Processes one batch and returns whether to reschedule the task. */
     private boolean step() {
+        Runnable reschedule = () -> session.loopState().incrementalTasks().add(this::step);
         for (int i = 0; i < BATCH_SIZE; i++) {
             if (!topics.hasNext() || !session.isOpen() || subscriber.isRemoved) {
                 subscriber.isReplaying = false;
                 return false;
             }
-            if (session.isCongested()) {
-                session.whenDrained(() -> session.loopState().incrementalTasks().add(this::step));
+            if (session.queue().deferIfCongested(reschedule)) {
                 return false;
             }
             deliverIfMatching(topics.next());
@@ -61,8 +61,10 @@ final class RetainedEventReplay {
         RouterSession session = subscriber.session;
         RetainedEvent latest = events.latest(topic, session, session.loop().nanoTime());
         if (latest != null) {
-            session.deliver(
-                    new EncodedEvent(latest.toEvent(subscriber.subscription), null), session);
+            session.queue()
+                    .deliver(
+                            new EncodedEvent(latest.toEvent(subscriber.subscription), null),
+                            session);
         }
     }
 }

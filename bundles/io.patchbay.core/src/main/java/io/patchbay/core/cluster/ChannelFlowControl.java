@@ -59,7 +59,7 @@ final class ChannelFlowControl {
     void drained() {
         List<RouterSession> sessions = List.copyOf(congestedSessions);
         congestedSessions.clear();
-        sessions.forEach(RouterSession::drained);
+        sessions.forEach(session -> session.queue().onDrained());
         List<Runnable> ready = List.copyOf(drainTasks);
         drainTasks.clear();
         ready.forEach(Runnable::run);

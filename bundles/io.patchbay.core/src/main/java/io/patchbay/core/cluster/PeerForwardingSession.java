@@ -9,6 +9,7 @@ import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.session.ClientFeatures;
 import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.ClientRole;
+import io.patchbay.core.session.OutboundQueue.Kind;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.realm.Feature;
 import io.patchbay.wamp.Dict;
@@ -47,7 +48,7 @@ final class PeerForwardingSession extends ChannelSession implements RemoteDealer
     public boolean forward(RouterSession caller, Call call) {
         channel.announceCaller(realm, caller);
         boolean sent = channel.writer.send(realm.clusterName(), caller.id(), call);
-        session.queued(call.payload());
+        session.queue().onQueued(call.payload());
         if (channel.isSuspended()) {
             channel.loop().execute(this::abortInvocations); // was routed just before the outage
         }
@@ -69,13 +70,14 @@ final class PeerForwardingSession extends ChannelSession implements RemoteDealer
      * large.
      */
     void publish(RouterSession publisher, Publish event) {
+        int bytes = event.payload().length();
         if (channel.peerNode.isClosed()
-                || !session.tryAdmit(publisher, event.payload())
+                || session.queue().offer(Kind.FORWARDED_EVENT, bytes, publisher).isRefused()
                 || !channel.writer.send(
                         FrameType.EVENT, realm.clusterName(), publisher.id(), event)) {
             channel.counters().nodeEventsDropped.increment();
         } else {
-            session.queued(event.payload());
+            session.queue().onQueued(event.payload());
         }
     }
 
@@ -100,7 +102,7 @@ final class PeerForwardingSession extends ChannelSession implements RemoteDealer
     }
 
     @Override
-    public FlowControlled resultFlowControl(RouterSession caller) {
-        return new RemoteFlowControl(channel, realm, caller.id());
+    public FlowControlled resultFlowControl(long caller) {
+        return new RemoteFlowControl(channel, realm, caller);
     }
 }

@@ -124,7 +124,7 @@ final class RemoteCallerSession extends ChannelSession implements RemoteCallerNo
         boolean sent =
                 channel.writer.send(
                         FrameType.CALL_REJECTED, realm.clusterName(), session.id(), rejection);
-        session.queued(payload);
+        session.queue().onQueued(payload);
         return sent;
     }
 
@@ -132,7 +132,7 @@ final class RemoteCallerSession extends ChannelSession implements RemoteCallerNo
     void setPaused(boolean paused) {
         pauseCount += paused ? 1 : -1;
         if (pauseCount == 0) {
-            session.drained();
+            session.queue().onDrained();
         }
     }
 

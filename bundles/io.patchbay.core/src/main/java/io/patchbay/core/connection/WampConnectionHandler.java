@@ -175,7 +175,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
             case Abort m -> finish(CloseReason.NORMAL);
             default -> {
                 established.handle(message);
-                established.session().pauseIfCongested();
+                established.session().queue().pauseInputIfCongested();
             }
         }
     }
@@ -399,7 +399,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
     @Override
     public void drained() {
         if (member != null) {
-            member.session().drained();
+            member.session().queue().onDrained();
         }
     }
 

@@ -3,6 +3,7 @@ package io.patchbay.core.dealer;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.core.runtime.FlowControlled;
+import io.patchbay.core.runtime.Sender;
 import io.patchbay.core.runtime.WallClock;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.RouterSession;
@@ -18,7 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /** A session's membership in a registration. Thread-safe unless noted otherwise. */
-public class Callee implements CallTarget {
+public class Callee implements CallTarget, Sender {
     private final Registration registration;
     private final DealerSession state;
 
@@ -105,7 +106,7 @@ public class Callee implements CallTarget {
 
     /** Returns whether the callee is likely to accept a call. */
     boolean acceptsCalls() {
-        return state.session().acceptsCalls();
+        return session().isOpen() && !session().queue().isOverloaded();
     }
 
     @Override
@@ -114,7 +115,8 @@ public class Callee implements CallTarget {
     }
 
     /** Returns the target of back-pressure when the caller reads results too slowly. */
-    FlowControlled resultFlowControl(RouterSession caller) {
+    @Override
+    public FlowControlled flowControlFor(long caller) {
         return state.session();
     }
 

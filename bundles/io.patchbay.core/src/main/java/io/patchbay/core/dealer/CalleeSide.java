@@ -1,6 +1,7 @@
 package io.patchbay.core.dealer;
 
 import io.patchbay.core.session.ClientRole;
+import io.patchbay.core.session.OutboundQueue.Kind;
 import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
@@ -41,7 +42,7 @@ final class CalleeSide {
         if (!callee.isRegistered()) {
             returnForRerouting(
                     call, callee, payload, WampError.NO_SUCH_PROCEDURE, CallerSide.CALLEE_LEFT);
-        } else if (!session.tryAdmitInvocation(call.caller, payload, invocations.size())) {
+        } else if (!offer(call, session, payload) || !invocations.admitAnother()) {
             session.counters().invocationsRejected.increment();
             returnForRerouting(call, callee, payload, WampError.UNAVAILABLE, OVERLOADED);
         } else if (send(call, callee, invocations.nextId(), call.options.progress(), payload)) {
@@ -51,6 +52,10 @@ final class CalleeSide {
             callee.onCallEnded();
             fail(call, callee, WampError.PAYLOAD_SIZE_EXCEEDED, TOO_LARGE);
         }
+    }
+
+    private static boolean offer(PendingCall call, RouterSession callee, Payload payload) {
+        return !callee.queue().offer(Kind.INVOCATION, payload.length(), call.caller).isRefused();
     }
 
     private static boolean send(
@@ -76,7 +81,7 @@ final class CalleeSide {
         if (!isInvoked(call, callee)) {
             return;
         }
-        if (!callee.session().tryAdmit(call.caller, payload)) {
+        if (!offer(call, callee.session(), payload)) {
             callee.session().counters().invocationsRejected.increment();
             abort(call, callee, WampError.UNAVAILABLE, OVERLOADED);
         } else if (!send(call, callee, call.invocation, progress, payload)) {

@@ -1,8 +1,8 @@
 package io.patchbay.core.dealer;
 
 import io.patchbay.core.runtime.ErrorTextLimit;
-import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.session.ClientRole;
+import io.patchbay.core.session.OutboundQueue.Kind;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionMemory;
 import io.patchbay.spi.realm.Feature;
@@ -229,15 +229,13 @@ final class CallerSide {
     /** Forwards the callee's final answer, or fails the call if the caller's queue is full. */
     static void forward(PendingCall call, CalleeSide.ResponseFactory response, Payload payload) {
         RouterSession caller = call.caller;
-        if (caller.isUnderPressure()
-                && call.callerState.calls().isOpen(call)
-                && !caller.admitResult(call.callee.resultFlowControl(caller), payload)) {
-            fail(call, WampError.UNAVAILABLE, SLOW);
-        } else if (call.callerState.calls().isOpen(call)
-                && !caller.hasMemoryFor(payload.length())) {
-            fail(call, WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
-        } else {
-            complete(call, response.create(payload));
+        if (!call.callerState.calls().isOpen(call)) {
+            return;
+        }
+        switch (caller.queue().offer(Kind.RESULT, payload.length(), call.callee)) {
+            case ACCEPTED, SENDER_PAUSED -> complete(call, response.create(payload));
+            case QUEUE_FULL -> fail(call, WampError.UNAVAILABLE, SLOW);
+            case NO_MEMORY -> fail(call, WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
         }
     }
 
@@ -322,13 +320,14 @@ final class CallerSide {
             return;
         }
         call.isPinned = true;
-        FlowControlled callee = call.callee.resultFlowControl(caller);
-        if (!caller.tryAdmit(callee, result.payload())) {
+        Callee callee = call.callee;
+        int bytes = result.payload().length();
+        if (caller.queue().offer(Kind.PROGRESSIVE_RESULT, bytes, callee).isRefused()) {
             abort(call, WampError.UNAVAILABLE, SLOW);
         } else if (!caller.send(result)) {
             abort(call, WampError.PAYLOAD_SIZE_EXCEEDED, TOO_LARGE);
         } else {
-            caller.applyBackPressure(call.request, callee);
+            caller.queue().applyBackPressure(call.request, callee);
             if (call.timeout != null) {
                 call.timeout.restart();
             }

@@ -9,6 +9,7 @@ import io.patchbay.core.remote.RealmPeers;
 import io.patchbay.core.remote.RouteRegistry;
 import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.core.session.ClientRole;
+import io.patchbay.core.session.OutboundQueue.Kind;
 import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RealmPolicy;
 import io.patchbay.core.session.RequestSpans;
@@ -99,7 +100,7 @@ public final class Dealer {
                         Action.DISCLOSE_CALLER, procedure, caller.policy().callerDisclosure())) {
             return;
         }
-        if (caller.isDisclosedByAuthorizer(Action.CALL, procedure)
+        if (caller.authorization().isDisclosedByAuthorizer(Action.CALL, procedure)
                 && caller.policy().mayDiscloseCallers()) {
             options = options.withDisclosure();
         }
@@ -109,7 +110,8 @@ public final class Dealer {
             return;
         }
 
-        if (procedure.isReserved() && !caller.hasMemoryFor(META_RESULT_BYTES)) {
+        if (procedure.isReserved()
+                && caller.queue().offer(Kind.META_RESULT, META_RESULT_BYTES, caller).isRefused()) {
             validator.reject(WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
             return;
         }
@@ -286,9 +288,11 @@ public final class Dealer {
         if (call == null) {
             return; // the call has already completed
         }
-        Decision decision = caller.authorize(Action.CANCEL, call.procedure, MatchPolicy.EXACT);
+        Decision decision =
+                caller.authorization().authorize(Action.CANCEL, call.procedure, MatchPolicy.EXACT);
         if (decision != Decision.ALLOW) {
-            caller.reportDenial(Action.CANCEL, call.procedure, MatchPolicy.EXACT, decision);
+            caller.authorization()
+                    .reportDenial(Action.CANCEL, call.procedure, MatchPolicy.EXACT, decision);
             caller.counters().rejected(WampError.NOT_AUTHORIZED); // CANCEL has no error response
             return;
         }

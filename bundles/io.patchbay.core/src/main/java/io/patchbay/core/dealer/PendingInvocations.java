@@ -36,6 +36,15 @@ public final class PendingInvocations {
         return pending.size();
     }
 
+    /** Returns whether another invocation fits. If not, load balancers avoid the callee. */
+    boolean admitAnother() {
+        boolean fits = pending.size() < callee.limits().maxPendingCalls();
+        if (!fits) {
+            callee.queue().markOverloaded();
+        }
+        return fits;
+    }
+
     /** Returns the next invocation ID, which is not consumed until the invocation is added. */
     long nextId() {
         return Ids.next(lastId);
@@ -74,7 +83,7 @@ public final class PendingInvocations {
     @Nullable PendingCall complete(long id) {
         PendingCall call = pending.remove(id);
         checkKnown(id, call);
-        callee.onInvocationRemoved();
+        callee.queue().onInvocationRemoved();
         Runnable onEnd = call == null ? abandoned.remove(id) : null;
         if (onEnd != null) {
             callee.memory().release(ABANDONED_BYTES);
@@ -92,7 +101,7 @@ public final class PendingInvocations {
     /** Removes an invocation so that any later response is dropped. */
     void abandon(PendingCall call) {
         allowLateResponses |= pending.remove(call.invocation) != null;
-        callee.onInvocationRemoved();
+        callee.queue().onInvocationRemoved();
     }
 
     /**

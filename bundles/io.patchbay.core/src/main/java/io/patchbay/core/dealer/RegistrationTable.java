@@ -88,7 +88,9 @@ public final class RegistrationTable {
         // Without the permission, force_reregister is an error only if it would replace a callee.
         boolean isForceDenied =
                 options.isForced()
-                        && session.authorize(Action.FORCE_REREGISTER, procedure, options.match())
+                        && session.authorization()
+                                        .authorize(
+                                                Action.FORCE_REREGISTER, procedure, options.match())
                                 != Decision.ALLOW;
         var operation =
                 new RegisterOperation(

@@ -1,7 +1,6 @@
 package io.patchbay.core.dealer;
 
 import io.patchbay.core.runtime.FlowControlled;
-import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message.Call;
@@ -44,7 +43,7 @@ final class RemoteCallee extends Callee {
     }
 
     @Override
-    FlowControlled resultFlowControl(RouterSession caller) {
+    public FlowControlled flowControlFor(long caller) {
         return proxy.resultFlowControl(caller);
     }
 

@@ -34,6 +34,6 @@ public interface RemoteDealer extends RemoteRealm {
         void cancel(RouterSession caller, long request, Dict options);
 
         /** Returns the back-pressure handle for results sent to a local caller. Thread-safe. */
-        FlowControlled resultFlowControl(RouterSession caller);
+        FlowControlled resultFlowControl(long caller);
     }
 }

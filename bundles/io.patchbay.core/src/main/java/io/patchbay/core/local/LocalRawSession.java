@@ -37,7 +37,7 @@ final class LocalRawSession extends InProcessSession implements RawSession {
     public void send(Message.ToRouter message) {
         if (!isClosed) {
             member.handle(message);
-            session.pauseIfCongested();
+            session.queue().pauseInputIfCongested();
         }
     }
 
@@ -57,7 +57,7 @@ final class LocalRawSession extends InProcessSession implements RawSession {
 
     @Override
     public void drained() {
-        session.drained();
+        session.queue().onDrained();
     }
 
     @Override

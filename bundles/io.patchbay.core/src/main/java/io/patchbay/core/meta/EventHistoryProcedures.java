@@ -56,7 +56,8 @@ final class EventHistoryProcedures {
         Subscription subscription = subscriptions.find(call);
         Runnable query = () -> getEvents(call, subscription, filter);
         call.caller()
-                .whenAuthorizationReady(
+                .authorization()
+                .whenReady(
                         Action.SUBSCRIBE,
                         subscription.uri(),
                         subscription.match(),

@@ -161,20 +161,21 @@ final class MetaCall {
      * still has to authorize that action. It does not run if the caller has left.
      */
     void whenAuthorizationReady(Action action, Uri uri, Dict options, Runnable task) {
-        caller.whenAuthorizationReady(
-                action,
-                uri,
-                MatchPolicy.EXACT,
-                options,
-                () -> {
-                    try {
-                        if (caller.isOpen()) {
-                            task.run();
-                        }
-                    } catch (InvalidOptionException e) {
-                        reject(WampError.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
-                    }
-                });
+        caller.authorization()
+                .whenReady(
+                        action,
+                        uri,
+                        MatchPolicy.EXACT,
+                        options,
+                        () -> {
+                            try {
+                                if (caller.isOpen()) {
+                                    task.run();
+                                }
+                            } catch (InvalidOptionException e) {
+                                reject(WampError.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
+                            }
+                        });
     }
 
     void reject(Uri error, String text) {

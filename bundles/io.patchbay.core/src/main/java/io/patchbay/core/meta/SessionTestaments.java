@@ -124,15 +124,16 @@ final class SessionTestaments {
     private void publish(Iterator<Publish> messages) {
         if (messages.hasNext()) {
             Publish message = messages.next();
-            session.whenAuthorizationReady(
-                    Action.PUBLISH,
-                    message.topic(),
-                    MatchPolicy.EXACT,
-                    message.options(),
-                    () -> {
-                        broker.publish(session, message);
-                        publish(messages);
-                    });
+            session.authorization()
+                    .whenReady(
+                            Action.PUBLISH,
+                            message.topic(),
+                            MatchPolicy.EXACT,
+                            message.options(),
+                            () -> {
+                                broker.publish(session, message);
+                                publish(messages);
+                            });
         }
     }
 

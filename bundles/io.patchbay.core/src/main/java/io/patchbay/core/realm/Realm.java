@@ -151,9 +151,13 @@ public final class Realm implements RealmPeers {
             broker.clearRetained();
         }
         if (previous != newSecurity) {
-            sessions.values().forEach(member -> member.session().refreshPermissions());
+            sessions.values()
+                    .forEach(member -> member.session().authorization().refreshPermissions());
         } else {
-            sessions.values().forEach(member -> member.session().releaseOutdatedPermissions());
+            sessions.values()
+                    .forEach(
+                            member ->
+                                    member.session().authorization().releaseOutdatedPermissions());
         }
         sessions.values().forEach(ReauthorizationTask::start);
         if (previous instanceof SuspendedSecurity suspended) {
@@ -175,7 +179,7 @@ public final class Realm implements RealmPeers {
         for (RealmSession member : sessions.values()) {
             // On the event loop, so that the permissions do not change while a message is handled.
             RouterSession session = member.session();
-            session.loopState().loop().execute(session::refreshPermissions);
+            session.loopState().loop().execute(session.authorization()::refreshPermissions);
         }
     }
 
@@ -256,7 +260,7 @@ public final class Realm implements RealmPeers {
         if (session.isTrusted()) {
             trustedSessionCount.incrementAndGet();
         }
-        session.refreshPermissions();
+        session.authorization().refreshPermissions();
         if (closed) {
             session.memory().account().close();
             session.shutDown(WampError.CLOSE_REALM, Dict.EMPTY);

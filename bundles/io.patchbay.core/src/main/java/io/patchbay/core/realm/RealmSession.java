@@ -167,13 +167,16 @@ public final class RealmSession {
         if (request == null || decision == null) {
             process(message);
         } else if (decision.isDone()) {
-            session.runAuthorized(request, decision.join(), () -> process(message));
+            session.authorization().runAuthorized(request, decision.join(), () -> process(message));
         } else {
             Message detached = message.detach();
             authorizationQueue.await(
                     decision,
                     sizeOf(message),
-                    () -> session.runAuthorized(request, decision.join(), () -> process(detached)));
+                    () ->
+                            session.authorization()
+                                    .runAuthorized(
+                                            request, decision.join(), () -> process(detached)));
         }
     }
 

@@ -3,7 +3,7 @@ package io.patchbay.core.runtime;
 import io.patchbay.api.transport.EventLoopExecutor;
 
 /** A local or remote message source to which back-pressure can be applied. */
-public interface FlowControlled {
+public interface FlowControlled extends Sender {
     /** Returns the state of the source's event loop. Thread-safe. */
     LoopState loopState();
 
@@ -23,5 +23,10 @@ public interface FlowControlled {
     /** Releases one pause in a later iteration of the source's event loop. Thread-safe. */
     default void resumeLater() {
         loop().execute(this::resume);
+    }
+
+    @Override
+    default FlowControlled flowControlFor(long receiver) {
+        return this;
     }
 }

@@ -73,9 +73,9 @@ public record RequestValidator(RouterSession session, int type, long id, boolean
      * @param deniedError the error URI to send on denial
      */
     public boolean authorizeOrReject(Action action, Uri uri, MatchPolicy match, Uri deniedError) {
-        Decision decision = session.authorize(action, uri, match);
+        Decision decision = session.authorization().authorize(action, uri, match);
         if (decision != Decision.ALLOW) {
-            session.reportDenial(action, uri, match, decision);
+            session.authorization().reportDenial(action, uri, match, decision);
         }
         return switch (decision) {
             case ALLOW -> true;

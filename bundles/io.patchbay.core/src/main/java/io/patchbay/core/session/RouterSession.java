@@ -1,10 +1,5 @@
 package io.patchbay.core.session;
 
-import io.patchbay.api.access.Authorizer;
-import io.patchbay.api.access.Decision;
-import io.patchbay.api.permission.Action;
-import io.patchbay.api.permission.AuthorizationRequest;
-import io.patchbay.api.permission.AuthorizerDecision;
 import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
@@ -20,29 +15,24 @@ import io.patchbay.support.log.LogFields;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.support.memory.MemoryBudget.Use;
-import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message.ToClient;
-import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.DecodeBudget;
 
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * The identity, permissions, output and flow control of an established session. Methods not
- * declared in {@link Session} must be called on the session's event loop unless noted otherwise.
+ * The identity and lifecycle of an established session, which owns its {@link OutboundQueue},
+ * {@link SessionAuthorization} and {@link SessionMemory}. Methods not declared in {@link Session}
+ * must be called on the session's event loop unless noted otherwise.
  */
 public final class RouterSession implements Session, FlowControlled {
     private static final Logger LOG = LoggerFactory.getLogger(RouterSession.class);
@@ -59,25 +49,15 @@ public final class RouterSession implements Session, FlowControlled {
     private final LoopState loopState;
     private final SessionOutput output;
     private final SessionMemory memory;
+    private final OutboundQueue queue;
+    private final SessionAuthorization authorization = new SessionAuthorization(this);
 
-    /** The same as {@link #memory} unless the outbound queue is shared. */
-    private final SessionMemory queueMemory;
-
-    private volatile @Nullable SessionPermissions permissions;
     private volatile Dict attributes;
     private volatile boolean leaveEventsSuppressed;
-    private @Nullable SlowConsumerHandler slowConsumerHandler;
     private SessionQuota quota = SessionQuota.EXEMPT;
     private int pauses;
-
-    /** The request being processed and its authorizers' decision; see {@link #runAuthorized}. */
-    private @Nullable DecidedRequest decided;
-
-    private record DecidedRequest(AuthorizationRequest request, AuthorizerDecision decision) {}
-
     private List<Runnable> closeListeners = List.of();
     private volatile boolean open = true;
-    private volatile boolean overloaded;
 
     public RouterSession(
             ClientInfo client,
@@ -94,25 +74,38 @@ public final class RouterSession implements Session, FlowControlled {
         this.context = context;
         this.loopState = loopState;
         this.output = output;
-        SessionMemory shared = output.sharedQueueMemory();
-        this.memory =
-                new SessionMemory(
-                        openAccount(shared == null), loopState.loop(), this::ownPendingBytes);
-        this.queueMemory = shared == null ? memory : shared;
+        this.memory = new SessionMemory(openAccount(), loopState.loop(), this::ownPendingBytes);
+        this.queue = new OutboundQueue(this, output, memory);
     }
 
     /** Router components and proxies for other nodes are refused memory, but never disconnected. */
-    private MemoryAccount openAccount(boolean hasOwnQueue) {
+    private MemoryAccount openAccount() {
         MemoryBudget realm = policy.memory();
-        return hasOwnQueue && !isInProcess()
+        return hasOwnQueue() && !isInProcess()
                 ? realm.open(this, () -> loopState.loop().execute(this::shed))
                 : realm.openUnsheddable(this);
     }
 
     private long ownPendingBytes() {
-        return queueMemory == memory && (open || output.outlivesSession())
-                ? output.pendingBytes()
-                : 0;
+        return hasOwnQueue() && (open || output.outlivesSession()) ? output.pendingBytes() : 0;
+    }
+
+    private boolean hasOwnQueue() {
+        return output.sharedQueueMemory() == null;
+    }
+
+    public OutboundQueue queue() {
+        return queue;
+    }
+
+    /** Returns the session's access control. Thread-safe. */
+    public SessionAuthorization authorization() {
+        return authorization;
+    }
+
+    @Override
+    public SessionPermissions permissions() {
+        return authorization.permissions();
     }
 
     /** Returns the accounting of the session's memory. */
@@ -140,15 +133,6 @@ public final class RouterSession implements Session, FlowControlled {
             return true;
         }
         return memory.tryCharge(bytes, Use.STATE);
-    }
-
-    /** Returns whether the memory budget has room to queue that many more bytes for the client. */
-    public boolean hasMemoryFor(int bytes) {
-        return queueMemory.admits(bytes, Use.TRAFFIC);
-    }
-
-    SessionMemory queueMemory() {
-        return queueMemory;
     }
 
     @Override
@@ -258,297 +242,13 @@ public final class RouterSession implements Session, FlowControlled {
         return output.isRemote();
     }
 
-    /** Runs a task that authorizes the action, after asking any dynamic authorizers. */
-    public void whenAuthorizationReady(
-            Action action, Uri uri, MatchPolicy match, Dict options, Runnable task) {
-        AuthorizationRequest request = authorizationRequest(action, uri, match, options);
-        CompletableFuture<AuthorizerDecision> pending = permissions().askAuthorizer(request);
-        if (pending == null) {
-            task.run();
-            return;
-        }
-        pending.thenAccept(
-                decision ->
-                        loopState
-                                .loop()
-                                .execute(
-                                        () -> {
-                                            if (decision == AuthorizerDecision.RETRY) {
-                                                whenAuthorizationReady(
-                                                        action, uri, match, options, task);
-                                            } else {
-                                                runAuthorized(request, decision, task);
-                                            }
-                                        }));
-    }
-
-    /** Runs a task during which {@link #authorize} applies the decision to the request. */
-    public void runAuthorized(
-            AuthorizationRequest request, AuthorizerDecision decision, Runnable task) {
-        DecidedRequest outer = decided;
-        decided = new DecidedRequest(request, decision);
-        try {
-            task.run();
-        } finally {
-            decided = outer;
-        }
-    }
-
-    /**
-     * Returns whether an authorizer asked to disclose this session for the request being processed.
-     */
-    public boolean isDisclosedByAuthorizer(Action action, Uri uri) {
-        return decided != null
-                && decided.decision() == AuthorizerDecision.ALLOW_AND_DISCLOSE
-                && decided.request().isFor(action, uri, MatchPolicy.EXACT);
-    }
-
-    /** Authorizes the action for every URI that the pattern matches. */
-    public Decision authorize(Action action, Uri uri, MatchPolicy match) {
-        if (decided == null || !decided.request().isFor(action, uri, match)) {
-            if (!permissions().isAllowed(action, uri, match)) {
-                return Decision.DENY;
-            }
-        } else if (decided.decision() == AuthorizerDecision.FAILED) {
-            return Decision.FAILED;
-        } else if (!decided.decision().isAllowed()
-                || !permissions().isGranted(action, uri, match)) {
-            return Decision.DENY;
-        }
-        for (Authorizer authorizer : context.authorizers()) {
-            Decision decision;
-            try {
-                decision = authorizer.authorize(this, action, uri, match);
-            } catch (RuntimeException e) {
-                PluginGuard.logFailure(
-                        LOG, "Authorizer failed; denying the request", authorizer, e);
-                decision = Decision.FAILED;
-            }
-            if (decision != Decision.ALLOW) {
-                return decision;
-            }
-        }
-        return Decision.ALLOW;
-    }
-
-    /** Counts and logs a request that is rejected because of the result of {@link #authorize}. */
-    public void reportDenial(Action action, Uri uri, MatchPolicy match, Decision decision) {
-        policy.counters().denials.increment();
-        String reason;
-        if (decision == Decision.FAILED) {
-            reason = "an authorizer failed or timed out";
-        } else if (permissions().isGranted(action, uri, match)) {
-            reason = "an authorizer denied the request";
-        } else {
-            reason = "no grant allows the request, or a deny rule matches";
-        }
-        counters().securityLog.denied(this, action.permission(), uri, reason);
-    }
-
-    @Override
-    public SessionPermissions permissions() {
-        SessionPermissions current = permissions;
-        return current != null && current.isCurrent() ? current : refreshPermissions();
-    }
-
-    /** Reloads the permissions from the realm's security policy. Thread-safe. */
-    public synchronized SessionPermissions refreshPermissions() {
-        SessionPermissions loaded = policy.security().permissions(identity);
-        permissions = loaded;
-        return loaded;
-    }
-
-    /**
-     * Drops outdated permissions, with which an idle session would retain all grants of a replaced
-     * policy. Thread-safe.
-     */
-    public synchronized void releaseOutdatedPermissions() {
-        SessionPermissions current = permissions;
-        if (current != null && !current.isCurrent()) {
-            permissions = null;
-        }
-    }
-
-    /** Clears the overload flag unless the outbound limit is still exceeded. */
-    public void onInvocationRemoved() {
-        if (overloaded && !isOverOutboundLimit()) {
-            overloaded = false;
-        }
-    }
-
     /**
      * Sends a message that must not be dropped.
      *
      * @return {@code false} if the message exceeds the client's size limit
      */
     public boolean send(ToClient message) {
-        if (!open) {
-            return true;
-        }
-        boolean sent = output.send(message);
-        if (chargeQueue()) {
-            slowConsumerHandler().queued(message);
-        }
-        return sent;
-    }
-
-    /** Delivers an event, or drops and counts it if the outbound limit is exceeded. */
-    public void deliver(EncodedEvent event, FlowControlled publisher) {
-        if (!open) {
-            return;
-        }
-        int bytes = event.event().payload().length();
-        if ((isUnderPressure() && !slowConsumerHandler().admit(publisher, bytes))
-                || !admitsToMemory(publisher, bytes)
-                || !output.send(event)) {
-            counters().eventsDropped.increment();
-            return;
-        }
-        if (chargeQueue()) {
-            slowConsumerHandler().queued(bytes, publisher == this);
-        }
-    }
-
-    /**
-     * Charges what was just queued and returns whether the queue is {@link #isCongested congested}.
-     */
-    private boolean chargeQueue() {
-        long pending = output.pendingBytes();
-        if (queueMemory == memory && open) {
-            memory.onQueued(pending);
-        } else {
-            queueMemory.onQueued();
-        }
-        return isCongested(pending);
-    }
-
-    /**
-     * Like {@link #hasMemoryFor}, but a refusal also pauses the sender if the queue is congested.
-     */
-    private boolean admitsToMemory(FlowControlled sender, int bytes) {
-        boolean fits = hasMemoryFor(bytes);
-        if (!fits && isCongested()) {
-            slowConsumerHandler().admit(sender, 0);
-        }
-        return fits;
-    }
-
-    /** Accounts for a message that was written directly to this session's output. */
-    public void queued(Payload payload) {
-        if (chargeQueue() && open) {
-            slowConsumerHandler().queued(payload.length(), false);
-        }
-    }
-
-    /** Returns whether an earlier message congested the outbound queue and it still is. */
-    public boolean isUnderPressure() {
-        return slowConsumerHandler != null && isCongested();
-    }
-
-    /** Returns whether a final result fits in the queue; pauses the callee if the queue is long. */
-    public boolean admitResult(FlowControlled callee, Payload payload) {
-        return slowConsumerHandler().admitResult(callee, payload.length());
-    }
-
-    /** Pauses a callee if the in-process consumer of its progressive results asks for it. */
-    public void applyBackPressure(long request, FlowControlled callee) {
-        CompletionStage<?> ready = output.backPressure(request).orElse(null);
-        if (ready != null) {
-            callee.pause();
-            ready.whenComplete((done, failure) -> callee.resumeLater());
-        }
-    }
-
-    /**
-     * Admits a message to the outbound queue. If the queue is congested, applies back-pressure to
-     * the sender.
-     *
-     * @return {@code false} if the outbound limit is exceeded and the message must not be sent
-     */
-    public boolean tryAdmit(FlowControlled sender, Payload payload) {
-        if (!isCongested()) {
-            return admitsToMemory(sender, payload.length());
-        }
-        boolean admitted =
-                slowConsumerHandler().admit(sender, payload.length())
-                        && hasMemoryFor(payload.length());
-        if (!admitted || isOverOutboundLimit()) {
-            overloaded = true;
-        }
-        return admitted;
-    }
-
-    /**
-     * Returns whether the session has capacity for another invocation. May apply back-pressure to
-     * the caller.
-     */
-    public boolean tryAdmitInvocation(
-            FlowControlled caller, Payload payload, int pendingInvocations) {
-        if (!tryAdmit(caller, payload)) {
-            return false;
-        }
-        if (pendingInvocations >= context.limits().maxPendingCalls()) {
-            overloaded = true;
-            return false;
-        }
-        return true;
-    }
-
-    /** Returns whether the session is likely to accept a call. Thread-safe. */
-    public boolean acceptsCalls() {
-        return open && !overloaded;
-    }
-
-    /**
-     * Returns whether the pending outbound bytes exceed the throttle threshold, which is lower when
-     * memory is short.
-     */
-    public boolean isCongested() {
-        return isCongested(output.pendingBytes());
-    }
-
-    private boolean isCongested(long pending) {
-        return pending > context.limits().throttleBytes() || isShortOfMemory(pending);
-    }
-
-    /** Runs a task once the outbound queue is no longer congested or the session has ended. */
-    public void whenDrained(Runnable task) {
-        slowConsumerHandler().whenDrained(task);
-    }
-
-    private boolean isShortOfMemory(long pending) {
-        return queueMemory == memory && memory.isCongested(pending);
-    }
-
-    boolean isOverOutboundLimit() {
-        long pending = output.pendingBytes();
-        return pending > context.limits().outboundBytes() || isShortOfMemory(pending);
-    }
-
-    /** Stops reading from a client that is not consuming its responses. */
-    public void pauseIfCongested() {
-        if (isUnderPressure()) {
-            slowConsumerHandler().pauseInput();
-        }
-    }
-
-    public void drained() {
-        queueMemory.onFreed();
-        if (overloaded) { // avoids an unnecessary volatile write
-            overloaded = false;
-        }
-        if (slowConsumerHandler != null && !output.isThrottledRemotely()) {
-            slowConsumerHandler.reset();
-            slowConsumerHandler = null;
-            queueMemory.trim();
-        }
-    }
-
-    private SlowConsumerHandler slowConsumerHandler() {
-        if (slowConsumerHandler == null) {
-            slowConsumerHandler = new SlowConsumerHandler(this, output);
-        }
-        return slowConsumerHandler;
+        return queue.send(message);
     }
 
     /**
@@ -679,9 +379,7 @@ public final class RouterSession implements Session, FlowControlled {
         open = false;
         quota.close();
         cleanup.run();
-        if (slowConsumerHandler != null) {
-            slowConsumerHandler.reset();
-        }
+        queue.close();
         closeListeners.forEach(this::runCloseListener);
         closeListeners = List.of();
         memory.close();

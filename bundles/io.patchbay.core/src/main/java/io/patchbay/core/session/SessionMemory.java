@@ -96,8 +96,13 @@ public final class SessionMemory {
     }
 
     /** Makes room for bytes that are about to be queued or charged; returns false if refused. */
-    public boolean admits(long bytes, Use use) {
-        long missing = needed() + bytes - reserved;
+    boolean admits(long bytes, Use use) {
+        return admits(pendingBytes.getAsLong(), bytes, use);
+    }
+
+    /** Like {@link #admits(long, Use)}, for a caller that has just read the size of the queue. */
+    boolean admits(long pending, long bytes, Use use) {
+        long missing = needed(pending) + bytes - reserved;
         if (missing <= 0) {
             return true;
         }

@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Flow control for a session with a congested outbound queue. Confined to the session's event loop.
+ * The state of an {@link OutboundQueue} while it is congested. Confined to the session's event
+ * loop.
  *
  * <ul>
  *   <li>Back-pressure: senders are paused while the client reads at least {@link
@@ -52,6 +53,7 @@ final class SlowConsumerHandler {
 
     private final RouterSession session;
     private final SessionOutput sessionOutput;
+    private final SessionMemory memory;
     private final Set<FlowControlled> pausedSenders = new LinkedHashSet<>();
     private final List<Runnable> drainTasks = new ArrayList<>(0);
     private EventLoopExecutor.@Nullable Timer throttleTimer;
@@ -80,9 +82,10 @@ final class SlowConsumerHandler {
     private long resultBytes;
     private long replyBytes;
 
-    SlowConsumerHandler(RouterSession session, SessionOutput sessionOutput) {
+    SlowConsumerHandler(RouterSession session, SessionMemory memory) {
         this.session = session;
-        this.sessionOutput = sessionOutput;
+        this.sessionOutput = session.output();
+        this.memory = memory;
         this.lastWritten = sessionOutput.writtenBytes();
         this.lastProgressNanos = session.loop().nanoTime();
     }
@@ -141,7 +144,7 @@ final class SlowConsumerHandler {
 
     /** Records that a message arrived while the queue was already over the limit. */
     private void onOverflow() {
-        overflowed |= session.isOverOutboundLimit();
+        overflowed |= session.queue().isOverLimit();
     }
 
     private boolean tryReserve(int bytes) {
@@ -179,13 +182,17 @@ final class SlowConsumerHandler {
         return factor * session.limits().outboundBytes();
     }
 
+    boolean hasPaused(FlowControlled sender) {
+        return pausedSenders.contains(sender);
+    }
+
     /** Pauses a sender to the congested session, unless the throttle period has expired. */
-    void throttle(FlowControlled sender) {
+    private void throttle(FlowControlled sender) {
         if (session.isOpen()
                 && (!throttleExpired || sessionOutput.isThrottledRemotely())
                 && pausedSenders.add(sender)) {
             sender.pause();
-            session.queueMemory().onSenderPaused();
+            memory.onSenderPaused();
         }
     }
 
@@ -239,7 +246,7 @@ final class SlowConsumerHandler {
         if (read > 0
                 || pending < lastPending
                 || session.isPaused()
-                || !(inputPaused || session.isOverOutboundLimit())) {
+                || !(inputPaused || session.queue().isOverLimit())) {
             lastProgressNanos = now;
         }
         lastWritten = written;
@@ -253,8 +260,8 @@ final class SlowConsumerHandler {
         }
         reserved = Math.min(reserved, charge(0));
         updateCredit(read, pending);
-        if (!session.isCongested()) {
-            session.drained();
+        if (!session.queue().isCongested()) {
+            session.queue().onDrained();
             return;
         }
         scheduleCheck();

@@ -1,0 +1,276 @@
+package io.patchbay.core.session;
+
+import io.patchbay.core.runtime.FlowControlled;
+import io.patchbay.core.runtime.Sender;
+import io.patchbay.support.memory.MemoryBudget.Use;
+import io.patchbay.wamp.Message.ToClient;
+import io.patchbay.wamp.Payload;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The outbound queue of a session. It decides whether a message is queued, pauses its sender or is
+ * refused; the {@link SessionOutput} holds the bytes. Confined to the session's event loop unless
+ * noted otherwise.
+ *
+ * <p>The thresholds are multiples of the session's outbound limit:
+ *
+ * <pre>
+ * Queued bytes   Final results                Other messages
+ * up to 1/4      queued                       queued
+ * above 1/4      queued                       sender paused
+ * above 8        callee paused                sender paused
+ * above 1 + 16   refused, after 2 more        refused, if the client is left behind
+ * above 1 + 128  refused, after 2 more        refused
+ * </pre>
+ *
+ * <p>Above the first threshold the queue is <i>congested</i>, and a {@link SlowConsumerHandler}
+ * exists until it drains. A client that reads too slowly is <i>left behind</i>: its senders resume.
+ *
+ * <p>Any message is refused if the memory budget has no room for it. While memory is short, a queue
+ * is congested from 16 KiB.
+ */
+public final class OutboundQueue {
+
+    /** The kinds of messages that can be refused. */
+    public enum Kind {
+        EVENT(false),
+        /** An event for another node, which shares the queue with the calls to that node. */
+        FORWARDED_EVENT(true),
+        /** An invocation, or a further chunk of one. */
+        INVOCATION(true),
+        PROGRESSIVE_RESULT(true),
+        /** The final result or error of a call. */
+        RESULT(false),
+        /** The result that a meta procedure is about to build. It needs only memory. */
+        META_RESULT(false);
+
+        /** Whether finding the queue full makes load balancers avoid the session. */
+        private final boolean signalsOverload;
+
+        Kind(boolean signalsOverload) {
+            this.signalsOverload = signalsOverload;
+        }
+    }
+
+    /** The answer to an {@link #offer}. */
+    public enum Admission {
+        /** The message may be sent. */
+        ACCEPTED,
+        /** The message may be sent, and its sender is paused until the client catches up. */
+        SENDER_PAUSED,
+        /** Refused, because the client has too much left to read. */
+        QUEUE_FULL,
+        /** Refused by the memory budget; see {@link SessionMemory#EXHAUSTED}. */
+        NO_MEMORY;
+
+        public boolean isRefused() {
+            return this == QUEUE_FULL || this == NO_MEMORY;
+        }
+    }
+
+    private final RouterSession session;
+    private final SessionOutput output;
+
+    /** That of the session, or that of the cluster channel whose queue the session shares. */
+    private final SessionMemory memory;
+
+    private final boolean isShared;
+    private @Nullable SlowConsumerHandler slowConsumer;
+    private volatile boolean overloaded;
+
+    OutboundQueue(RouterSession session, SessionOutput output, SessionMemory sessionMemory) {
+        SessionMemory shared = output.sharedQueueMemory();
+        this.session = session;
+        this.output = output;
+        this.isShared = shared != null;
+        this.memory = shared == null ? sessionMemory : shared;
+    }
+
+    /**
+     * Makes room for a message, and pauses its sender if the queue is congested. Unless the message
+     * is refused, the caller passes it to {@link #send} or reports it with {@link #onQueued}.
+     *
+     * @param bytes the length of the payload
+     */
+    public Admission offer(Kind kind, int bytes, Sender sender) {
+        long pending = output.pendingBytes();
+        if (isCongested(pending) && kind != Kind.META_RESULT) {
+            return offerWhileCongested(kind, bytes, sender.flowControlFor(session.id()));
+        }
+        if (reserveMemory(pending, bytes)) {
+            return Admission.ACCEPTED;
+        }
+        // The refusal has shown that memory is short, which lowers the threshold of congestion.
+        if (kind != Kind.RESULT && kind != Kind.META_RESULT && isCongested()) {
+            slowConsumer().admit(sender.flowControlFor(session.id()), 0);
+        }
+        return Admission.NO_MEMORY;
+    }
+
+    private Admission offerWhileCongested(Kind kind, int bytes, FlowControlled sender) {
+        SlowConsumerHandler handler = slowConsumer();
+        boolean fits =
+                kind == Kind.RESULT
+                        ? handler.admitResult(sender, bytes)
+                        : handler.admit(sender, bytes);
+        Admission admission;
+        if (!fits) {
+            admission = Admission.QUEUE_FULL;
+        } else if (!reserveMemory(output.pendingBytes(), bytes)) {
+            admission = Admission.NO_MEMORY;
+        } else {
+            admission = handler.hasPaused(sender) ? Admission.SENDER_PAUSED : Admission.ACCEPTED;
+        }
+        if (kind.signalsOverload && (admission.isRefused() || isOverLimit())) {
+            overloaded = true;
+        }
+        return admission;
+    }
+
+    private boolean reserveMemory(long pending, int bytes) {
+        return isChargedToSession()
+                ? memory.admits(pending, bytes, Use.TRAFFIC)
+                : memory.admits(bytes, Use.TRAFFIC);
+    }
+
+    /** Returns whether the memory counts exactly this output, so it need not read it again. */
+    private boolean isChargedToSession() {
+        return !isShared && session.isOpen();
+    }
+
+    /** See {@link RouterSession#send}. */
+    boolean send(ToClient message) {
+        if (!session.isOpen()) {
+            return true;
+        }
+        boolean sent = output.send(message);
+        if (isCongested(chargeQueued())) {
+            slowConsumer().queued(message);
+        }
+        return sent;
+    }
+
+    /** Offers and sends an event, or drops and counts it. */
+    public void deliver(EncodedEvent event, FlowControlled publisher) {
+        if (!session.isOpen()) {
+            return;
+        }
+        int bytes = event.event().payload().length();
+        if (offer(Kind.EVENT, bytes, publisher).isRefused() || !output.send(event)) {
+            session.counters().eventsDropped.increment();
+        } else if (isCongested(chargeQueued())) {
+            slowConsumer().queued(bytes, publisher == session);
+        }
+    }
+
+    /** Accounts for a message that was written directly to the output. */
+    public void onQueued(Payload payload) {
+        if (isCongested(chargeQueued()) && session.isOpen()) {
+            slowConsumer().queued(payload.length(), false);
+        }
+    }
+
+    /** Charges what was just queued, and returns the size of the queue. */
+    private long chargeQueued() {
+        long pending = output.pendingBytes();
+        if (isChargedToSession()) {
+            memory.onQueued(pending);
+        } else {
+            memory.onQueued();
+        }
+        return pending;
+    }
+
+    /** Pauses a callee if the in-process consumer of its progressive results asks for it. */
+    public void applyBackPressure(long request, Sender sender) {
+        CompletionStage<?> ready = output.backPressure(request).orElse(null);
+        if (ready != null) {
+            FlowControlled callee = sender.flowControlFor(session.id());
+            callee.pause();
+            ready.whenComplete((done, failure) -> callee.resumeLater());
+        }
+    }
+
+    /**
+     * If the queue is congested, runs a task once it has drained or the session has ended.
+     *
+     * @return {@code false} if the queue is not congested; the task is then never run
+     */
+    public boolean deferIfCongested(Runnable task) {
+        boolean isCongested = isCongested();
+        if (isCongested) {
+            slowConsumer().whenDrained(task);
+        }
+        return isCongested;
+    }
+
+    /** Stops reading from a client that is not consuming its responses. */
+    public void pauseInputIfCongested() {
+        if (slowConsumer != null && isCongested()) {
+            slowConsumer.pauseInput();
+        }
+    }
+
+    /** Returns whether the session is likely to refuse a call. Thread-safe. */
+    public boolean isOverloaded() {
+        return overloaded;
+    }
+
+    /** Makes load balancers avoid the session until it drains or answers an invocation. */
+    public void markOverloaded() {
+        overloaded = true;
+    }
+
+    /** Ends the overload unless the outbound limit is still exceeded. */
+    public void onInvocationRemoved() {
+        if (overloaded && !isOverLimit()) {
+            overloaded = false;
+        }
+    }
+
+    /** Resumes the senders, because the client has caught up. */
+    public void onDrained() {
+        memory.onFreed();
+        if (overloaded) { // avoids an unnecessary volatile write
+            overloaded = false;
+        }
+        if (slowConsumer != null && !output.isThrottledRemotely()) {
+            slowConsumer.reset();
+            slowConsumer = null;
+            memory.trim();
+        }
+    }
+
+    /** Resumes the senders, because the session has ended. */
+    void close() {
+        if (slowConsumer != null) {
+            slowConsumer.reset();
+        }
+    }
+
+    boolean isCongested() {
+        return isCongested(output.pendingBytes());
+    }
+
+    private boolean isCongested(long pending) {
+        return exceeds(pending, session.limits().throttleBytes());
+    }
+
+    boolean isOverLimit() {
+        return exceeds(output.pendingBytes(), session.limits().outboundBytes());
+    }
+
+    private boolean exceeds(long pending, long threshold) {
+        return pending > threshold || (!isShared && memory.isCongested(pending));
+    }
+
+    private SlowConsumerHandler slowConsumer() {
+        if (slowConsumer == null) {
+            slowConsumer = new SlowConsumerHandler(session, memory);
+        }
+        return slowConsumer;
+    }
+}
