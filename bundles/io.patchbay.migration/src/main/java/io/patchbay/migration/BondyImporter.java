@@ -107,29 +107,29 @@ final class BondyImporter {
     }
 
     private void tokens() {
-        Map<String, Object> security = result.settings("security");
-        security.put(
+        Map<String, Object> tickets = result.settings("auth.ticket");
+        Map<String, Object> tokens = result.settings("auth.oauth2");
+        tickets.put(
                 "ticket.lifetime",
                 shortest(
                         2_592_000,
                         "security.ticket.expiry_time",
                         "security.ticket.max_expiry_time"));
-        security.put(
+        tokens.put(
                 "oauth2.access.lifetime",
                 shortest(
                         900,
                         "oauth2.password_grant.duration",
                         "oauth2.client_credentials_grant.duration"));
-        security.put(
-                "oauth2.refresh.lifetime", shortest(2_592_000, "oauth2.refresh_token.duration"));
+        tokens.put("oauth2.refresh.lifetime", shortest(2_592_000, "oauth2.refresh_token.duration"));
         conf.find("oauth2.refresh_token.limit")
-                .ifPresent(limit -> security.put("oauth2.grants.per.user.max", limit));
+                .ifPresent(limit -> tokens.put("oauth2.grants.per.user.max", limit));
         conf.find("security.ticket.authmethods")
                 .filter(methods -> !methods.equals("all"))
                 .ifPresent(
                         methods -> {
                             List<String> listed = Arrays.asList(methods.split("\\s*,\\s*"));
-                            security.put(
+                            tickets.put(
                                     "ticket.authmethods",
                                     String.join(
                                             ",",
@@ -159,7 +159,7 @@ final class BondyImporter {
         if (seconds.size() > 1) {
             result.report(
                     String.join(", ", keys),
-                    "Patchbay has one lifetime for these, and the shorter one was used. Change it in etc/io.patchbay.security.cfg.");
+                    "Patchbay has one lifetime for these, and the shorter one was used. Change it in etc/io.patchbay.auth.ticket.cfg or etc/io.patchbay.auth.oauth2.cfg.");
         }
         return seconds.getFirst() + "s";
     }

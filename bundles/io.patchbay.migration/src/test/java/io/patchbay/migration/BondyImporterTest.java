@@ -47,7 +47,7 @@ class BondyImporterTest {
                 .containsEntry("frame.limit", "2097152B")
                 .containsEntry("origins", "https://shop.example");
         assertThat(result.settings("core")).containsEntry("call.timeout", "90s");
-        assertThat(result.settings("security")).containsEntry("oauth2.access.lifetime", "300s");
+        assertThat(result.settings("auth.oauth2")).containsEntry("oauth2.access.lifetime", "300s");
         assertThat(result.settings("relay")).containsEntry("relay.edge.endpoint", "hub:18082");
         assertThat(result.realms).containsExactly(Map.of("uri", "shop"));
         assertThat(result.report())

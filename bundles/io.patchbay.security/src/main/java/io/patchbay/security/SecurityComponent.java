@@ -8,18 +8,17 @@ import io.patchbay.api.management.ManagementEvents;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.metrics.MetricSource;
+import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.authentication.LoginService;
 import io.patchbay.security.authentication.PasswordRehasher;
 import io.patchbay.security.authentication.RealmAutoCreateLimiter;
 import io.patchbay.security.authentication.RealmPasswordHasher;
-import io.patchbay.security.authentication.TokenSubject;
 import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.security.dynamic.DynamicAuthenticator;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
 import io.patchbay.security.file.RealmFileWatcher;
 import io.patchbay.security.merge.SecurityMergeRule;
-import io.patchbay.security.oauth.OAuthTokenIssuer;
 import io.patchbay.security.operation.MasterRealmCreator;
 import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.operation.RealmAutoCreator;
@@ -36,18 +35,23 @@ import io.patchbay.security.realm.StoredRealmSecurity;
 import io.patchbay.security.realm.TokenSessionCloser;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.repository.SecurityRepository;
-import io.patchbay.security.ticket.TicketIssuer;
+import io.patchbay.security.token.StoredTokenAuthority;
+import io.patchbay.security.token.TokenRevoker;
 import io.patchbay.spi.realm.LoginAttempt;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.MergeRule;
 import io.patchbay.spi.store.Store;
 import io.patchbay.spi.store.WriteOrigin;
+import io.patchbay.spi.token.TokenAuthority;
+import io.patchbay.spi.token.TokenSubject;
+import io.patchbay.spi.token.TokenVerifier;
 import io.patchbay.support.crypto.RandomSecrets;
 import io.patchbay.support.reload.FileReloader;
 import io.patchbay.support.reload.LiveSettings;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -139,8 +143,8 @@ public final class SecurityComponent
     private final TokenSessionCloser tokenSessionCloser;
     private final ListenerRegistration storeRegistration;
     private final AdminBootstrap adminBootstrap;
-    private final TicketIssuer tickets;
-    private final OAuthTokenIssuer tokens;
+    private final TokenAuthority tokenAuthority;
+    private final TokenRevoker tokenRevoker;
     private volatile RealmFileWatcher watcher;
 
     @Reference(
@@ -148,6 +152,9 @@ public final class SecurityComponent
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
     private volatile @Nullable ManagementEvents events;
+
+    @Reference(policy = ReferencePolicy.DYNAMIC)
+    private volatile List<TokenVerifier> tokenVerifiers = List.of();
 
     /** Activates the component. Fails if the configuration is invalid. */
     @Activate
@@ -175,20 +182,11 @@ public final class SecurityComponent
                 new RealmAutoCreateLimiter(new RealmAutoCreator(executor), System::nanoTime);
         autoCreateLimiter.setLimits(settings.realmAutoCreate());
         InstantSource clock = InstantSource.system();
-        this.tickets =
-                new TicketIssuer(
-                        directory, executor, repository, signingKeys, settings.tickets(), clock);
-        this.tokens =
-                new OAuthTokenIssuer(
-                        directory, executor, repository, signingKeys, settings.tokens(), clock);
+        this.tokenAuthority = new StoredTokenAuthority(directory, executor, clock);
+        this.tokenRevoker = new TokenRevoker(directory, repository, executor);
         this.procedures =
                 SecurityProcedures.all(
-                        executor,
-                        passwordHasher,
-                        () -> loginService.throttle(),
-                        directory,
-                        tickets,
-                        tokens);
+                        executor, passwordHasher, () -> loginService.throttle(), directory);
         executor.addListener(this::publish);
         this.sessionCloser = new SessionCloser(directory, repository);
         executor.addListener(sessionCloser);
@@ -236,8 +234,6 @@ public final class SecurityComponent
         autoCreateLimiter.setLimits(newSettings.realmAutoCreate());
         procedureClient.setLimits(newSettings.dynamicAuth());
         authorizer.setCacheSettings(newSettings.authorizerCache());
-        tickets.setSettings(newSettings.tickets());
-        tokens.setSettings(newSettings.tokens());
         LoginService previousService = loginService;
         loginService = createLoginService(newSettings);
         previousService.hashExecutor().close();
@@ -300,10 +296,13 @@ public final class SecurityComponent
     }
 
     private Optional<TokenSubject> resolveToken(Uri realm, TokenKind kind, String token) {
-        return switch (kind) {
-            case TICKET -> tickets.holder(realm, token);
-            case ACCESS_TOKEN -> tokens.verifyAccessToken(realm, token);
-        };
+        for (TokenVerifier verifier : tokenVerifiers) {
+            if (verifier.kind() == kind) {
+                return verifier.verify(tokenAuthority, realm, token);
+            }
+        }
+        // Not a rejection, which would make the client discard a valid token.
+        throw new WampException(WampError.UNAVAILABLE, Payload.of("no bundle verifies this token"));
     }
 
     private LoginAttempt beginLogin(
@@ -358,7 +357,7 @@ public final class SecurityComponent
         tokenSweeper.shutdown();
         storeRegistration.close();
         loginService.hashExecutor().close();
-        tickets.close();
+        tokenRevoker.close();
         executor.close();
         directory.close();
     }
@@ -396,16 +395,12 @@ public final class SecurityComponent
         return autoCreateLimiter.autoCreate(realm, client);
     }
 
-    OAuthTokenIssuer tokens() {
-        return tokens;
+    StoredRealmDirectory directory() {
+        return directory;
     }
 
-    TicketIssuer tickets() {
-        return tickets;
-    }
-
-    SecurityRepository repository() {
-        return repository;
+    OperationExecutor executor() {
+        return executor;
     }
 
     @Override

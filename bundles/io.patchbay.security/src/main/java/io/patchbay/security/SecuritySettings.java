@@ -1,22 +1,16 @@
 package io.patchbay.security;
 
-import static io.patchbay.api.config.SettingsBinder.require;
-
-import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.config.Description;
 import io.patchbay.api.config.Setting;
 import io.patchbay.api.config.SettingsCheck;
 import io.patchbay.api.config.SettingsFile;
 import io.patchbay.security.authentication.LoginService;
 import io.patchbay.security.authentication.RealmAutoCreateLimiter;
-import io.patchbay.security.definition.AuthMethodNames;
 import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
 import io.patchbay.security.file.RealmFileWatcher;
-import io.patchbay.security.oauth.OAuthSettings;
 import io.patchbay.security.password.PasswordHashExecutor;
 import io.patchbay.security.password.VerifiedPasswordCache;
-import io.patchbay.security.ticket.TicketSettings;
 import io.patchbay.support.reload.FileReloader;
 import io.patchbay.wamp.Uri;
 
@@ -26,8 +20,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 
 /** The settings of the security component. */
 @SettingsFile(pid = SecurityComponent.PID)
@@ -115,43 +107,7 @@ record SecuritySettings(
                 int maxCachedDecisions,
         @Setting(key = "authorizer.cache.ttl", byDefault = "1m", max = "115d")
                 @Description("Time to live of cached dynamic authorization decisions.")
-                Duration decisionCacheTtl,
-        @Setting(
-                        key = "ticket.authmethods",
-                        byDefault = "password,wampcra,wamp-scram,cryptosign,tls,trust,jwt")
-                @Description(
-                        "Comma-separated authentication methods whose sessions may request"
-                                + " tickets. `anonymous`, `oauth2` and `cookie` sessions never may.")
-                Set<String> ticketMethods,
-        @Setting(key = "ticket.lifetime", byDefault = "30d", min = "1s", max = "115d")
-                @Description("Default and maximum lifetime of a ticket.")
-                Duration ticketLifetime,
-        @Setting(key = "tickets.per.user.max", byDefault = "100", min = "1", max = "10000000")
-                @Description(
-                        "Maximum number of tickets per user. At the limit, the ticket that"
-                                + " expires first is revoked.")
-                int maxTicketsPerUser,
-        @Setting(key = "oauth2.access.lifetime", byDefault = "15m", min = "1s", max = "115d")
-                @Description("Access token lifetime.")
-                Duration accessLifetime,
-        @Setting(key = "oauth2.refresh.lifetime", byDefault = "30d", min = "1s", max = "115d")
-                @Description("Refresh token lifetime.")
-                Duration refreshLifetime,
-        @Setting(key = "oauth2.grants.per.user.max", byDefault = "25", min = "1", max = "10000000")
-                @Description(
-                        "Maximum number of grants with a refresh token per user. At the"
-                                + " limit, the oldest grant of the client with the most grants is"
-                                + " revoked.")
-                int maxGrantsPerUser,
-        @Setting(
-                        key = "oauth2.tokens.per.client.max",
-                        byDefault = "1000",
-                        min = "1",
-                        max = "10000000")
-                @Description(
-                        "Maximum number of valid `client_credentials` tokens per client. At"
-                                + " the limit, the oldest is revoked.")
-                int maxTokensPerClient)
+                Duration decisionCacheTtl)
         implements SettingsCheck {
 
     static final String DEFAULT_REALMS_FILE = "etc/realms.json";
@@ -159,13 +115,6 @@ record SecuritySettings(
     SecuritySettings {
         autoCreatePrototype =
                 autoCreatePrototype.map(uri -> Uri.of(uri.toString().toLowerCase(Locale.ROOT)));
-        require(
-                ticketMethods.stream().noneMatch(TicketSettings.FORBIDDEN_METHODS::contains),
-                "ticket.authmethods",
-                "methods other than "
-                        + String.join(", ", new TreeSet<>(TicketSettings.FORBIDDEN_METHODS)));
-        var position = ConfigReader.at(SecurityComponent.PID + ".cfg", "ticket.authmethods", null);
-        ticketMethods.forEach(method -> AuthMethodNames.warnIfMisspelled(position, method));
     }
 
     /** Only the default realm file may be absent. */
@@ -210,18 +159,6 @@ record SecuritySettings(
 
     DynamicAuthorizer.CacheSettings authorizerCache() {
         return new DynamicAuthorizer.CacheSettings(maxCachedDecisions, seconds(decisionCacheTtl));
-    }
-
-    TicketSettings tickets() {
-        return new TicketSettings(ticketMethods, seconds(ticketLifetime), maxTicketsPerUser);
-    }
-
-    OAuthSettings tokens() {
-        return new OAuthSettings(
-                seconds(accessLifetime),
-                seconds(refreshLifetime),
-                maxGrantsPerUser,
-                maxTokensPerClient);
     }
 
     private static int seconds(Duration duration) {

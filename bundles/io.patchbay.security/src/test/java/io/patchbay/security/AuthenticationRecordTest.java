@@ -8,23 +8,19 @@ import io.patchbay.api.auth.AccessTokens.TokenResponse;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
+import io.patchbay.api.session.WampException;
+import io.patchbay.auth.oauth2.OAuthTokenIssuer;
+import io.patchbay.auth.ticket.TicketIssuer;
+import io.patchbay.auth.ticket.TicketRequest;
 import io.patchbay.security.authentication.LoginService;
 import io.patchbay.security.authentication.RealmPasswordHasher;
-import io.patchbay.security.authentication.TokenSubject;
-import io.patchbay.security.oauth.OAuthSettings;
-import io.patchbay.security.oauth.OAuthTokenIssuer;
 import io.patchbay.security.operation.AsyncPasswordHasher;
 import io.patchbay.security.operation.OperationExecutor;
-import io.patchbay.security.operation.OperationRejectedException;
-import io.patchbay.security.operation.SigningKeyProvider;
 import io.patchbay.security.operation.UserOperations;
 import io.patchbay.security.record.RealmRecord;
-import io.patchbay.security.record.RecordId;
-import io.patchbay.security.ticket.TicketIssuer;
-import io.patchbay.security.ticket.TicketRequest;
-import io.patchbay.security.ticket.TicketSettings;
 import io.patchbay.spi.realm.JoinDecision;
 import io.patchbay.spi.realm.LoginAttempt;
+import io.patchbay.spi.token.TokenSubject;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
@@ -37,7 +33,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -80,28 +75,14 @@ class AuthenticationRecordTest {
     private final OperationExecutor operations = new OperationExecutor(kit.repository());
     private final RealmPasswordHasher passwords = new RealmPasswordHasher(gate.hashExecutor());
     private final UserOperations users = new UserOperations(operations, passwords);
-    private final SigningKeyProvider keys = new SigningKeyProvider(kit.directory(), operations);
     private Instant now = Instant.ofEpochSecond(1_700_000_000);
-    private final TicketIssuer tickets =
-            new TicketIssuer(
-                    kit.directory(),
-                    operations,
-                    kit.repository(),
-                    keys,
-                    new TicketSettings(Set.of(), 1000, 10),
-                    () -> now);
-    private final OAuthTokenIssuer tokens =
-            new OAuthTokenIssuer(
-                    kit.directory(),
-                    operations,
-                    kit.repository(),
-                    keys,
-                    new OAuthSettings(900, 1000, 10, 10),
-                    () -> now);
+    private final TokenFixture issuers = new TokenFixture(kit, operations, () -> now);
+    private final TicketIssuer tickets = issuers.tickets;
+    private final OAuthTokenIssuer tokens = issuers.tokens;
 
     @AfterEach
     void close() {
-        tickets.close();
+        issuers.close();
         operations.close();
         gate.hashExecutor().close();
     }
@@ -131,7 +112,7 @@ class AuthenticationRecordTest {
     }
 
     private Identity redeem(Uri realm, TicketIssuer.IssuedTicket issued) {
-        return login(realm, proven(tickets.holder(realm, issued.token())));
+        return login(realm, proven(issuers.ticketHolder(realm, issued.token())));
     }
 
     private TicketIssuer.IssuedTicket issue(Uri realm, Identity user) {
@@ -156,7 +137,7 @@ class AuthenticationRecordTest {
         Identity local = login(A, "carol");
         done(users.update(A, "carol", LINKED_CAROL));
 
-        assertThatThrownBy(() -> issue(A, local)).isInstanceOf(OperationRejectedException.class);
+        assertThatThrownBy(() -> issue(A, local)).isInstanceOf(WampException.class);
         assertThat(grant(local)).isEmpty();
     }
 
@@ -175,8 +156,8 @@ class AuthenticationRecordTest {
         done(users.add(A, LINKED_CAROL));
         TicketIssuer.IssuedTicket trusted = issue(A, login(A, Identity.ofUser("carol", "trust")));
 
-        assertThat(tickets.holder(B, trusted.token())).isEmpty();
-        assertThat(tickets.holder(B, issue(A, redeem(A, trusted)).token())).isEmpty();
+        assertThat(issuers.ticketHolder(B, trusted.token())).isEmpty();
+        assertThat(issuers.ticketHolder(B, issue(A, redeem(A, trusted)).token())).isEmpty();
         assertThat(isAdmin(B, redeem(B, issue(A, login(A, "carol"))))).isTrue();
     }
 
@@ -192,7 +173,7 @@ class AuthenticationRecordTest {
         assertThat(
                         hello(B, "carol")
                                 .authorizeJoin(
-                                        proven(tickets.holder(B, issued.token())),
+                                        proven(issuers.ticketHolder(B, issued.token())),
                                         Dict.of("authrole", "ops")))
                 .isInstanceOf(JoinDecision.Rejected.class);
     }
@@ -219,7 +200,10 @@ class AuthenticationRecordTest {
         assertThat(issue(A, joe).ticket().expiresAt()).isEqualTo(expiry);
 
         now = now.plusSeconds(60);
-        assertThatThrownBy(() -> issue(A, joe)).hasMessageContaining("has expired");
+        assertThatThrownBy(() -> issue(A, joe))
+                .isInstanceOfSatisfying(
+                        WampException.class,
+                        e -> assertThat(e.payload().args().toString()).contains("has expired"));
     }
 
     @Test
@@ -235,14 +219,7 @@ class AuthenticationRecordTest {
         assertThat(isAdmin(A, open)).isFalse();
         assertThat(isAdmin(A, redeem(A, issued))).isFalse();
         assertThat(refreshed.scope()).isEqualTo("staff");
-        assertThat(
-                        isAdmin(
-                                A,
-                                login(
-                                        A,
-                                        proven(
-                                                tokens.verifyAccessToken(
-                                                        A, refreshed.accessToken())))))
+        assertThat(isAdmin(A, login(A, proven(issuers.tokenHolder(A, refreshed.accessToken())))))
                 .isFalse();
     }
 
@@ -254,7 +231,7 @@ class AuthenticationRecordTest {
 
         done(users.add(A, Map.of("username", "kim", "groups", List.of("ops"))));
         assertThat(isAdmin(A, old)).isFalse();
-        assertThatThrownBy(() -> issue(A, old)).isInstanceOf(OperationRejectedException.class);
+        assertThatThrownBy(() -> issue(A, old)).isInstanceOf(WampException.class);
 
         done(users.remove(A, "kim"));
         done(users.update(A, "joe", Map.of("aliases", List.of("kim"), "groups", List.of("ops"))));
@@ -268,7 +245,7 @@ class AuthenticationRecordTest {
         done(operations.execute((recordTransaction, events) -> {}));
         kit.loadRealms(REALMS);
 
-        assertThat(tokens.verifyAccessToken(A, token)).isEmpty();
+        assertThat(issuers.tokenHolder(A, token)).isEmpty();
     }
 
     @Test
@@ -289,7 +266,7 @@ class AuthenticationRecordTest {
         assertThat(redeem(A, issue(A, joe)).authid()).isEqualTo("joe");
 
         done(users.forCaller(SESSION + 1, A).changePassword(A, "joe", "third password", null));
-        assertThatThrownBy(() -> issue(A, joe)).isInstanceOf(OperationRejectedException.class);
+        assertThatThrownBy(() -> issue(A, joe)).isInstanceOf(WampException.class);
     }
 
     @Test
@@ -305,10 +282,10 @@ class AuthenticationRecordTest {
         String ticket = issue(A, joe).token();
 
         done(users.addAlias(A, "joe", "josef"));
-        assertThat(tickets.holder(A, ticket)).isPresent();
+        assertThat(issuers.ticketHolder(A, ticket)).isPresent();
 
         done(users.changePassword(A, "joe", "second password", null));
-        assertThat(tickets.holder(A, ticket)).isEmpty();
+        assertThat(issuers.ticketHolder(A, ticket)).isEmpty();
     }
 
     @Test
@@ -324,8 +301,8 @@ class AuthenticationRecordTest {
 
         assertThat(kit.repository().findUser(A, "joe").orElseThrow().passwordHash())
                 .isNotEqualTo(oldHash);
-        assertThat(tickets.holder(A, ticket)).isPresent();
-        assertThat(tokens.verifyAccessToken(A, granted.accessToken())).isPresent();
+        assertThat(issuers.ticketHolder(A, ticket)).isPresent();
+        assertThat(issuers.tokenHolder(A, granted.accessToken())).isPresent();
         assertThat(done(tokens.refresh(A, "app", granted.refreshToken().orElseThrow())))
                 .isPresent();
         assertThat(grant(joe)).isPresent();
@@ -384,21 +361,5 @@ class AuthenticationRecordTest {
 
         assertThat(admitted.authrole()).isEqualTo("ops");
         assertThat(isAdmin(A, admitted)).isFalse();
-    }
-
-    @Test
-    void ticketStoredByAnEarlierVersionStaysValid() {
-        TicketIssuer.IssuedTicket issued = issue(A, login(A, "joe"));
-        Map<String, Object> stored = issued.ticket().claims();
-        stored.put(
-                "credentials",
-                kit.repository().findUser(A, "joe").orElseThrow().credentialsDigest());
-        done(
-                operations.execute(
-                        (recordTransaction, events) ->
-                                recordTransaction.put(
-                                        RecordId.ticket(A, "joe", "local", "", ""), stored)));
-
-        assertThat(redeem(A, issued).activeRoles()).containsExactly("staff");
     }
 }

@@ -1,16 +1,25 @@
 package io.patchbay.security;
 
+import static io.patchbay.security.SecurityHarness.done;
+
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.patchbay.api.auth.Principal;
+import io.patchbay.api.auth.TokenKind;
+import io.patchbay.api.session.WampException;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.realm.RealmSecurity;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.testsupport.MemoryStore;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.WampError;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.osgi.framework.BundleContext;
 
 import java.lang.reflect.Proxy;
@@ -92,6 +101,26 @@ class SecurityComponentTest {
         SecurityComponent restarted = activate();
         assertThat(restarted.unmetCondition()).isEmpty();
         restarted.deactivate();
+    }
+
+    @ParameterizedTest
+    @EnumSource(TokenKind.class)
+    void tokenLoginIsUnavailableWithoutTheBundleThatVerifiesIt(TokenKind kind) throws Exception {
+        SecurityComponent security = activate();
+        var client = TestClient.from(InetAddress.getLoopbackAddress());
+        Principal principal =
+                done(
+                        realms(security)
+                                .get("com.realm")
+                                .login(null, client)
+                                .principal("cookie", 1, Dict.EMPTY));
+
+        assertThatThrownBy(() -> done(principal.verifyToken(kind, "token", "cookie")))
+                .cause()
+                .isInstanceOfSatisfying(
+                        WampException.class,
+                        e -> assertThat(e.error()).isEqualTo(WampError.UNAVAILABLE));
+        security.deactivate();
     }
 
     @Test

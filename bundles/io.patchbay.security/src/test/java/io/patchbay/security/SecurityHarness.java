@@ -13,19 +13,17 @@ import io.patchbay.api.session.Session;
 import io.patchbay.api.session.SessionTerminator;
 import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.auth.oauth2.OAuthTokenIssuer;
+import io.patchbay.auth.ticket.TicketIssuer;
+import io.patchbay.auth.ticket.TicketProcedures;
 import io.patchbay.security.authentication.LoginService;
 import io.patchbay.security.authentication.RealmPasswordHasher;
 import io.patchbay.security.dynamic.DynamicAuthenticator;
-import io.patchbay.security.oauth.OAuthSettings;
-import io.patchbay.security.oauth.OAuthTokenIssuer;
 import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.operation.SessionCloser;
-import io.patchbay.security.operation.SigningKeyProvider;
 import io.patchbay.security.password.DummyPasswordRecords;
 import io.patchbay.security.procedure.SecurityProcedures;
 import io.patchbay.security.realm.TokenSessionCloser;
-import io.patchbay.security.ticket.TicketIssuer;
-import io.patchbay.security.ticket.TicketSettings;
 import io.patchbay.spi.realm.JoinDecision;
 import io.patchbay.spi.realm.LoginAttempt;
 import io.patchbay.testkit.TestClient;
@@ -34,6 +32,7 @@ import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +42,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The security services of one node, with a manual clock and a session table in place of the core.
@@ -57,6 +57,7 @@ final class SecurityHarness implements SessionTerminator, AutoCloseable {
 
     private final LoginFixture fixture = new LoginFixture(LoginService.ThrottleSettings.DEFAULT);
     private final OperationExecutor executor;
+    private final TokenFixture issuers;
     private final SessionCloser closer;
     private final LoginService logins;
     private final Map<String, ManagementProcedure> procedures = new HashMap<>();
@@ -66,43 +67,31 @@ final class SecurityHarness implements SessionTerminator, AutoCloseable {
         realms = new RealmFixture(json, fixture);
         executor = new OperationExecutor(realms.repository());
         var directory = realms.directory();
-        var keys = new SigningKeyProvider(directory, executor);
-        tickets =
-                new TicketIssuer(
-                        directory,
-                        executor,
-                        realms.repository(),
-                        keys,
-                        new TicketSettings(Set.of("password", "trust", "ticket"), 1000, 100),
-                        () -> now);
-        tokens =
-                new OAuthTokenIssuer(
-                        directory,
-                        executor,
-                        realms.repository(),
-                        keys,
-                        new OAuthSettings(900, 1000, 100, 100),
-                        () -> now);
+        issuers = new TokenFixture(realms, executor, () -> now);
+        tickets = issuers.tickets;
+        tokens = issuers.tokens;
         logins =
                 new LoginService(
                         fixture.hashExecutor(),
                         new DynamicAuthenticator(fixture.procedureClient()),
                         (realm, kind, token) ->
                                 kind == TokenKind.TICKET
-                                        ? tickets.holder(realm, token)
-                                        : tokens.verifyAccessToken(realm, token),
+                                        ? issuers.ticketHolder(realm, token)
+                                        : issuers.tokenHolder(realm, token),
                         new DummyPasswordRecords(new byte[] {1}),
                         (realm, owner, password) -> {},
                         (realm, username) -> {},
                         LoginService.ThrottleSettings.DEFAULT,
                         () -> 0);
-        SecurityProcedures.all(
-                        executor,
-                        new RealmPasswordHasher(fixture.hashExecutor()),
-                        logins::throttle,
-                        directory,
-                        tickets,
-                        tokens)
+        Stream.of(
+                        SecurityProcedures.all(
+                                executor,
+                                new RealmPasswordHasher(fixture.hashExecutor()),
+                                logins::throttle,
+                                directory),
+                        new TicketProcedures(tickets).procedures(),
+                        tokens.procedures())
+                .flatMap(Collection::stream)
                 .forEach(procedure -> procedures.put(procedure.operation().name(), procedure));
         closer = new SessionCloser(directory, realms.repository());
         executor.addListener(closer);
@@ -223,7 +212,7 @@ final class SecurityHarness implements SessionTerminator, AutoCloseable {
 
     @Override
     public void close() {
-        tickets.close();
+        issuers.close();
         executor.close();
         fixture.hashExecutor().close();
     }

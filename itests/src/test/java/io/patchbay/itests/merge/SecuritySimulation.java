@@ -131,8 +131,9 @@ final class SecuritySimulation implements AutoCloseable {
         Set<String> before = access(node);
         try {
             node.await(step.action.get());
-        } catch (OperationRejectedException | CompletionException e) {
-            if (!(WampException.unwrap(e) instanceof OperationRejectedException)) {
+        } catch (OperationRejectedException | WampException | CompletionException e) {
+            Throwable cause = WampException.unwrap(e);
+            if (!(cause instanceof OperationRejectedException || cause instanceof WampException)) {
                 throw e;
             }
             return;

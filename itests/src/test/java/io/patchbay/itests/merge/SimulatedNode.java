@@ -1,6 +1,8 @@
 package io.patchbay.itests.merge;
 
 import io.patchbay.api.listener.ListenerRegistration;
+import io.patchbay.auth.ticket.TicketIssuer;
+import io.patchbay.auth.ticket.TicketSettings;
 import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
 import io.patchbay.security.merge.SecurityMergeRule;
@@ -9,15 +11,14 @@ import io.patchbay.security.operation.GrantOperations;
 import io.patchbay.security.operation.GroupOperations;
 import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.operation.RealmOperations;
-import io.patchbay.security.operation.SigningKeyProvider;
 import io.patchbay.security.operation.SourceOperations;
 import io.patchbay.security.operation.UserOperations;
 import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.repository.SecurityRepository;
-import io.patchbay.security.ticket.TicketIssuer;
-import io.patchbay.security.ticket.TicketSettings;
+import io.patchbay.security.token.StoredTokenAuthority;
+import io.patchbay.security.token.TokenRevoker;
 import io.patchbay.spi.store.BackupSummary;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.RecordMap;
@@ -32,6 +33,7 @@ import io.patchbay.wamp.Uri;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -120,15 +122,11 @@ final class SimulatedNode implements AutoCloseable {
         this.groups = new GroupOperations(executor);
         this.grants = new GrantOperations(executor);
         this.sources = new SourceOperations(executor);
-        var settings = new TicketSettings(Set.of(), Integer.MAX_VALUE, 100);
+        var settings = new TicketSettings(Set.of(), Duration.ofSeconds(Integer.MAX_VALUE), 100);
         this.tickets =
                 new TicketIssuer(
-                        directory,
-                        executor,
-                        records,
-                        new SigningKeyProvider(directory, executor),
-                        settings,
-                        clock);
+                        new StoredTokenAuthority(directory, executor, clock), () -> settings);
+        new TokenRevoker(directory, records, executor);
     }
 
     static StoredRealmDirectory loadDirectory(SecurityRepository records) {

@@ -1,5 +1,6 @@
 package io.patchbay.api.management;
 
+import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.session.WampException;
 import io.patchbay.wamp.Ids;
@@ -41,6 +42,13 @@ public record ManagementCall(
     @Override
     public String toString() {
         return "ManagementCall[realm=" + realm + "]";
+    }
+
+    /** Returns whether the caller is the user of the target realm with this canonical name. */
+    public boolean isCaller(String username) {
+        return caller.identity().authprovider().equals(Identity.REALM_USER)
+                && caller.identity().authid().equals(username)
+                && caller.realm().equals(realm);
     }
 
     /** Returns whether a positional argument was supplied and is not {@code null}. */

@@ -6,8 +6,14 @@ import io.patchbay.api.auth.AuthRequest;
 import io.patchbay.api.auth.PlainSecretExchange;
 import io.patchbay.api.auth.TokenKind;
 import io.patchbay.api.auth.WampAuthMethod;
+import io.patchbay.spi.token.TokenAuthority;
+import io.patchbay.spi.token.TokenSubject;
+import io.patchbay.spi.token.TokenVerifier;
+import io.patchbay.wamp.Uri;
 
 import org.osgi.service.component.annotations.Component;
+
+import java.util.Optional;
 
 /**
  * The {@code ticket} authentication method, in which the client presents a previously issued
@@ -15,11 +21,21 @@ import org.osgi.service.component.annotations.Component;
  */
 @Component(immediate = true)
 @WampAuthMethod(method = TicketAuth.NAME)
-public final class TicketAuth implements AuthMethod {
+public final class TicketAuth implements AuthMethod, TokenVerifier {
     static final String NAME = "ticket";
 
     @Override
     public AuthExchange begin(AuthRequest request) {
         return PlainSecretExchange.forToken(request, TokenKind.TICKET, NAME);
+    }
+
+    @Override
+    public TokenKind kind() {
+        return TokenKind.TICKET;
+    }
+
+    @Override
+    public Optional<TokenSubject> verify(TokenAuthority authority, Uri realm, String token) {
+        return new TicketVerifier(authority).holder(realm, token);
     }
 }

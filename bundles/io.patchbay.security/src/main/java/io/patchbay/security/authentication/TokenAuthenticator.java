@@ -2,6 +2,7 @@ package io.patchbay.security.authentication;
 
 import io.patchbay.api.auth.TokenKind;
 import io.patchbay.api.session.Identity;
+import io.patchbay.api.session.WampException;
 import io.patchbay.wamp.Uri;
 
 import java.util.Optional;
@@ -17,9 +18,13 @@ record TokenAuthenticator(TokenResolver resolver, Uri realm) {
      */
     CompletionStage<Optional<Identity>> authenticate(
             TokenKind kind, String token, String method, Predicate<String> authidFilter) {
-        return CompletableFuture.completedStage(
-                resolver.resolve(realm, kind, token)
-                        .filter(subject -> authidFilter.test(subject.authid()))
-                        .map(subject -> subject.identity(method)));
+        try {
+            return CompletableFuture.completedStage(
+                    resolver.resolve(realm, kind, token)
+                            .filter(subject -> authidFilter.test(subject.authid()))
+                            .map(subject -> subject.identity(method)));
+        } catch (WampException unavailable) {
+            return CompletableFuture.failedStage(unavailable);
+        }
     }
 }

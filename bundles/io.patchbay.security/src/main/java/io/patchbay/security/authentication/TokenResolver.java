@@ -1,6 +1,7 @@
 package io.patchbay.security.authentication;
 
 import io.patchbay.api.auth.TokenKind;
+import io.patchbay.spi.token.TokenSubject;
 import io.patchbay.wamp.Uri;
 
 import java.util.Optional;
@@ -8,6 +9,10 @@ import java.util.Optional;
 /** Resolves tokens issued by realms to their subjects. Thread-safe and non-blocking. */
 @FunctionalInterface
 public interface TokenResolver {
-    /** Returns the token's subject, or empty if the token is not valid in the realm. */
+    /**
+     * Returns the token's subject, or empty if the token is not valid in the realm.
+     *
+     * @throws io.patchbay.api.session.WampException if no bundle verifies this kind of token
+     */
     Optional<TokenSubject> resolve(Uri realm, TokenKind kind, String token);
 }

@@ -13,6 +13,8 @@ import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.util.Base64URL;
 
+import io.patchbay.json.Json;
+import io.patchbay.spi.token.TokenAuthority;
 import io.patchbay.support.crypto.Pem;
 
 import org.bouncycastle.asn1.sec.SECNamedCurves;
@@ -32,7 +34,7 @@ import java.util.Map;
  * A realm's P-256 signing key for ES256 (RFC 7518, section 3.4). Only the public key is exposed.
  * Thread-safe.
  */
-public final class SigningKey {
+public final class SigningKey implements TokenAuthority.Signer {
     private final ECKey publicKey;
     private final ECDSASigner signer;
     private final ECDSAVerifier verifier;
@@ -83,6 +85,7 @@ public final class SigningKey {
     }
 
     /** Returns the key ID, which is the thumbprint of the public key (RFC 7638). */
+    @Override
     public String kid() {
         return publicKey.getKeyID();
     }
@@ -92,11 +95,11 @@ public final class SigningKey {
         return publicKey.toJSONObject();
     }
 
-    /** Signs JSON claims and returns a compact JWT. Takes a few hundred microseconds. */
-    public String sign(byte[] claims) {
+    @Override
+    public String sign(Map<String, Object> claims) {
         var header =
                 new JWSHeader.Builder(JWSAlgorithm.ES256).type(JOSEObjectType.JWT).keyID(kid());
-        var jws = new JWSObject(header.build(), new Payload(claims));
+        var jws = new JWSObject(header.build(), new Payload(Json.canonical(claims)));
         try {
             jws.sign(signer);
             return jws.serialize();

@@ -102,10 +102,9 @@ public final class SecurityMergeRule implements MergeRule {
                 .filter(
                         version ->
                                 RecordView.parse(
-                                                id,
-                                                version.payload(),
-                                                json -> json.get("generation", "turn").asLong())
-                                        == 0)
+                                        id,
+                                        version.payload(),
+                                        json -> json.get("generation").asLong() == 0))
                 .findFirst();
     }
 }

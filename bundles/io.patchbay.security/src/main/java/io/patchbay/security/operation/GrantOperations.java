@@ -7,6 +7,7 @@ import io.patchbay.security.record.GrantRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.repository.RecordTransaction;
+import io.patchbay.spi.management.Outcome;
 import io.patchbay.wamp.Uri;
 
 import java.util.Arrays;

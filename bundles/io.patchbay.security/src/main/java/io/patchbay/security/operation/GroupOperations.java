@@ -10,6 +10,7 @@ import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.repository.RecordTransaction;
+import io.patchbay.spi.management.Outcome;
 import io.patchbay.wamp.Uri;
 
 import java.util.Collection;
@@ -69,7 +70,10 @@ public record GroupOperations(OperationExecutor executor) {
         return executor.submit(
                 (transaction, events) -> {
                     List<String> before = find(transaction, realm, name).groups();
-                    return Outcome.ofRemoval(groups, before, "the groups of group '" + name + "'")
+                    return Outcome.ofRemoval(
+                                    PrincipalNames.normalize(groups),
+                                    before,
+                                    "the groups of group '" + name + "'")
                             .withResult(update.run(transaction, events));
                 });
     }

@@ -1,7 +1,13 @@
 package io.patchbay.security.operation;
 
 import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.management.ManagementError;
+import io.patchbay.api.session.WampException;
 import io.patchbay.security.record.RecordReferenceException;
+import io.patchbay.wamp.Uri;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Indicates that an operation was rejected. The message is returned to the caller. Has no stack
@@ -59,6 +65,19 @@ public final class OperationRejectedException extends RuntimeException {
         }
         return new OperationRejectedException(
                 error, invalid.getMessage(), invalid.path().replaceFirst("^/", ""));
+    }
+
+    /** Converts a rejection to the error of a management procedure, and keeps other failures. */
+    public static <T> CompletionStage<T> toWampError(Throwable failure) {
+        if (!(WampException.unwrap(failure) instanceof OperationRejectedException rejection)) {
+            return CompletableFuture.failedStage(failure);
+        }
+        Uri error = Uri.of(rejection.error);
+        String message = String.valueOf(rejection.getMessage());
+        return CompletableFuture.failedStage(
+                rejection.field.isEmpty()
+                        ? ManagementError.exception(error, message)
+                        : ManagementError.exception(error, message, rejection.field));
     }
 
     public String field() {

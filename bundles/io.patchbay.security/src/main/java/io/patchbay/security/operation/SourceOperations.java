@@ -10,6 +10,7 @@ import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SourceRecord;
+import io.patchbay.spi.management.Outcome;
 import io.patchbay.support.net.Cidr;
 import io.patchbay.wamp.Uri;
 
@@ -68,7 +69,10 @@ public record SourceOperations(OperationExecutor executor) {
                     if (users.isEmpty()) {
                         find(transaction, realm, usernames, cidr); // throws with the nearest source
                     }
-                    return Outcome.ofRemoval(usernames, users, "the deleted sources for " + cidr);
+                    return Outcome.ofRemoval(
+                            PrincipalNames.normalize(usernames),
+                            users,
+                            "the deleted sources for " + cidr);
                 });
     }
 

@@ -20,6 +20,7 @@ import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.UserRecord;
 import io.patchbay.security.repository.RecordTransaction;
+import io.patchbay.spi.management.Outcome;
 import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.wamp.Uri;
 
@@ -301,7 +302,7 @@ public record UserOperations(
                 (transaction, events) -> {
                     List<String> before = listField(find(transaction, realm, username), field);
                     String list = "the %s of user '%s'".formatted(field, username);
-                    return Outcome.ofRemoval(names, before, list)
+                    return Outcome.ofRemoval(PrincipalNames.normalize(names), before, list)
                             .withResult(
                                     listUpdate(realm, username, field, names, false)
                                             .run(transaction, events));

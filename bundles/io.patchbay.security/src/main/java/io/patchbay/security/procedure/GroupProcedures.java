@@ -3,10 +3,10 @@ package io.patchbay.security.procedure;
 import static io.patchbay.api.management.ManagementProcedure.inRealm;
 import static io.patchbay.api.management.Parameter.required;
 import static io.patchbay.api.management.Schema.STRING;
-import static io.patchbay.security.procedure.SecurityProcedures.reporting;
 import static io.patchbay.security.procedure.SecuritySchemas.GRANT;
 import static io.patchbay.security.procedure.SecuritySchemas.GROUP;
 import static io.patchbay.security.procedure.SecuritySchemas.NAMES;
+import static io.patchbay.spi.management.Outcome.reporting;
 
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementProcedure;
@@ -14,9 +14,9 @@ import io.patchbay.api.management.Parameter;
 import io.patchbay.api.management.Schema;
 import io.patchbay.security.operation.GrantOperations;
 import io.patchbay.security.operation.GroupOperations;
-import io.patchbay.security.operation.Outcome;
 import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.RoleNameFormat;
+import io.patchbay.spi.management.Outcome;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;

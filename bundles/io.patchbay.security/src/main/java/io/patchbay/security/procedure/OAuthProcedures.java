@@ -3,31 +3,24 @@ package io.patchbay.security.procedure;
 import static io.patchbay.api.management.ManagementProcedure.inRealm;
 import static io.patchbay.api.management.Parameter.keyword;
 import static io.patchbay.api.management.Parameter.required;
-import static io.patchbay.api.management.Schema.OBJECT;
 import static io.patchbay.api.management.Schema.STRING;
-import static io.patchbay.security.procedure.SecurityProcedures.reporting;
-import static io.patchbay.security.procedure.SecuritySchemas.OUTCOME;
 import static io.patchbay.security.procedure.SecuritySchemas.USER;
 import static io.patchbay.security.procedure.SecuritySchemas.USER_DETAILS;
 
 import io.patchbay.api.management.ManagementCall;
-import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.Parameter;
 import io.patchbay.api.management.Schema;
-import io.patchbay.security.oauth.OAuthAccountOperations;
-import io.patchbay.security.oauth.OAuthTokenIssuer;
 import io.patchbay.security.operation.GroupOperations;
-import io.patchbay.security.operation.Outcome;
+import io.patchbay.security.operation.OAuthAccountOperations;
 import io.patchbay.security.operation.UserOperations;
 
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** The {@code bondy.oauth2.*} procedures. Thread-safe. */
-record OAuthProcedures(OAuthTokenIssuer tokens, UserOperations users, GroupOperations groups) {
+/** The {@code bondy.oauth2.*} procedures for clients and resource owners. Thread-safe. */
+record OAuthProcedures(UserOperations users, GroupOperations groups) {
     private static final int MAX_PAGE_SIZE = 1000;
 
     private static final Parameter PAGE_SIZE = Parameter.limit(MAX_PAGE_SIZE);
@@ -43,33 +36,9 @@ record OAuthProcedures(OAuthTokenIssuer tokens, UserOperations users, GroupOpera
                         accountProcedures("resource_owner", "owner", USER_DETAILS, owners),
                         List.of(
                                 listProcedure(
-                                        "resource_owners", "resource owner", USER_DETAILS, owners)),
-                        tokenProcedures())
+                                        "resource_owners", "resource owner", USER_DETAILS, owners)))
                 .flatMap(List::stream)
                 .toList();
-    }
-
-    private List<ManagementProcedure> tokenProcedures() {
-        Parameter client = required("client_id", STRING);
-        Parameter token = required("token", STRING);
-        return List.of(
-                inRealm("oauth2.token.get", "Look up a refresh token", client, token)
-                        .returns(OBJECT)
-                        .readOnly()
-                        .answers(this::get),
-                inRealm("oauth2.token.refresh", "Exchange a refresh token", client, token)
-                        .returns(OBJECT)
-                        .runs(this::refresh),
-                inRealm("oauth2.token.revoke", "Revoke a refresh token", client, token)
-                        .mayReturn(OUTCOME)
-                        .handledBy(reporting(this::revoke)),
-                inRealm(
-                                "oauth2.token.revoke_all",
-                                "Revoke a user's tokens for a client",
-                                client,
-                                required("authid", STRING))
-                        .mayReturn(OUTCOME)
-                        .handledBy(reporting(this::revokeAll)));
     }
 
     /**
@@ -132,32 +101,5 @@ record OAuthProcedures(OAuthTokenIssuer tokens, UserOperations users, GroupOpera
     private static List<?> list(ManagementCall call, OAuthAccountOperations accounts) {
         int limit = (int) call.longKwarg("limit", MAX_PAGE_SIZE, MAX_PAGE_SIZE);
         return accounts.list(call.realm(), call.stringKwarg("after", ""), limit);
-    }
-
-    private static String client(ManagementCall call) {
-        return call.stringArg("client_id");
-    }
-
-    private Map<String, Object> get(ManagementCall call) {
-        return tokens.lookUp(call.realm(), client(call), call.stringArg("token"))
-                .orElseThrow(OAuthProcedures::notFound);
-    }
-
-    private CompletionStage<?> refresh(ManagementCall call) {
-        return tokens.refresh(call.realm(), client(call), call.stringArg("token"))
-                .thenApply(response -> response.orElseThrow(OAuthProcedures::notFound).toJson());
-    }
-
-    private static RuntimeException notFound() {
-        return ManagementError.exception(
-                ManagementError.NOT_FOUND, "argument 'token' is not a valid refresh token");
-    }
-
-    private CompletionStage<Outcome> revoke(ManagementCall call) {
-        return tokens.revokeGrant(call.realm(), client(call), call.stringArg("token"));
-    }
-
-    private CompletionStage<Outcome> revokeAll(ManagementCall call) {
-        return tokens.revokeAll(call.realm(), client(call), call.stringArg("authid"));
     }
 }

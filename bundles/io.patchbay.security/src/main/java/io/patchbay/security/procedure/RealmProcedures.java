@@ -10,21 +10,20 @@ import static io.patchbay.api.management.Schema.STRING;
 import static io.patchbay.api.management.Schema.anyOf;
 import static io.patchbay.api.management.Schema.enumOf;
 import static io.patchbay.api.management.Schema.object;
-import static io.patchbay.security.procedure.SecurityProcedures.reporting;
 import static io.patchbay.security.procedure.SecuritySchemas.GRANT;
 import static io.patchbay.security.procedure.SecuritySchemas.GROUP;
-import static io.patchbay.security.procedure.SecuritySchemas.OUTCOME;
 import static io.patchbay.security.procedure.SecuritySchemas.SOURCE;
 import static io.patchbay.security.procedure.SecuritySchemas.USER;
+import static io.patchbay.spi.management.Outcome.reporting;
 
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.Parameter;
 import io.patchbay.api.management.Schema;
 import io.patchbay.security.operation.GrantOperations;
-import io.patchbay.security.operation.Outcome;
 import io.patchbay.security.operation.RealmOperations;
 import io.patchbay.security.record.PrincipalNames;
+import io.patchbay.spi.management.Outcome;
 import io.patchbay.wamp.Uri;
 
 import java.util.List;
@@ -111,7 +110,7 @@ record RealmProcedures(RealmOperations realms, GrantOperations grants) {
                         .route("GET /realms/{realm}/grants")
                         .answers(call -> grants.list(uri(call))),
                 onMaster("realm.security.enable", "Enable authorization", uri)
-                        .mayReturn(OUTCOME)
+                        .mayReturn(Outcome.SCHEMA)
                         .route("PUT /realms/{realm}/security_enabled")
                         .handledBy(reporting(this::enableSecurity)),
                 onMaster("realm.security.disable", "Disable authorization", uri)

@@ -1,32 +1,24 @@
 package io.patchbay.security.procedure;
 
 import io.patchbay.api.management.ManagementCall;
-import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementOperation.Scope;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedure.Handler;
-import io.patchbay.api.session.WampException;
 import io.patchbay.security.authentication.LoginThrottle;
-import io.patchbay.security.oauth.OAuthTokenIssuer;
 import io.patchbay.security.operation.AsyncPasswordHasher;
 import io.patchbay.security.operation.GrantOperations;
 import io.patchbay.security.operation.GroupOperations;
 import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.operation.OperationRejectedException;
-import io.patchbay.security.operation.Outcome;
 import io.patchbay.security.operation.RealmOperations;
 import io.patchbay.security.operation.SourceOperations;
 import io.patchbay.security.operation.UserOperations;
 import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.record.RecordLimits;
-import io.patchbay.security.ticket.TicketIssuer;
 import io.patchbay.wamp.Payload;
-import io.patchbay.wamp.Uri;
 
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -42,9 +34,7 @@ public final class SecurityProcedures {
             OperationExecutor executor,
             AsyncPasswordHasher hasher,
             Supplier<LoginThrottle> throttle,
-            StoredRealmDirectory directory,
-            TicketIssuer tickets,
-            OAuthTokenIssuer tokens) {
+            StoredRealmDirectory directory) {
         var realms = new RealmOperations(executor, hasher);
         var users = new UserOperations(executor, hasher);
         var groups = new GroupOperations(executor);
@@ -55,16 +45,10 @@ public final class SecurityProcedures {
                         new UserProcedures(users, grants, throttle).procedures(),
                         new GroupProcedures(groups, grants).procedures(),
                         new SourceAndGrantProcedures(sources, grants, directory).procedures(),
-                        new TicketProcedures(tickets).procedures(),
-                        new OAuthProcedures(tokens, users, groups).procedures())
+                        new OAuthProcedures(users, groups).procedures())
                 .flatMap(List::stream)
                 .map(SecurityProcedures::guard)
                 .toList();
-    }
-
-    /** Returns a handler that responds with the effect of an operation that removes access. */
-    static Handler reporting(Function<ManagementCall, CompletionStage<Outcome>> operation) {
-        return call -> operation.apply(call).thenApply(Outcome::toPayload);
     }
 
     /** Limits the arguments, queues changes by the caller's realm and converts rejections. */
@@ -81,9 +65,9 @@ public final class SecurityProcedures {
                 checkSize(call);
             }
             return OperationExecutor.onBehalfOf(call.caller().realm(), () -> handler.handle(call))
-                    .exceptionallyCompose(SecurityProcedures::toWampError);
+                    .exceptionallyCompose(OperationRejectedException::toWampError);
         } catch (OperationRejectedException e) {
-            return toWampError(e);
+            return OperationRejectedException.toWampError(e);
         }
     }
 
@@ -93,17 +77,5 @@ public final class SecurityProcedures {
                     OperationRejectedException.INVALID_DATA,
                     "the arguments are too large, expected " + RecordLimits.ARGUMENTS);
         }
-    }
-
-    private static CompletionStage<Payload> toWampError(Throwable failure) {
-        if (!(WampException.unwrap(failure) instanceof OperationRejectedException rejection)) {
-            return CompletableFuture.failedStage(failure);
-        }
-        Uri error = Uri.of(rejection.error());
-        String message = String.valueOf(rejection.getMessage());
-        return CompletableFuture.failedStage(
-                rejection.field().isEmpty()
-                        ? ManagementError.exception(error, message)
-                        : ManagementError.exception(error, message, rejection.field()));
     }
 }

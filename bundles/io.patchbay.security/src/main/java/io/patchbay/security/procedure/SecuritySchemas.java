@@ -17,13 +17,6 @@ final class SecuritySchemas {
 
     static final Schema MATCH = enumOf("exact", "prefix", "wildcard");
 
-    static final Schema OUTCOME =
-            object("Outcome")
-                    .describedAs(
-                            "Present if a request did not take full effect; over WAMP, as keyword arguments")
-                    .optional(BOOLEAN, "changed")
-                    .optional(STRING, "message");
-
     static final Schema USER =
             object("User")
                     .optional(STRING, "username")

@@ -11,12 +11,11 @@ import static io.patchbay.api.management.Schema.anyOf;
 import static io.patchbay.api.management.Schema.enumOf;
 import static io.patchbay.api.management.Schema.object;
 import static io.patchbay.security.operation.OperationRejectedException.notFound;
-import static io.patchbay.security.procedure.SecurityProcedures.reporting;
 import static io.patchbay.security.procedure.SecuritySchemas.GRANT;
 import static io.patchbay.security.procedure.SecuritySchemas.MATCH;
 import static io.patchbay.security.procedure.SecuritySchemas.NAMES;
-import static io.patchbay.security.procedure.SecuritySchemas.OUTCOME;
 import static io.patchbay.security.procedure.SecuritySchemas.SOURCE;
+import static io.patchbay.spi.management.Outcome.reporting;
 
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
@@ -25,11 +24,11 @@ import io.patchbay.api.management.Parameter;
 import io.patchbay.api.management.Schema;
 import io.patchbay.api.session.WampException;
 import io.patchbay.security.operation.GrantOperations;
-import io.patchbay.security.operation.Outcome;
 import io.patchbay.security.operation.SourceOperations;
 import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.realm.StoredRealmSecurity;
 import io.patchbay.security.record.PrincipalNames;
+import io.patchbay.spi.management.Outcome;
 import io.patchbay.support.net.Cidr;
 import io.patchbay.wamp.Uri;
 
@@ -90,15 +89,15 @@ record SourceAndGrantProcedures(
                         .route("GET /realms/{realm}/users/{user}/sources")
                         .answers(this::matchSources),
                 inRealm("source.delete", "Delete the sources for an address range", usernames, cidr)
-                        .mayReturn(OUTCOME)
+                        .mayReturn(Outcome.SCHEMA)
                         .route("DELETE /realms/{realm}/users/{user}/sources")
                         .handledBy(reporting(this::removeSources)),
                 inRealm("grant.create", "Grant permissions", grant)
-                        .mayReturn(OUTCOME)
+                        .mayReturn(Outcome.SCHEMA)
                         .route("POST /realms/{realm}/grants", 201)
                         .handledBy(reporting(this::createGrant)),
                 inRealm("grant.revoke", "Revoke a grant, given as it was created", grant)
-                        .mayReturn(OUTCOME)
+                        .mayReturn(Outcome.SCHEMA)
                         .route("PUT /realms/{realm}/grants")
                         .handledBy(reporting(this::revokeGrant)),
                 inRealm(

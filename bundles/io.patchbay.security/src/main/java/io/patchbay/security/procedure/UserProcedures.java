@@ -8,12 +8,11 @@ import static io.patchbay.api.management.Parameter.optional;
 import static io.patchbay.api.management.Parameter.required;
 import static io.patchbay.api.management.Schema.BOOLEAN;
 import static io.patchbay.api.management.Schema.STRING;
-import static io.patchbay.security.procedure.SecurityProcedures.reporting;
 import static io.patchbay.security.procedure.SecuritySchemas.GRANT;
 import static io.patchbay.security.procedure.SecuritySchemas.NAMES;
-import static io.patchbay.security.procedure.SecuritySchemas.OUTCOME;
 import static io.patchbay.security.procedure.SecuritySchemas.USER;
 import static io.patchbay.security.procedure.SecuritySchemas.USER_DETAILS;
+import static io.patchbay.spi.management.Outcome.reporting;
 
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
@@ -25,10 +24,10 @@ import io.patchbay.api.session.WampException;
 import io.patchbay.security.authentication.LoginThrottle;
 import io.patchbay.security.operation.GrantOperations;
 import io.patchbay.security.operation.OperationRejectedException;
-import io.patchbay.security.operation.Outcome;
 import io.patchbay.security.operation.UserOperations;
 import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.RoleNameFormat;
+import io.patchbay.spi.management.Outcome;
 import io.patchbay.spi.realm.LoginRejectedException;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
@@ -81,7 +80,7 @@ record UserProcedures(
                         .route("PUT" + user + "/enabled")
                         .runs(call -> users.enable(call.realm(), name(call))),
                 inRealm("user.disable", "Disable a user", name)
-                        .mayReturn(OUTCOME)
+                        .mayReturn(Outcome.SCHEMA)
                         .route("DELETE" + user + "/enabled")
                         .handledBy(reporting(this::disable)),
                 inRealm("user.is_enabled", "Check whether a user is enabled", name)
@@ -168,8 +167,7 @@ record UserProcedures(
                 () -> forCaller(call).changePassword(call.realm(), username, password, oldPassword);
         Supplier<CompletionStage<Void>> change =
                 oldPassword == null ? operation : () -> throttled(call, operation);
-        if (oldPassword != null
-                && TicketProcedures.isCaller(call, PrincipalNames.normalize(username))) {
+        if (oldPassword != null && call.isCaller(PrincipalNames.normalize(username))) {
             return change.get();
         }
         return requireUpdatePermission(call.caller()).thenCompose(allowed -> change.get());

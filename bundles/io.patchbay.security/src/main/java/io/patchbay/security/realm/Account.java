@@ -2,6 +2,8 @@ package io.patchbay.security.realm;
 
 import io.patchbay.api.session.Authentication;
 import io.patchbay.security.record.UserRecord;
+import io.patchbay.spi.token.TokenAccount;
+import io.patchbay.spi.token.TokenBinding;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
@@ -10,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 
 /**
  * A user together with the record that holds its credentials. Immutable.
@@ -19,10 +20,6 @@ import java.util.Set;
  * @param credentialOwner the corresponding user in the SSO realm, or the same user without SSO
  */
 public record Account(UserRecord user, UserRecord credentialOwner) {
-    /** The methods that verify the password or keys stored in a user record. */
-    public static final Set<String> CREDENTIAL_METHODS =
-            Set.of("password", "wampcra", "wamp-scram", "cryptosign");
-
     /** Returns an ID that changes when the user is recreated or linked to an SSO realm. */
     public String id() {
         Uri sso = user.ssoRealmUri();
@@ -35,7 +32,8 @@ public record Account(UserRecord user, UserRecord credentialOwner) {
      * by the joined realm and prove nothing about the SSO realm.
      */
     public Authentication authentication(Uri realm, String method) {
-        Uri provenRealm = CREDENTIAL_METHODS.contains(method) ? credentialRealm(realm) : realm;
+        Uri provenRealm =
+                TokenAccount.CREDENTIAL_METHODS.contains(method) ? credentialRealm(realm) : realm;
         return authentication(provenRealm, null, Authentication.NO_EXPIRY);
     }
 
@@ -44,6 +42,15 @@ public record Account(UserRecord user, UserRecord credentialOwner) {
             Uri realm, @Nullable List<String> roleLimit, long expiresAt) {
         return new Authentication(
                 realm, id(), credentialOwner.credentialsDigest(), roleLimit, expiresAt);
+    }
+
+    /** Returns whether a ticket or token is valid for this account of the given realm. */
+    public boolean holds(TokenBinding binding, Uri realm) {
+        TokenBinding.Issuer issuer = binding.issuer();
+        // An SSO ticket from another realm is bound only to the shared credentials.
+        return issuer != null
+                && binding.credentials().equals(credentialsDigest())
+                && (!issuer.realm().equals(realm) || issuer.account().equals(id()));
     }
 
     /** Returns the realm that stores the credentials of this account of the given realm. */

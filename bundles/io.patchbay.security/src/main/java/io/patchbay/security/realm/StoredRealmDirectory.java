@@ -191,17 +191,6 @@ public final class StoredRealmDirectory implements RealmDirectory, AutoCloseable
         return realms.values();
     }
 
-    /**
-     * Returns whether sessions may outlive the tickets and tokens of the issuing realm. Expired
-     * records must then be kept, because removing one revokes it.
-     */
-    public boolean keepsExpiredSessions(Uri issuer) {
-        return realms().stream()
-                .anyMatch(
-                        realm ->
-                                realm.usesUsersOf(issuer) && !realm.policy().closesOnTokenExpiry());
-    }
-
     private synchronized void onCommit(List<Change> changes) {
         for (Change change : changes) {
             if (RecordId.CACHED_MAPS.contains(change.map())) {

@@ -16,6 +16,7 @@ import io.patchbay.spi.realm.JoinDecision;
 import io.patchbay.spi.realm.LoginAttempt;
 import io.patchbay.spi.realm.RealmRules;
 import io.patchbay.spi.realm.RealmSecurity;
+import io.patchbay.spi.token.TokenBinding;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
@@ -247,7 +248,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
      *
      * @param session the session ID, or 0 if there is no open session
      */
-    public Optional<TokenAccountBinding> bind(Identity identity, long session) {
+    public Optional<TokenBinding> bind(Identity identity, long session) {
         Authentication verified = identity.authentication();
         Account account = account(identity).orElse(null);
         if (verified == null || account == null) {
@@ -260,12 +261,12 @@ public final class StoredRealmSecurity implements RealmSecurity {
             return Optional.empty();
         }
         var issuer =
-                new TokenAccountBinding.Issuer(
+                new TokenBinding.Issuer(
                         uri,
                         account.id(),
                         currentRoles(currentPolicy, identity, account),
                         !identity.roles().isEmpty());
-        return Optional.of(new TokenAccountBinding(credentials, issuer));
+        return Optional.of(new TokenBinding(credentials, issuer));
     }
 
     private static @Nullable List<String> roleLimit(Identity identity) {

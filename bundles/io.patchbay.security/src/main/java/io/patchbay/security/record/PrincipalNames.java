@@ -6,6 +6,7 @@ import io.patchbay.api.session.Identity;
 import io.patchbay.wamp.format.LetterCase;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -28,7 +29,7 @@ public final class PrincipalNames {
         return ExternalIds.isExternal(name) ? name : LetterCase.lower(name);
     }
 
-    public static List<String> normalize(List<String> names) {
+    public static List<String> normalize(Collection<String> names) {
         return names.stream().map(PrincipalNames::normalize).toList();
     }
 

@@ -1,7 +1,9 @@
 package io.patchbay.security.record;
 
+import io.patchbay.api.auth.TokenKind;
 import io.patchbay.api.session.Authentication.TokenRecord;
 import io.patchbay.spi.store.Change;
+import io.patchbay.spi.token.TokenKey;
 import io.patchbay.support.net.Cidr;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
@@ -103,15 +105,8 @@ public record RecordId(String map, String key) implements Comparable<RecordId> {
                 String.join(" ", grant.permissions()));
     }
 
-    /**
-     * @param scope the scope components; a user has at most one ticket per scope
-     */
-    public static RecordId ticket(Uri realm, String username, String... scope) {
-        return new RecordId(TICKETS, userPrefix(realm, username) + join(scope));
-    }
-
-    public static RecordId oauthGrant(Uri realm, String username, String client, String device) {
-        return new RecordId(TOKENS, userPrefix(realm, username) + join(client, device));
+    public static String mapOf(TokenKind kind) {
+        return kind == TokenKind.TICKET ? TICKETS : TOKENS;
     }
 
     /** Returns the key prefix of a user's tickets and OAuth 2 grants. */
@@ -237,6 +232,11 @@ public record RecordId(String map, String key) implements Comparable<RecordId> {
 
     public static RecordId of(Change change) {
         return new RecordId(change.map(), change.key());
+    }
+
+    public static RecordId of(TokenKey token) {
+        String scope = join(token.scope().toArray(String[]::new));
+        return new RecordId(mapOf(token.kind()), userPrefix(token.realm(), token.holder()) + scope);
     }
 
     public static RecordId of(TokenRecord token) {

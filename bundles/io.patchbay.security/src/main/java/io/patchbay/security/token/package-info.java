@@ -1,4 +1,7 @@
-/** JSON Web Signatures for tickets and OAuth 2 tokens. Private to the bundle. */
+/**
+ * The keys, accounts and records behind the tickets and tokens that other bundles issue. Private to
+ * the bundle.
+ */
 @NullMarked
 package io.patchbay.security.token;
 

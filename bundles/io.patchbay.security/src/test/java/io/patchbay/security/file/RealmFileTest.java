@@ -9,7 +9,6 @@ import ch.qos.logback.core.read.ListAppender;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.listener.ListenerRegistration;
-import io.patchbay.security.definition.AuthMethodNames;
 import io.patchbay.security.definition.RealmDefinition;
 import io.patchbay.security.definition.RealmReader;
 import io.patchbay.security.dynamic.AuthProcedureClient;
@@ -21,6 +20,7 @@ import io.patchbay.security.record.RecordView;
 import io.patchbay.security.repository.SecurityRepository;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.realm.RealmSecurity;
+import io.patchbay.support.log.AuthMethodNames;
 import io.patchbay.testsupport.MemoryStore;
 
 import org.junit.jupiter.api.Test;

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.nimbusds.jose.JWSObject;
 import com.nimbusds.jose.util.Base64URL;
 
-import io.patchbay.security.token.Jws;
 import io.patchbay.support.crypto.Pem;
 
 import org.junit.jupiter.api.Test;
@@ -28,6 +27,7 @@ import java.security.spec.ECPrivateKeySpec;
 import java.security.spec.ECPublicKeySpec;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 
 class SigningKeyTest {
     private static final byte[] DATA = "{}".getBytes(StandardCharsets.UTF_8);
@@ -46,7 +46,7 @@ class SigningKeyTest {
         SigningKey key = SigningKey.of(SigningKey.generate());
         SigningKey other = SigningKey.of(SigningKey.generate());
 
-        JWSObject jws = JWSObject.parse(key.sign(DATA));
+        JWSObject jws = JWSObject.parse(key.sign(Map.of("sub", "joe")));
         Base64URL[] parts = jws.getParsedParts();
 
         assertThat(key.verify(jws)).isTrue();
@@ -70,7 +70,7 @@ class SigningKeyTest {
                                 new ECPublicKeySpec(
                                         new ECPoint(coordinate(key, "x"), coordinate(key, "y")),
                                         curve())));
-        JWSObject jws = JWSObject.parse(key.sign(DATA));
+        JWSObject jws = JWSObject.parse(key.sign(Map.of("sub", "joe")));
         verifier.update(jws.getSigningInput());
 
         assertThat(verifier.verify(jws.getSignature().decode())).isTrue();

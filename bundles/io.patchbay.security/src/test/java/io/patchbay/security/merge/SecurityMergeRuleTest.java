@@ -2,9 +2,11 @@ package io.patchbay.security.merge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.api.auth.TokenKind;
 import io.patchbay.security.record.GrantRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordJsonCodec;
+import io.patchbay.spi.token.TokenKey;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
@@ -90,7 +92,16 @@ class SecurityMergeRuleTest {
     void revokesOAuthGrantThatWasRefreshedOnTwoNodes() {
         Map<String, Object> refreshed = Map.of("id", "a", "generation", 1);
 
-        assertThat(merge(RecordId.oauthGrant(REALM, "alice", "app", "all"), refreshed, refreshed))
+        assertThat(
+                        merge(
+                                RecordId.of(
+                                        new TokenKey(
+                                                TokenKind.ACCESS_TOKEN,
+                                                REALM,
+                                                "alice",
+                                                List.of("app", "all"))),
+                                refreshed,
+                                refreshed))
                 .isNull();
     }
 
@@ -99,7 +110,16 @@ class SecurityMergeRuleTest {
         Map<String, Object> replacement = Map.of("id", "b", "generation", 0);
         Map<String, Object> refreshed = Map.of("id", "a", "generation", 1);
 
-        assertThat(merge(RecordId.oauthGrant(REALM, "alice", "app", "all"), replacement, refreshed))
+        assertThat(
+                        merge(
+                                RecordId.of(
+                                        new TokenKey(
+                                                TokenKind.ACCESS_TOKEN,
+                                                REALM,
+                                                "alice",
+                                                List.of("app", "all"))),
+                                replacement,
+                                refreshed))
                 .isEqualTo(text(replacement));
     }
 

@@ -8,7 +8,6 @@ import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.RealmFixture;
-import io.patchbay.security.oauth.OAuthAccountOperations;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.wamp.Dict;

@@ -1,4 +1,6 @@
-/** The installed management operations, for their front ends. Internal to the router's bundles. */
+/**
+ * The installed management operations, and shared result types. Internal to the router's bundles.
+ */
 @NullMarked
 @Export
 @Version("1.0.0")

@@ -1,0 +1,398 @@
+package io.patchbay.auth.oauth2;
+
+import io.patchbay.api.auth.AccessTokens;
+import io.patchbay.api.auth.TokenKind;
+import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.management.ManagementProcedures;
+import io.patchbay.api.session.Identity;
+import io.patchbay.spi.management.Outcome;
+import io.patchbay.spi.token.TokenAccount;
+import io.patchbay.spi.token.TokenAuthority;
+import io.patchbay.spi.token.TokenBinding;
+import io.patchbay.spi.token.TokenRecords;
+import io.patchbay.support.crypto.Hashes;
+import io.patchbay.support.reload.LiveSettings;
+import io.patchbay.wamp.Uri;
+
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
+import org.osgi.service.component.annotations.Reference;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+
+/**
+ * Issues, verifies and revokes the OAuth 2 tokens of all realms. A grant is stored while any of its
+ * tokens is valid, and tokens without a stored grant are invalid. Thread-safe and non-blocking.
+ */
+@Component(name = OAuthSettings.PID, immediate = true)
+public final class OAuthTokenIssuer implements AccessTokens, ManagementProcedures {
+    /** The time within which a client must redeem an authorization code. */
+    private static final long CODE_LIFETIME_S = 60;
+
+    private final LiveSettings<OAuthSettings> settings = new LiveSettings<>(OAuthSettings.class);
+    private final TokenAuthority authority;
+    private final OAuthTokenVerifier verifier;
+    private final List<ManagementProcedure> procedures = new TokenProcedures(this).procedures();
+
+    /** Activates the component. Fails if the configuration is invalid. */
+    @Activate
+    public OAuthTokenIssuer(Map<String, Object> properties, @Reference TokenAuthority authority) {
+        settings.load(properties);
+        this.authority = authority;
+        this.verifier = new OAuthTokenVerifier(authority);
+    }
+
+    @Modified
+    void modified(Map<String, Object> properties) {
+        settings.update(properties, changed -> {});
+    }
+
+    @Deactivate
+    void deactivate() {
+        settings.close();
+    }
+
+    @Override
+    public Collection<ManagementProcedure> procedures() {
+        return procedures;
+    }
+
+    @Override
+    public CompletionStage<Optional<TokenResponse>> grant(Uri realm, Grant grant) {
+        Duration lifetime =
+                grant.isRefreshable()
+                        ? settings.get().refreshLifetime()
+                        : settings.get().accessLifetime();
+        return storeGrant(
+                realm,
+                grant,
+                lifetime.toSeconds(),
+                (account, stored) ->
+                        issueTokens(
+                                realm,
+                                account,
+                                stored,
+                                new TokenOptions(grant.options().issuer(), List.of())));
+    }
+
+    @Override
+    public CompletionStage<Optional<String>> issueCode(
+            Uri realm, Grant grant, CodeBinding binding) {
+        return storeGrant(
+                realm,
+                grant,
+                CODE_LIFETIME_S,
+                (account, stored) ->
+                        signer(realm, stored, grant.options().issuer())
+                                .thenApply(signer -> Optional.of(signer.code(binding))));
+    }
+
+    private <T> CompletionStage<Optional<T>> storeGrant(
+            Uri realm,
+            Grant grant,
+            long lifetimeS,
+            BiFunction<TokenAccount, StoredOAuthGrant, CompletionStage<Optional<T>>> next) {
+        Optional<TokenAccount> account = authority.account(realm, grant.user());
+        Optional<TokenBinding> binding = authority.bind(realm, grant.user(), 0);
+        if (account.isEmpty() || binding.isEmpty()) {
+            return CompletableFuture.completedStage(Optional.empty());
+        }
+        List<String> roles;
+        try {
+            roles = roles(realm, account.get(), binding.get(), grant.options().scopes());
+        } catch (InvalidScopeException e) {
+            return CompletableFuture.failedStage(e);
+        }
+        long now = authority.now();
+        String id = UUID.randomUUID().toString();
+        var stored =
+                new StoredOAuthGrant(
+                        id,
+                        account.get().username(),
+                        grant.client(),
+                        grant.device().isEmpty() ? id : grant.device(),
+                        0,
+                        now,
+                        now + lifetimeS,
+                        grant.isRefreshable(),
+                        binding.get().withRoles(roles),
+                        clientAccount(realm, grant.client()));
+        return authority
+                .update(
+                        realm,
+                        stored.username(),
+                        transaction -> {
+                            transaction.put(stored.key(realm), stored.toJson());
+                            evictGrants(transaction, realm, stored);
+                            return stored;
+                        })
+                .thenCompose(added -> next.apply(account.get(), added));
+    }
+
+    /** Removes the user's expired grants, and those above the limit for the added grant's kind. */
+    private void evictGrants(
+            TokenRecords.Transaction transaction, Uri realm, StoredOAuthGrant added) {
+        boolean keepsExpired = authority.keepsExpiredSessions(realm);
+        long now = authority.now();
+        var competing = new ArrayList<StoredOAuthGrant>();
+        for (StoredOAuthGrant other : grants(transaction, realm, added.username())) {
+            if (other.id().equals(added.id())) {
+                continue;
+            }
+            if (other.expiresAt() <= now && !keepsExpired) {
+                transaction.remove(other.key(realm));
+            } else if (other.isRefreshable() == added.isRefreshable()) {
+                competing.add(other);
+            }
+        }
+        int limit =
+                added.isRefreshable()
+                        ? settings.get().maxGrantsPerUser()
+                        : settings.get().maxTokensPerClient();
+        // Repeated logins through one client must not displace the grants of other clients.
+        Map<String, Long> perClient =
+                competing.stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        StoredOAuthGrant::client, Collectors.counting()));
+        competing.stream()
+                .sorted(
+                        Comparator.comparing((StoredOAuthGrant other) -> other.expiresAt() > now)
+                                .thenComparingLong(
+                                        other -> -perClient.getOrDefault(other.client(), 0L))
+                                .thenComparingLong(StoredOAuthGrant::issuedAt))
+                .limit(Math.max(0, competing.size() + 1 - limit))
+                .forEach(other -> transaction.remove(other.key(realm)));
+    }
+
+    private static List<StoredOAuthGrant> grants(TokenRecords view, Uri realm, String username) {
+        return view.findAll(TokenKind.ACCESS_TOKEN, realm, username, StoredOAuthGrant::read);
+    }
+
+    /** Returns the bound roles that the user still has, narrowed to the scopes. */
+    private List<String> roles(
+            Uri realm, TokenAccount account, TokenBinding binding, List<String> scopes) {
+        List<String> bound = Objects.requireNonNullElse(binding.roleLimit(realm), account.groups());
+        Set<String> current = authority.expandGroups(realm, account.groups());
+        return Scopes.narrow(
+                authority, realm, bound.stream().filter(current::contains).toList(), scopes);
+    }
+
+    private CompletionStage<Optional<TokenResponse>> issueTokens(
+            Uri realm, TokenAccount account, StoredOAuthGrant stored, TokenOptions options) {
+        List<String> roles = roles(realm, account, stored.binding(), options.scopes());
+        long lifetimeS = settings.get().accessLifetime().toSeconds();
+        return signer(realm, stored, options.issuer())
+                .thenApply(signer -> Optional.of(signer.tokens(roles, account.meta(), lifetimeS)));
+    }
+
+    private CompletionStage<TokenSigner> signer(Uri realm, StoredOAuthGrant stored, String issuer) {
+        return authority
+                .signer(realm)
+                .thenApply(key -> new TokenSigner(realm, stored, key, issuer, authority.now()));
+    }
+
+    private String clientAccount(Uri realm, String client) {
+        return authority.account(realm, client).map(TokenAccount::id).orElse("");
+    }
+
+    private boolean hasSameClient(Uri realm, StoredOAuthGrant stored) {
+        return stored.clientAccount().isEmpty()
+                || stored.clientAccount().equals(clientAccount(realm, stored.client()));
+    }
+
+    @Override
+    public CompletionStage<Optional<TokenResponse>> refresh(
+            Uri realm, String client, String refreshToken, TokenOptions options) {
+        Optional<TokenClaims> claims = verifyRefreshToken(realm, client, refreshToken);
+        try {
+            // An invalid scope must not use up the refresh token.
+            claims.flatMap(verifier::currentGrant)
+                    .ifPresent(stored -> checkScopes(realm, stored, options.scopes()));
+        } catch (InvalidScopeException e) {
+            return CompletableFuture.failedStage(e);
+        }
+        return rotateTokens(realm, claims, options);
+    }
+
+    private void checkScopes(Uri realm, StoredOAuthGrant stored, List<String> scopes) {
+        verifier.account(realm, stored)
+                .ifPresent(account -> roles(realm, account, stored.binding(), scopes));
+    }
+
+    private CompletionStage<Optional<TokenResponse>> rotateTokens(
+            Uri realm, Optional<TokenClaims> claims, TokenOptions options) {
+        if (claims.isEmpty()) {
+            return CompletableFuture.completedStage(Optional.empty());
+        }
+        String issuer = options.issuer().isEmpty() ? claims.get().issuer() : options.issuer();
+        var effective = new TokenOptions(issuer, options.scopes());
+        return authority
+                .update(
+                        realm,
+                        claims.get().username(),
+                        transaction -> rotateGrant(transaction, realm, claims.get()))
+                .thenCompose(rotated -> reissueTokens(realm, rotated, effective));
+    }
+
+    private CompletionStage<Optional<TokenResponse>> reissueTokens(
+            Uri realm, Optional<StoredOAuthGrant> rotated, TokenOptions options) {
+        return rotated.flatMap(stored -> verifier.account(realm, stored))
+                .map(account -> issueTokens(realm, account, rotated.get(), options))
+                .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()));
+    }
+
+    @Override
+    public CompletionStage<Optional<TokenResponse>> redeemCode(
+            Uri realm, String client, String code, String redirectUri, String codeVerifier) {
+        var expected = new CodeBinding(redirectUri, Hashes.pkceChallenge(codeVerifier));
+        return rotateTokens(
+                realm,
+                verifier.claims(realm, code)
+                        .filter(claims -> claims.client().equals(client))
+                        .filter(claims -> claims.binding().filter(expected::equals).isPresent()),
+                TokenOptions.DEFAULT);
+    }
+
+    private Optional<TokenClaims> verifyRefreshToken(Uri realm, String client, String token) {
+        return verifier.claims(realm, token)
+                .filter(claims -> claims.isRefreshToken() && claims.client().equals(client));
+    }
+
+    /**
+     * Advances the grant's generation. Reuse of an old token indicates theft and revokes the grant.
+     */
+    private Optional<StoredOAuthGrant> rotateGrant(
+            TokenRecords.Transaction transaction, Uri realm, TokenClaims claims) {
+        StoredOAuthGrant previous = OAuthTokenVerifier.grant(transaction, claims).orElse(null);
+        if (previous == null) {
+            return Optional.empty();
+        }
+        if (previous.generation() != claims.generation().orElseThrow()
+                || verifier.account(realm, previous).isEmpty()
+                || !hasSameClient(realm, previous)) {
+            transaction.remove(previous.key(realm));
+            return Optional.empty();
+        }
+        var next =
+                new StoredOAuthGrant(
+                        previous.id(),
+                        previous.username(),
+                        previous.client(),
+                        previous.device(),
+                        previous.generation() + 1,
+                        authority.now(),
+                        authority.now() + settings.get().refreshLifetime().toSeconds(),
+                        true,
+                        previous.binding(),
+                        previous.clientAccount());
+        transaction.put(next.key(realm), next.toJson());
+        return Optional.of(next);
+    }
+
+    @Override
+    public CompletionStage<Void> revoke(Uri realm, String client, String token) {
+        return revokeGrant(realm, client, token).thenAccept(outcome -> {});
+    }
+
+    /** Like {@link #revoke}, but reports an unknown token, which RFC 7009 hides from clients. */
+    CompletionStage<Outcome> revokeGrant(Uri realm, String client, String token) {
+        String unknown = "the token is not a valid token of this client";
+        Optional<TokenClaims> claims =
+                verifier.claims(realm, token).filter(found -> found.client().equals(client));
+        // A public client has proved nothing, so it must not occupy the executor without a token.
+        if (claims.flatMap(found -> OAuthTokenVerifier.grant(authority.records(), found))
+                .isEmpty()) {
+            return CompletableFuture.completedStage(Outcome.of(false, unknown));
+        }
+        return authority.update(
+                realm,
+                claims.orElseThrow().username(),
+                transaction -> {
+                    Optional<StoredOAuthGrant> grant =
+                            claims.flatMap(found -> OAuthTokenVerifier.grant(transaction, found));
+                    grant.ifPresent(stored -> transaction.remove(stored.key(realm)));
+                    return Outcome.of(grant.isPresent(), unknown);
+                });
+    }
+
+    /** Revokes all of a user's grants for a client. */
+    public CompletionStage<Outcome> revokeAll(Uri realm, String client, String username) {
+        String name =
+                authority.account(realm, username).map(TokenAccount::username).orElse(username);
+        return authority.update(
+                realm,
+                "",
+                transaction -> {
+                    List<StoredOAuthGrant> found = grants(transaction, realm, name);
+                    found.removeIf(stored -> !stored.client().equals(client));
+                    found.forEach(stored -> transaction.remove(stored.key(realm)));
+                    return Outcome.of(!found.isEmpty(), "'" + name + "' has no such tokens");
+                });
+    }
+
+    /** Returns the public view of a refresh token's grant, or empty if the token is invalid. */
+    public Optional<Map<String, Object>> lookUp(Uri realm, String client, String refreshToken) {
+        return verifyRefreshToken(realm, client, refreshToken)
+                .flatMap(verifier::currentGrant)
+                .map(StoredOAuthGrant::view);
+    }
+
+    @Override
+    public Optional<Map<String, Object>> introspect(Uri realm, String token) {
+        return verifier.claims(realm, token)
+                .filter(claims -> claims.binding().isEmpty())
+                .filter(claims -> isActive(realm, claims))
+                .map(TokenClaims::introspection);
+    }
+
+    private boolean isActive(Uri realm, TokenClaims claims) {
+        return verifier.currentGrant(claims)
+                .flatMap(stored -> verifier.account(realm, stored))
+                .isPresent();
+    }
+
+    @Override
+    public List<Map<String, Object>> jwks(Uri realm) {
+        return authority.publicKeys(realm);
+    }
+
+    @Override
+    public Optional<AccountInfo> accountInfo(Uri realm, String username) {
+        return authority
+                .account(realm, username)
+                .filter(TokenAccount::isEnabled)
+                .map(OAuthTokenIssuer::toAccountInfo);
+    }
+
+    @Override
+    public Optional<AccountInfo> accountInfo(Uri realm, Identity user) {
+        return authority.account(realm, user).map(OAuthTokenIssuer::toAccountInfo);
+    }
+
+    private static AccountInfo toAccountInfo(TokenAccount user) {
+        return new AccountInfo(
+                user.username(),
+                user.groups().contains(TokenAccount.CLIENTS_GROUP),
+                TokenAccount.isPublicClient(user.meta()),
+                user.groups().contains(TokenAccount.OWNERS_GROUP),
+                user.meta().get("redirect_uris") instanceof List<?> uris
+                        ? uris.stream().map(String::valueOf).toList()
+                        : List.of());
+    }
+}

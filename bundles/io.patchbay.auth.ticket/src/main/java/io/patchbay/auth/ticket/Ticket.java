@@ -1,0 +1,79 @@
+package io.patchbay.auth.ticket;
+
+import io.patchbay.api.auth.TokenKind;
+import io.patchbay.api.config.ConfigReader;
+import io.patchbay.spi.token.TokenKey;
+import io.patchbay.wamp.Uri;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * The claims of a ticket. Their names are compatible with Bondy clients.
+ *
+ * @param authrealm the signing realm, which is the SSO realm for an SSO ticket
+ * @param authid the user
+ * @param authmethod the authentication method of the requesting session
+ * @param issuedBy the authid of the requesting session
+ * @param issuedAt the issue time, in epoch seconds
+ * @param expiresAt the expiry time, in epoch seconds
+ * @param roles the roles of a federated user; empty for a user of the realm
+ */
+public record Ticket(
+        String id,
+        Uri authrealm,
+        String authid,
+        String authmethod,
+        String issuedBy,
+        long issuedAt,
+        long expiresAt,
+        TicketScope scope,
+        String kid,
+        List<String> roles) {
+    private static final String ROLES = "roles";
+
+    static Ticket read(ConfigReader claims) {
+        return new Ticket(
+                claims.get("id").asString(),
+                Uri.of(claims.get("authrealm").asString()),
+                claims.get("authid").asString(),
+                claims.get("authmethod").asString(),
+                claims.get("issued_by").asString(),
+                claims.get("issued_at").asLong(),
+                claims.get("expires_at").asLong(),
+                TicketScope.read(claims.get("scope")),
+                claims.get("kid").asString(),
+                claims.has(ROLES) ? claims.get(ROLES).asStrings() : List.of());
+    }
+
+    /** Returns the claims to sign. */
+    public Map<String, Object> claims() {
+        var claims = new LinkedHashMap<String, Object>();
+        claims.put("id", id);
+        claims.put("authrealm", authrealm.toString());
+        claims.put("authid", authid);
+        claims.put("authmethod", authmethod);
+        claims.put("issued_by", issuedBy);
+        claims.put("issued_at", issuedAt);
+        claims.put("expires_at", expiresAt);
+        claims.put("scope", scope.toJson());
+        claims.put("kid", kid);
+        if (!roles.isEmpty()) {
+            claims.put(ROLES, roles);
+        }
+        return claims;
+    }
+
+    TokenKey key() {
+        return new TokenKey(
+                TokenKind.TICKET,
+                authrealm,
+                authid,
+                List.of(
+                        scope.realm() == null ? "sso" : "local",
+                        Objects.requireNonNullElse(scope.clientId(), ""),
+                        Objects.requireNonNullElse(scope.deviceId(), "")));
+    }
+}

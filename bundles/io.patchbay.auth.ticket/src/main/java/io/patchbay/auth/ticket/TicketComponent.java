@@ -1,0 +1,89 @@
+package io.patchbay.auth.ticket;
+
+import io.patchbay.api.auth.ExternalIds;
+import io.patchbay.api.auth.FederatedLogins;
+import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.management.ManagementProcedures;
+import io.patchbay.api.session.WampException;
+import io.patchbay.spi.token.TokenAuthority;
+import io.patchbay.support.reload.LiveSettings;
+import io.patchbay.wamp.Uri;
+
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
+import org.osgi.service.component.annotations.Reference;
+
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Issues tickets through the {@code bondy.ticket.*} procedures and after federated logins. */
+@Component(name = TicketSettings.PID, immediate = true)
+public final class TicketComponent implements ManagementProcedures, FederatedLogins {
+    private final LiveSettings<TicketSettings> settings = new LiveSettings<>(TicketSettings.class);
+    private final TicketIssuer tickets;
+    private final List<ManagementProcedure> procedures;
+
+    /** Activates the component. Fails if the configuration is invalid. */
+    @Activate
+    public TicketComponent(Map<String, Object> properties, @Reference TokenAuthority authority) {
+        settings.load(properties);
+        this.tickets = new TicketIssuer(authority, settings::get);
+        this.procedures = new TicketProcedures(tickets).procedures();
+    }
+
+    @Modified
+    void modified(Map<String, Object> properties) {
+        settings.update(properties, changed -> {});
+    }
+
+    @Deactivate
+    void deactivate() {
+        settings.close();
+    }
+
+    @Override
+    public Collection<ManagementProcedure> procedures() {
+        return procedures;
+    }
+
+    @Override
+    public Map<String, Object> providers(Uri realm, String field) {
+        var providers = new LinkedHashMap<String, Object>();
+        if (tickets.authority().info(realm).get(field) instanceof Map<?, ?> map) {
+            map.forEach((name, provider) -> providers.put(String.valueOf(name), provider));
+        }
+        return providers;
+    }
+
+    @Override
+    public CompletionStage<Optional<String>> issueTicket(
+            Uri realm, String issuer, String subject, List<String> roles, long lifetimeS) {
+        String authid = ExternalIds.of(issuer, subject).orElse(null);
+        if (authid == null) {
+            return CompletableFuture.completedStage(Optional.empty());
+        }
+        try {
+            CompletionStage<TicketIssuer.IssuedTicket> issued =
+                    roles.isEmpty()
+                            ? tickets.issueToFederatedUser(realm, authid, lifetimeS)
+                            : tickets.issueFederated(realm, authid, roles, lifetimeS);
+            return issued.thenApply(ticket -> Optional.of(ticket.token()));
+        } catch (WampException noSuchUser) {
+            return CompletableFuture.completedStage(Optional.empty());
+        }
+    }
+
+    @Override
+    public CompletionStage<Void> revoke(Uri realm, String ticket) {
+        return tickets.verify(realm, ticket)
+                .map(valid -> tickets.revoke(valid).thenAccept(outcome -> {}))
+                .orElseGet(() -> CompletableFuture.completedStage(null));
+    }
+}

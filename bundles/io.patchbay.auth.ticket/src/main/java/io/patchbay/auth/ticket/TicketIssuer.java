@@ -1,0 +1,304 @@
+package io.patchbay.auth.ticket;
+
+import io.patchbay.api.auth.TokenKind;
+import io.patchbay.api.management.ManagementError;
+import io.patchbay.api.session.Authentication;
+import io.patchbay.api.session.Identity;
+import io.patchbay.api.session.WampException;
+import io.patchbay.spi.management.Outcome;
+import io.patchbay.spi.token.TokenAccount;
+import io.patchbay.spi.token.TokenAuthority;
+import io.patchbay.spi.token.TokenBinding;
+import io.patchbay.spi.token.TokenRecords;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Issues, verifies and revokes the tickets of all realms. A ticket's claims are stored without its
+ * signature while it is valid, and a ticket that is not stored is invalid. Thread-safe and
+ * non-blocking.
+ */
+public record TicketIssuer(TokenAuthority authority, Supplier<TicketSettings> settings) {
+    /** The {@code authmethod} claim of tickets issued after a federated login. */
+    private static final String FEDERATED_AUTHMETHOD = "oidcrp";
+
+    private static final Uri NO_SUCH_USERS = Uri.of("bondy.error.no_such_users");
+    private static final Uri NOT_ALLOWED = Uri.of("bondy.error.not_authorized");
+
+    /**
+     * A ticket with its signed form.
+     *
+     * @param token the signed token that a client presents; secret
+     */
+    public record IssuedTicket(Ticket ticket, String token) {
+        @Override
+        public String toString() {
+            return "IssuedTicket[" + ticket.id() + "]";
+        }
+    }
+
+    /**
+     * The holder of a new ticket.
+     *
+     * @param notAfter the latest expiry time of the ticket, in epoch seconds
+     */
+    private record Subject(
+            String authid,
+            String authmethod,
+            List<String> roles,
+            TokenBinding binding,
+            long notAfter) {}
+
+    /** Returns whether sessions authenticated with the method may request tickets. */
+    public boolean allowsMethod(String authmethod) {
+        return settings.get().authmethods().contains(authmethod);
+    }
+
+    /**
+     * Determines the scope of a requested ticket.
+     *
+     * @throws WampException if the user or request is invalid
+     */
+    public TicketScope resolveScope(Uri realm, Identity user, TicketRequest request) {
+        boolean isSso =
+                request.allowSso()
+                        && TokenAccount.CREDENTIAL_METHODS.contains(user.authmethod())
+                        && !authentication(user).realm().equals(realm);
+        return new TicketScope(
+                isSso ? null : realm,
+                resolveClientId(realm, user.authid(), request),
+                request.deviceId());
+    }
+
+    private static Authentication authentication(Identity user) {
+        Authentication verified = user.authentication();
+        if (verified == null) {
+            throw notAuthenticated(user);
+        }
+        return verified;
+    }
+
+    private static WampException notAuthenticated(Identity user) {
+        return ManagementError.exception(
+                NO_SUCH_USERS,
+                "user '%s' does not exist, is disabled or has changed since login"
+                        .formatted(user.authid()));
+    }
+
+    /**
+     * Returns the client ID authenticated by the client ticket or, without one, the requested
+     * client ID.
+     */
+    private @Nullable String resolveClientId(Uri realm, String username, TicketRequest request) {
+        String clientTicket = request.clientTicket();
+        if (clientTicket == null) {
+            return request.clientId();
+        }
+        Ticket ticket =
+                verify(realm, clientTicket)
+                        .orElseThrow(
+                                () -> invalid("client_ticket", "a valid ticket for this realm"));
+        if (ticket.scope().clientId() != null) {
+            throw invalid("client_ticket", "a ticket without a client scope");
+        }
+        if (ticket.authid().equals(username)) {
+            throw invalid("client_ticket", "the ticket of another user");
+        }
+        if (request.clientId() != null && !ticket.authid().equals(request.clientId())) {
+            throw invalid("client_id", "no value or the authid of 'client_ticket'");
+        }
+        return ticket.authid();
+    }
+
+    private static WampException invalid(String argument, String expected) {
+        return ManagementError.exception(
+                ManagementError.INVALID_VALUE, "'" + argument + "' must be " + expected);
+    }
+
+    /**
+     * Issues a ticket, replacing the user's ticket with the same scope.
+     *
+     * @param user the identity of the issuing session
+     * @param session its ID, or 0 if there is no open session
+     * @throws WampException if the login of the session is no longer valid
+     */
+    public CompletionStage<IssuedTicket> issue(
+            Uri realm, Identity user, long session, TicketScope scope, long lifetimeS) {
+        TokenBinding binding =
+                authority.bind(realm, user, session).orElseThrow(() -> notAuthenticated(user));
+        Authentication verified = authentication(user);
+        if (verified.expiresAt() <= authority.now()) {
+            throw ManagementError.exception(
+                    NOT_ALLOWED, "the credential that authenticated this session has expired");
+        }
+        Uri authrealm = scope.realm() == null ? verified.realm() : realm;
+        var subject =
+                new Subject(
+                        user.authid(), user.authmethod(), List.of(), binding, verified.expiresAt());
+        return authority
+                .signer(authrealm)
+                .thenCompose(key -> issue(authrealm, key, subject, scope, lifetimeS));
+    }
+
+    /**
+     * Issues a local ticket to a realm user that an external provider has just authenticated.
+     *
+     * @throws WampException if there is no such enabled user
+     */
+    public CompletionStage<IssuedTicket> issueToFederatedUser(
+            Uri realm, String authid, long lifetimeS) {
+        var scope = new TicketScope(realm, null, UUID.randomUUID().toString());
+        Identity claimed = Identity.ofUser(authid, FEDERATED_AUTHMETHOD);
+        Identity user =
+                authority.admit(realm, claimed).orElseThrow(() -> notAuthenticated(claimed));
+        return issue(realm, user, 0, scope, lifetimeS);
+    }
+
+    /**
+     * Issues a ticket to a federated user, who is not a user of the realm.
+     *
+     * @param roles the user's roles; at least one
+     * @param lifetimeS the lifetime in seconds; 0 for the maximum
+     */
+    public CompletionStage<IssuedTicket> issueFederated(
+            Uri realm, String authid, List<String> roles, long lifetimeS) {
+        var subject =
+                new Subject(
+                        authid,
+                        FEDERATED_AUTHMETHOD,
+                        List.copyOf(roles),
+                        TokenBinding.FEDERATED_USER,
+                        Long.MAX_VALUE);
+        var scope = new TicketScope(realm, null, UUID.randomUUID().toString());
+        return authority
+                .signer(realm)
+                .thenCompose(key -> issue(realm, key, subject, scope, lifetimeS));
+    }
+
+    private CompletionStage<IssuedTicket> issue(
+            Uri authrealm,
+            TokenAuthority.Signer key,
+            Subject subject,
+            TicketScope scope,
+            long lifetimeS) {
+        long now = authority.now();
+        long maxLifetimeS = settings.get().lifetime().toSeconds();
+        long expiresAt = now + (lifetimeS == 0 ? maxLifetimeS : Math.min(lifetimeS, maxLifetimeS));
+        var ticket =
+                new Ticket(
+                        UUID.randomUUID().toString(),
+                        authrealm,
+                        subject.authid(),
+                        subject.authmethod(),
+                        subject.authid(),
+                        now,
+                        Math.min(expiresAt, subject.notAfter()),
+                        scope,
+                        key.kid(),
+                        subject.roles());
+        return authority
+                .update(
+                        authrealm,
+                        ticket.authid(),
+                        transaction -> store(transaction, ticket, subject.binding()))
+                .thenApply(stored -> new IssuedTicket(stored, key.sign(stored.claims())));
+    }
+
+    /**
+     * Stores a ticket. Removes the user's expired tickets and, above the per-user limit, those that
+     * expire first.
+     */
+    private Ticket store(TokenRecords.Transaction transaction, Ticket added, TokenBinding binding) {
+        transaction.put(added.key(), new StoredTicket(added, binding).toJson());
+        long now = authority.now();
+        List<StoredTicket> others = storedTickets(transaction, added.authrealm(), added.authid());
+        others.removeIf(other -> other.ticket().id().equals(added.id()));
+        others.sort(Comparator.comparingLong(other -> -other.ticket().expiresAt()));
+        for (int i = 0; i < others.size(); i++) {
+            Ticket other = others.get(i).ticket();
+            boolean isUnused =
+                    other.expiresAt() <= now && !authority.keepsExpiredSessions(added.authrealm());
+            if (i >= settings.get().maxPerUser() - 1 || isUnused) {
+                transaction.remove(other.key());
+            }
+        }
+        return added;
+    }
+
+    private static List<StoredTicket> storedTickets(TokenRecords view, Uri realm, String username) {
+        return view.findAll(TokenKind.TICKET, realm, username, StoredTicket::read);
+    }
+
+    /**
+     * Verifies a ticket and returns its claims, or empty if it is not currently valid in the realm.
+     */
+    public Optional<Ticket> verify(Uri realm, String token) {
+        return new TicketVerifier(authority).claims(realm, token);
+    }
+
+    /** Revokes a ticket. */
+    public CompletionStage<Outcome> revoke(Ticket ticket) {
+        return authority.update(
+                ticket.authrealm(),
+                ticket.authid(),
+                transaction -> {
+                    boolean exists = transaction.find(ticket.key(), StoredTicket::read).isPresent();
+                    if (exists) {
+                        transaction.remove(ticket.key());
+                    }
+                    return Outcome.of(exists, "the ticket is already revoked");
+                });
+    }
+
+    /**
+     * Revokes a user's tickets in the realm and its SSO realm.
+     *
+     * @param includesOtherRealms whether to include the SSO tickets that sessions of other realms
+     *     requested
+     */
+    public CompletionStage<Outcome> revokeAll(
+            Uri realm, String username, boolean includesOtherRealms) {
+        Optional<TokenAccount> account = authority.account(realm, username);
+        String name = account.map(TokenAccount::username).orElse(username);
+        Uri sso = account.map(TokenAccount::ssoRealm).orElse(null);
+        return authority.update(
+                realm,
+                "",
+                transaction -> {
+                    boolean isChanged = removeAll(transaction, realm, name, stored -> true);
+                    // A linked identity with asserted roles holds tickets under its external ID.
+                    isChanged |= removeAll(transaction, realm, username, stored -> true);
+                    if (sso != null) {
+                        isChanged |=
+                                removeAll(
+                                        transaction,
+                                        sso,
+                                        name,
+                                        stored ->
+                                                includesOtherRealms
+                                                        || stored.binding().isIssuedIn(realm));
+                    }
+                    return Outcome.of(isChanged, "'" + username + "' has no tickets");
+                });
+    }
+
+    private static boolean removeAll(
+            TokenRecords.Transaction transaction,
+            Uri realm,
+            String username,
+            Predicate<StoredTicket> condition) {
+        List<StoredTicket> found =
+                storedTickets(transaction, realm, username).stream().filter(condition).toList();
+        found.forEach(stored -> transaction.remove(stored.ticket().key()));
+        return !found.isEmpty();
+    }
+}

@@ -1,0 +1,213 @@
+package io.patchbay.security.token;
+
+import io.patchbay.api.auth.TokenKind;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.session.Authentication.TokenRecord;
+import io.patchbay.api.session.Identity;
+import io.patchbay.security.key.Jws;
+import io.patchbay.security.operation.OperationExecutor;
+import io.patchbay.security.operation.OperationExecutor.Requester;
+import io.patchbay.security.operation.OperationRejectedException;
+import io.patchbay.security.operation.SigningKeyProvider;
+import io.patchbay.security.realm.Account;
+import io.patchbay.security.realm.StoredRealmDirectory;
+import io.patchbay.security.record.RealmRecord;
+import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.RecordView;
+import io.patchbay.security.record.UserRecord;
+import io.patchbay.security.repository.RecordTransaction;
+import io.patchbay.spi.realm.JoinDecision;
+import io.patchbay.spi.token.TokenAccount;
+import io.patchbay.spi.token.TokenAuthority;
+import io.patchbay.spi.token.TokenBinding;
+import io.patchbay.spi.token.TokenKey;
+import io.patchbay.spi.token.TokenRecords;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Uri;
+
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** The {@link TokenAuthority} of the stored realms. Thread-safe. */
+public class StoredTokenAuthority implements TokenAuthority {
+    private final StoredRealmDirectory directory;
+    private final OperationExecutor executor;
+    private final SigningKeyProvider keys;
+    private final InstantSource clock;
+
+    public StoredTokenAuthority(
+            StoredRealmDirectory directory, OperationExecutor executor, InstantSource clock) {
+        this.directory = directory;
+        this.executor = executor;
+        this.keys = new SigningKeyProvider(directory, executor);
+        this.clock = clock;
+    }
+
+    @Override
+    public long now() {
+        return clock.instant().getEpochSecond();
+    }
+
+    @Override
+    public CompletionStage<Signer> signer(Uri realm) {
+        return keys.getOrCreate(realm)
+                .<Signer>thenApply(key -> key)
+                .exceptionallyCompose(OperationRejectedException::toWampError);
+    }
+
+    @Override
+    public <T> Optional<T> verify(
+            String token, String realmClaim, Function<ConfigReader, T> parser) {
+        try {
+            return Jws.parse(token)
+                    .filter(jws -> isSigned(jws, realmClaim))
+                    .map(Jws::claims)
+                    .map(parser);
+        } catch (ConfigException e) {
+            return Optional.empty();
+        }
+    }
+
+    private boolean isSigned(Jws jws, String realmClaim) {
+        Uri realm = RealmRecord.readUri(jws.claims().get(realmClaim));
+        return keys.find(realm, jws.kid()).filter(jws::isSignedBy).isPresent();
+    }
+
+    @Override
+    public List<Map<String, Object>> publicKeys(Uri realm) {
+        return keys.publicKeys(realm);
+    }
+
+    @Override
+    public Optional<TokenAccount> account(Uri realm, String authid) {
+        return directory.account(realm, authid).map(StoredTokenAuthority::view);
+    }
+
+    @Override
+    public Optional<TokenAccount> account(Uri realm, Identity user) {
+        return directory
+                .find(realm)
+                .flatMap(security -> security.account(user))
+                .map(StoredTokenAuthority::view);
+    }
+
+    private static TokenAccount view(Account account) {
+        UserRecord user = account.user();
+        return new TokenAccount(
+                account.id(),
+                user.username(),
+                account.isEnabled(),
+                user.ssoRealmUri(),
+                user.groups(),
+                user.meta());
+    }
+
+    @Override
+    public Optional<Identity> admit(Uri realm, Identity claimed) {
+        JoinDecision decision =
+                directory
+                        .find(realm)
+                        .map(security -> security.authorizeJoin(claimed, Dict.EMPTY))
+                        .orElse(JoinDecision.AUTHENTICATION_FAILED);
+        return decision instanceof JoinDecision.Admitted admitted
+                ? Optional.of(admitted.identity())
+                : Optional.empty();
+    }
+
+    @Override
+    public Optional<TokenBinding> bind(Uri realm, Identity user, long session) {
+        return directory.find(realm).flatMap(security -> security.bind(user, session));
+    }
+
+    @Override
+    public Optional<TokenAccount> holder(Uri realm, String username, TokenBinding binding) {
+        return directory
+                .exactAccount(realm, username)
+                .filter(account -> account.holds(binding, realm))
+                .map(StoredTokenAuthority::view);
+    }
+
+    @Override
+    public Set<String> expandGroups(Uri realm, List<String> groups) {
+        return directory
+                .find(realm)
+                .map(security -> security.policy().expandGroups(groups))
+                .orElse(Set.of());
+    }
+
+    @Override
+    public Map<String, Object> info(Uri realm) {
+        return executor.records().realm(realm).map(RealmRecord::info).orElse(Map.of());
+    }
+
+    @Override
+    public TokenRecords records() {
+        return new Reader(executor.records());
+    }
+
+    @Override
+    public <T> CompletionStage<T> update(
+            Uri realm, String requester, Function<TokenRecords.Transaction, T> change) {
+        return executor.submit(
+                        new Requester(realm, requester),
+                        (transaction, events) -> change.apply(new Writer(transaction)))
+                .exceptionallyCompose(OperationRejectedException::toWampError);
+    }
+
+    @Override
+    public TokenRecord reference(TokenKey key, String id) {
+        return RecordId.of(key).token(id);
+    }
+
+    @Override
+    public boolean keepsExpiredSessions(Uri issuer) {
+        return directory.realms().stream()
+                .anyMatch(
+                        realm ->
+                                realm.usesUsersOf(issuer) && !realm.policy().closesOnTokenExpiry());
+    }
+
+    private static class Reader implements TokenRecords {
+        private final RecordView view;
+
+        Reader(RecordView view) {
+            this.view = view;
+        }
+
+        @Override
+        public <T> Optional<T> find(TokenKey key, Function<ConfigReader, T> parser) {
+            return view.find(RecordId.of(key), parser);
+        }
+
+        @Override
+        public <T> List<T> findAll(
+                TokenKind kind, Uri realm, String holder, Function<ConfigReader, T> parser) {
+            return view.findAll(RecordId.mapOf(kind), RecordId.userPrefix(realm, holder), parser);
+        }
+    }
+
+    private static final class Writer extends Reader implements TokenRecords.Transaction {
+        private final RecordTransaction transaction;
+
+        Writer(RecordTransaction transaction) {
+            super(transaction);
+            this.transaction = transaction;
+        }
+
+        @Override
+        public void put(TokenKey key, Map<String, Object> json) {
+            transaction.put(RecordId.of(key), json);
+        }
+
+        @Override
+        public void remove(TokenKey key) {
+            transaction.remove(RecordId.of(key));
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package io.patchbay.security.token;
+
+import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.listener.ListenerRegistration;
+import io.patchbay.api.session.Authentication.TokenRecord;
+import io.patchbay.security.operation.OperationExecutor;
+import io.patchbay.security.realm.StoredRealmDirectory;
+import io.patchbay.security.realm.StoredRealmSecurity;
+import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.RecordView;
+import io.patchbay.security.record.UserRecord;
+import io.patchbay.security.repository.SecurityRepository;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.token.TokenBinding;
+import io.patchbay.wamp.Uri;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Removes the tickets and OAuth 2 grants that a change of their user has invalidated. That ends
+ * their sessions, and keeps them invalid if the realm file restores an identical user. Thread-safe.
+ */
+public final class TokenRevoker implements AutoCloseable {
+    private final SecurityRepository repository;
+    private final OperationExecutor executor;
+    private final ListenerRegistration registration;
+
+    /** The fields that the records of all issuers have. */
+    private record Token(String id, TokenBinding binding) {
+        static Token read(ConfigReader json) {
+            return new Token(json.get("id").asString(), TokenBinding.read(json));
+        }
+    }
+
+    public TokenRevoker(
+            StoredRealmDirectory directory,
+            SecurityRepository repository,
+            OperationExecutor executor) {
+        this.repository = repository;
+        this.executor = executor;
+        this.registration = repository.listen(this::onCommit);
+        directory.addUserListener(this::onUserChanged);
+    }
+
+    private void onCommit(List<Change> changes) {
+        changes.stream()
+                .filter(change -> change.map().equals(RecordId.USERS))
+                .map(RecordId::of)
+                .forEach(user -> revokeTicketsOfOldCredentials(user.realm(), user.name()));
+    }
+
+    /** Handles the deletion of a user of the realm or of its SSO realm. */
+    private void onUserChanged(StoredRealmSecurity security, Uri realm, String username) {
+        if (repository.hasUser(realm, username)) {
+            return;
+        }
+        if (!security.uri().equals(realm)) {
+            revokeTicketsOfOldCredentials(security.uri(), username);
+        }
+        if (security.exactAccount(username).isEmpty()) {
+            revoke(find(repository, RecordId.TOKENS, security.uri(), username, binding -> true));
+        }
+    }
+
+    private void revokeTicketsOfOldCredentials(Uri realm, String username) {
+        if (repository.ids(RecordId.TICKETS, RecordId.userPrefix(realm, username)).isEmpty()) {
+            return;
+        }
+        executor.execute(
+                (transaction, events) -> {
+                    Optional<UserRecord> user = transaction.findUser(realm, username);
+                    Uri sso = user.map(UserRecord::ssoRealmUri).orElse(null);
+                    Optional<UserRecord> credentialOwner =
+                            sso == null ? user : transaction.findUser(sso, username);
+                    String current = credentialOwner.map(UserRecord::credentialsDigest).orElse("");
+                    find(
+                                    transaction,
+                                    RecordId.TICKETS,
+                                    realm,
+                                    username,
+                                    binding -> !binding.credentials().equals(current))
+                            .forEach(ticket -> transaction.remove(RecordId.of(ticket)));
+                });
+    }
+
+    private static List<TokenRecord> find(
+            RecordView view,
+            String map,
+            Uri realm,
+            String username,
+            Predicate<TokenBinding> condition) {
+        var found = new ArrayList<TokenRecord>();
+        for (RecordId id : view.ids(map, RecordId.userPrefix(realm, username))) {
+            view.find(id, Token::read)
+                    .filter(token -> condition.test(token.binding()))
+                    .ifPresent(token -> found.add(id.token(token.id())));
+        }
+        return found;
+    }
+
+    /** Removes the records, except those that a new token has replaced in the meantime. */
+    private void revoke(List<TokenRecord> tokens) {
+        if (!tokens.isEmpty()) {
+            executor.execute(
+                    (transaction, events) ->
+                            tokens.stream()
+                                    .filter(token -> !transaction.isRevoked(token))
+                                    .forEach(token -> transaction.remove(RecordId.of(token))));
+        }
+    }
+
+    @Override
+    public void close() {
+        registration.close();
+    }
+}

@@ -1,0 +1,37 @@
+package io.patchbay.spi.token;
+
+import io.patchbay.api.auth.TokenKind;
+import io.patchbay.api.config.ConfigReader;
+import io.patchbay.wamp.Uri;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Read access to the stored tickets and OAuth 2 grants. A record is a JSON object with a unique
+ * {@code id}, the fields of its {@link TokenBinding} and any fields of its issuer. One that the
+ * parser rejects counts as absent.
+ *
+ * <p>A grant also has a {@code generation}, the number of its refreshes. A refresh that is
+ * concurrent with a change on another node revokes the grant.
+ */
+public interface TokenRecords {
+
+    /** Returns the record with the given key. */
+    <T> Optional<T> find(TokenKey key, Function<ConfigReader, T> parser);
+
+    /** Returns a modifiable list of a holder's records. */
+    <T> List<T> findAll(TokenKind kind, Uri realm, String holder, Function<ConfigReader, T> parser);
+
+    /** Changes that are committed atomically. Reads see them. Not thread-safe. */
+    interface Transaction extends TokenRecords {
+
+        /** Stores a record. If it replaces one with another {@code id}, that one is revoked. */
+        void put(TokenKey key, Map<String, Object> json);
+
+        /** Revokes a record, which also ends the sessions that presented it, on all nodes. */
+        void remove(TokenKey key);
+    }
+}
