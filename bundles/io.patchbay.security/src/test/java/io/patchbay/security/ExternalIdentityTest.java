@@ -5,6 +5,7 @@ import static io.patchbay.security.SecurityHarness.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.patchbay.api.auth.AccessTokens.Grant;
 import io.patchbay.api.auth.ExternalIds;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
@@ -48,12 +49,15 @@ class ExternalIdentityTest {
     }
 
     private Optional<String> loginAsUser(String id) {
+        return joinAsUser(id).map(session -> session.identity().authid());
+    }
+
+    private Optional<Session> joinAsUser(String id) {
         Identity proven =
                 Identity.ofUser(id, "jwt")
                         .withAuthentication(
                                 Authentication.unbound(REALM, Authentication.NO_EXPIRY));
-        return node.join(REALM, node.begin(REALM, "kate"), proven)
-                .map(session -> session.identity().authid());
+        return node.join(REALM, node.begin(REALM, "kate"), proven);
     }
 
     @ParameterizedTest
@@ -73,6 +77,31 @@ class ExternalIdentityTest {
 
         node.call(admin, "user.remove_alias", link).orElseThrow();
         assertThat(loginAsUser("https://b#X1")).isEmpty();
+    }
+
+    @Test
+    void unlinkingEndsOnlyTheSessionsAndTokensOfThatIdentity() {
+        String other = "https://b#X1";
+        Map<String, Object> link = Map.of("username", "kate", "alias", other);
+        Session kept = joinAsUser(LINKED).orElseThrow();
+        String keptTicket = done(node.tickets.issueToFederatedUser(REALM, LINKED, 0)).token();
+        node.call(admin, "user.add_alias", link).orElseThrow();
+        joinAsUser(other).orElseThrow();
+        String ticket = done(node.tickets.issueToFederatedUser(REALM, other, 0)).token();
+        Session derived = node.login(REALM, "kate", "ticket", ticket).orElseThrow();
+        var grant = new Grant(derived.identity(), "app", "", false);
+        String token = done(node.tokens.grant(REALM, grant)).orElseThrow().accessToken();
+        node.settle();
+        assertThat(node.sessions).hasSize(4);
+
+        node.call(admin, "user.remove_alias", link).orElseThrow();
+        node.settle();
+
+        assertThat(node.sessions).containsExactlyInAnyOrder(admin, kept);
+        node.call(admin, "user.add_alias", link).orElseThrow();
+        assertThat(node.login(REALM, "kate", "ticket", ticket)).isEmpty();
+        assertThat(node.tokens.introspect(REALM, token)).isEmpty();
+        assertThat(node.login(REALM, "kate", "ticket", keptTicket)).isPresent();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.patchbay.security.realm;
 
+import io.patchbay.api.auth.ExternalIds;
 import io.patchbay.api.session.Authentication;
 import io.patchbay.security.record.UserRecord;
 import io.patchbay.spi.token.TokenAccount;
@@ -28,6 +29,20 @@ public record Account(UserRecord user, UserRecord credentialOwner) {
     }
 
     /**
+     * Returns the ID for a login with the given name. It includes an external ID, so that the
+     * sessions and tokens of that identity become invalid when it is unlinked.
+     */
+    String id(String authid) {
+        return ExternalIds.isExternal(authid) ? id() + ' ' + authid : id();
+    }
+
+    /** Returns whether the account ID of an earlier login still refers to this account. */
+    public boolean isIdentifiedBy(String loginId) {
+        return loginId.equals(id())
+                || user.aliases().stream().map(this::id).anyMatch(loginId::equals);
+    }
+
+    /**
      * Returns the record of a login to this account. Methods such as {@code trust} are controlled
      * by the joined realm and prove nothing about the SSO realm.
      */
@@ -46,11 +61,10 @@ public record Account(UserRecord user, UserRecord credentialOwner) {
 
     /** Returns whether a ticket or token is valid for this account of the given realm. */
     public boolean holds(TokenBinding binding, Uri realm) {
-        TokenBinding.Issuer issuer = binding.issuer();
         // An SSO ticket from another realm is bound only to the shared credentials.
-        return issuer != null
+        return binding.issuer() != null
                 && binding.credentials().equals(credentialsDigest())
-                && (!issuer.realm().equals(realm) || issuer.account().equals(id()));
+                && binding.accountIn(realm).map(this::isIdentifiedBy).orElse(true);
     }
 
     /** Returns the realm that stores the credentials of this account of the given realm. */

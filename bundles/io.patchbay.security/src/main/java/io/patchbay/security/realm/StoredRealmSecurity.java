@@ -1,5 +1,6 @@
 package io.patchbay.security.realm;
 
+import io.patchbay.api.auth.ExternalIds;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Authentication;
@@ -238,7 +239,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
 
     private static boolean isReplaced(Identity identity, Account current) {
         Authentication verified = identity.authentication();
-        return verified != null && !verified.account().equals(current.id());
+        return verified != null && !current.isIdentifiedBy(verified.account());
     }
 
     /**
@@ -263,7 +264,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
         var issuer =
                 new TokenBinding.Issuer(
                         uri,
-                        account.id(),
+                        verified.account(),
                         currentRoles(currentPolicy, identity, account),
                         !identity.roles().isEmpty());
         return Optional.of(new TokenBinding(credentials, issuer));
@@ -321,6 +322,16 @@ public final class StoredRealmSecurity implements RealmSecurity {
         Authentication verified = authenticated.authentication();
         if (verified == null) {
             verified = account.get().authentication(uri, null, Authentication.NO_EXPIRY);
+        }
+        if (ExternalIds.isExternal(authenticated.authid())) {
+            verified =
+                    new Authentication(
+                            verified.realm(),
+                            account.get().id(authenticated.authid()),
+                            verified.credentials(),
+                            verified.roleLimit(),
+                            verified.expiresAt(),
+                            verified.token());
         }
         return verified.credentials().equals(account.get().credentialsDigest())
                 ? roleResolver.resolveUser(account.get(), verified)

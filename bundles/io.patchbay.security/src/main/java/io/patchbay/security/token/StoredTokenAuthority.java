@@ -98,9 +98,13 @@ public class StoredTokenAuthority implements TokenAuthority {
     }
 
     private static TokenAccount view(Account account) {
+        return view(account, account.id());
+    }
+
+    private static TokenAccount view(Account account, String id) {
         UserRecord user = account.user();
         return new TokenAccount(
-                account.id(),
+                id,
                 user.username(),
                 account.isEnabled(),
                 user.ssoRealmUri(),
@@ -130,7 +134,7 @@ public class StoredTokenAuthority implements TokenAuthority {
         return directory
                 .exactAccount(realm, username)
                 .filter(account -> account.holds(binding, realm))
-                .map(StoredTokenAuthority::view);
+                .map(account -> view(account, binding.accountIn(realm).orElse(account.id())));
     }
 
     @Override

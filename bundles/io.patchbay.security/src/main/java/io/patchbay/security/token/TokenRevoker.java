@@ -1,9 +1,11 @@
 package io.patchbay.security.token;
 
+import io.patchbay.api.auth.ExternalIds;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.session.Authentication.TokenRecord;
 import io.patchbay.security.operation.OperationExecutor;
+import io.patchbay.security.realm.Account;
 import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.realm.StoredRealmSecurity;
 import io.patchbay.security.record.RecordId;
@@ -52,9 +54,10 @@ public final class TokenRevoker implements AutoCloseable {
                 .forEach(user -> revokeTicketsOfOldCredentials(user.realm(), user.name()));
     }
 
-    /** Handles the deletion of a user of the realm or of its SSO realm. */
     private void onUserChanged(StoredRealmSecurity security, Uri realm, String username) {
         if (repository.hasUser(realm, username)) {
+            security.exactAccount(username)
+                    .ifPresent(account -> revokeUnlinked(security.uri(), account));
             return;
         }
         if (!security.uri().equals(realm)) {
@@ -62,6 +65,21 @@ public final class TokenRevoker implements AutoCloseable {
         }
         if (security.exactAccount(username).isEmpty()) {
             revoke(find(repository, RecordId.TOKENS, security.uri(), username, binding -> true));
+        }
+    }
+
+    /** Linking an external identity again must not revive its tokens. */
+    private void revokeUnlinked(Uri realm, Account account) {
+        Predicate<TokenBinding> isUnlinked =
+                binding ->
+                        binding.accountIn(realm)
+                                .filter(
+                                        id ->
+                                                ExternalIds.isExternal(id)
+                                                        && !account.isIdentifiedBy(id))
+                                .isPresent();
+        for (String map : List.of(RecordId.TICKETS, RecordId.TOKENS)) {
+            revoke(find(repository, map, realm, account.username(), isUnlinked));
         }
     }
 

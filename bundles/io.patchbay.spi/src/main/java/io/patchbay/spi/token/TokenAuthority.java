@@ -68,7 +68,8 @@ public interface TokenAuthority {
 
     /**
      * Returns the account that holds a token, even if it is disabled. Empty if the user was deleted
-     * or replaced, or if its credentials have changed since the token was issued.
+     * or replaced, if its credentials have changed since the token was issued, or if the external
+     * identity that requested the token is no longer linked to it.
      */
     Optional<TokenAccount> holder(Uri realm, String username, TokenBinding binding);
 

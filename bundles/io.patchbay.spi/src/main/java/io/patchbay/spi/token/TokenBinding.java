@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Binds a stored ticket or token to the account and roles of the session that issued it. Immutable.
@@ -63,9 +64,16 @@ public record TokenBinding(String credentials, @Nullable Issuer issuer) {
                         credentials, new Issuer(issuer.realm(), issuer.account(), roles, true));
     }
 
+    /** Returns the account ID of the issuing session, if that was a session of the realm. */
+    public Optional<String> accountIn(Uri realm) {
+        return Optional.ofNullable(issuer)
+                .filter(session -> session.realm().equals(realm))
+                .map(Issuer::account);
+    }
+
     /** Returns whether a session of the realm requested the credential. */
     public boolean isIssuedIn(Uri realm) {
-        return issuer != null && issuer.realm().equals(realm);
+        return accountIn(realm).isPresent();
     }
 
     /** Returns the roles that the credential permits in the realm; null if it permits all. */
