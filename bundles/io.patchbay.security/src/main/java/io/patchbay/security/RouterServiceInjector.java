@@ -4,8 +4,6 @@ import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.SessionTerminator;
 import io.patchbay.security.dynamic.AuthProcedureClient;
-import io.patchbay.security.operation.SessionCloser;
-import io.patchbay.security.realm.TokenSessionCloser;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.realm.RealmSecurity;
 
@@ -25,8 +23,7 @@ import java.util.Collection;
         service = {})
 public final class RouterServiceInjector implements RealmDirectory.Listener {
     private final AuthProcedureClient procedureClient;
-    private final SessionCloser closer;
-    private final TokenSessionCloser tokenCloser;
+    private final SessionRevoker revoker;
     private final ListenerRegistration registration;
 
     @Activate
@@ -35,13 +32,10 @@ public final class RouterServiceInjector implements RealmDirectory.Listener {
             @Reference LocalSessions localSessions,
             @Reference SessionTerminator terminator) {
         this.procedureClient = security.procedureClient();
-        this.closer = security.sessionCloser();
-        this.tokenCloser = security.tokenSessionCloser();
+        this.revoker = security.revoker();
         this.registration = security.watch(this);
         procedureClient.connect(localSessions);
-        closer.setTerminator(terminator);
-        tokenCloser.setTerminator(terminator);
-        closer.closeStaleSessions();
+        revoker.setTerminator(terminator);
     }
 
     @Override
@@ -59,7 +53,6 @@ public final class RouterServiceInjector implements RealmDirectory.Listener {
     void deactivate() {
         registration.close();
         procedureClient.disconnect();
-        closer.setTerminator(null);
-        tokenCloser.setTerminator(null);
+        revoker.setTerminator(null);
     }
 }

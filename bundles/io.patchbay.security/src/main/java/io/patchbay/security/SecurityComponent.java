@@ -10,43 +10,26 @@ import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.security.authentication.LoginService;
-import io.patchbay.security.authentication.PasswordRehasher;
 import io.patchbay.security.authentication.RealmAutoCreateLimiter;
-import io.patchbay.security.authentication.RealmPasswordHasher;
 import io.patchbay.security.dynamic.AuthProcedureClient;
-import io.patchbay.security.dynamic.DynamicAuthenticator;
-import io.patchbay.security.dynamic.DynamicAuthorizer;
 import io.patchbay.security.file.RealmFileWatcher;
 import io.patchbay.security.merge.SecurityMergeRule;
 import io.patchbay.security.operation.MasterRealmCreator;
 import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.operation.RealmAutoCreator;
 import io.patchbay.security.operation.SecurityEvent;
-import io.patchbay.security.operation.SessionCloser;
 import io.patchbay.security.operation.SigningKeyProvider;
 import io.patchbay.security.operation.UserOperations;
-import io.patchbay.security.password.DummyPasswordRecords;
-import io.patchbay.security.password.PasswordHashExecutor;
-import io.patchbay.security.password.VerifiedPasswordCache;
 import io.patchbay.security.procedure.SecurityProcedures;
 import io.patchbay.security.realm.StoredRealmDirectory;
-import io.patchbay.security.realm.StoredRealmSecurity;
-import io.patchbay.security.realm.TokenSessionCloser;
-import io.patchbay.security.record.RecordId;
 import io.patchbay.security.repository.SecurityRepository;
 import io.patchbay.security.token.StoredTokenAuthority;
-import io.patchbay.security.token.TokenRevoker;
-import io.patchbay.spi.realm.LoginAttempt;
 import io.patchbay.spi.realm.RealmDirectory;
-import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.MergeRule;
 import io.patchbay.spi.store.Store;
-import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.spi.token.TokenAuthority;
 import io.patchbay.spi.token.TokenSubject;
 import io.patchbay.spi.token.TokenVerifier;
-import io.patchbay.support.crypto.RandomSecrets;
 import io.patchbay.support.reload.FileReloader;
 import io.patchbay.support.reload.LiveSettings;
 import io.patchbay.wamp.Payload;
@@ -111,40 +94,22 @@ public final class SecurityComponent
      */
     private static final int KEY_GENERATION_INTERVAL_S = 10;
 
-    private static final RecordId DUMMY_KEY_ID = RecordId.internal("decoys");
-    private static final int DUMMY_KEY_BYTES = 32;
-
     private final Store store;
     private final SecurityRepository repository;
     private final Path baseDir;
-    private final DummyPasswordRecords dummyRecords;
-    private final AuthProcedureClient procedureClient;
-    private final DynamicAuthenticator authenticator;
-    private final DynamicAuthorizer authorizer;
     private final ScheduledExecutorService worker =
             Executors.newSingleThreadScheduledExecutor(
                     task -> Thread.ofPlatform().name("patchbay-security").daemon().unstarted(task));
 
-    /** Separate from the worker, which hashes passwords while it loads the realm file. */
-    private final ScheduledExecutorService tokenSweeper =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().name("patchbay-security-tokens").daemon().factory());
-
     private final LiveSettings<SecuritySettings> liveSettings;
-    private volatile LoginService loginService;
-    private final RealmPasswordHasher passwordHasher =
-            new RealmPasswordHasher(() -> loginService.hashExecutor());
+    private final AuthenticationServices authentication;
     private final StoredRealmDirectory directory;
     private final OperationExecutor executor;
-    private final SigningKeyProvider signingKeys;
     private final RealmAutoCreateLimiter autoCreateLimiter;
     private final List<ManagementProcedure> procedures;
-    private final SessionCloser sessionCloser;
-    private final TokenSessionCloser tokenSessionCloser;
-    private final ListenerRegistration storeRegistration;
+    private final SessionRevoker revoker;
     private final AdminBootstrap adminBootstrap;
     private final TokenAuthority tokenAuthority;
-    private final TokenRevoker tokenRevoker;
     private volatile RealmFileWatcher watcher;
 
     @Reference(
@@ -165,44 +130,38 @@ public final class SecurityComponent
         SecuritySettings settings = liveSettings.load(properties);
         this.store = store;
         this.repository = new SecurityRepository(store);
-        this.dummyRecords = new DummyPasswordRecords(loadOrCreateDummyKey());
         this.executor = new OperationExecutor(repository);
-
-        this.procedureClient = new AuthProcedureClient(settings.dynamicAuth());
-        this.authenticator = new DynamicAuthenticator(procedureClient);
-        this.authorizer =
-                new DynamicAuthorizer(
-                        procedureClient, settings.authorizerCache(), System::nanoTime);
-        this.loginService = createLoginService(settings);
+        this.authentication =
+                new AuthenticationServices(
+                        settings,
+                        repository,
+                        executor,
+                        this::resolveToken,
+                        (realm, username) ->
+                                publish(UserOperations.loggedInEvent(realm, username)));
         this.watcher = createWatcher(settings);
         watcher.reloadIfChanged();
-        this.directory = new StoredRealmDirectory(repository, this::beginLogin, authorizer);
-        this.signingKeys = new SigningKeyProvider(directory, executor);
+        this.directory =
+                new StoredRealmDirectory(repository, authentication, authentication.authorizer);
+        var signingKeys = new SigningKeyProvider(directory, executor);
         this.autoCreateLimiter =
                 new RealmAutoCreateLimiter(new RealmAutoCreator(executor), System::nanoTime);
         autoCreateLimiter.setLimits(settings.realmAutoCreate());
-        InstantSource clock = InstantSource.system();
-        this.tokenAuthority = new StoredTokenAuthority(directory, executor, clock);
-        this.tokenRevoker = new TokenRevoker(directory, repository, executor);
+        this.tokenAuthority = new StoredTokenAuthority(directory, executor, InstantSource.system());
         this.procedures =
                 SecurityProcedures.all(
-                        executor, passwordHasher, () -> loginService.throttle(), directory);
+                        executor,
+                        authentication.passwordHasher,
+                        authentication::throttle,
+                        directory);
         executor.addListener(this::publish);
-        this.sessionCloser = new SessionCloser(directory, repository);
-        executor.addListener(sessionCloser);
-        watcher.setCredentialsListener(sessionCloser::credentialsChanged);
-        this.tokenSessionCloser = new TokenSessionCloser(directory, repository, clock);
-        this.storeRegistration = repository.listen(this::onCommit);
+        this.revoker = new SessionRevoker(directory, repository, executor);
+        watcher.setCredentialsListener(revoker::credentialsChanged);
         this.adminBootstrap =
                 new AdminBootstrap(
                         new MasterRealmCreator(executor),
                         baseDir.resolve("data/admin-password"),
                         System::getenv);
-        tokenSweeper.scheduleWithFixedDelay(
-                this::closeRevokedSessions,
-                0,
-                TokenSessionCloser.INTERVAL.toMillis(),
-                TimeUnit.MILLISECONDS);
         worker.scheduleWithFixedDelay(this::poll, 0, POLL_INTERVAL_S, TimeUnit.SECONDS);
         worker.scheduleWithFixedDelay(
                 repository::removeOrphans,
@@ -232,67 +191,12 @@ public final class SecurityComponent
             return;
         }
         autoCreateLimiter.setLimits(newSettings.realmAutoCreate());
-        procedureClient.setLimits(newSettings.dynamicAuth());
-        authorizer.setCacheSettings(newSettings.authorizerCache());
-        LoginService previousService = loginService;
-        loginService = createLoginService(newSettings);
-        previousService.hashExecutor().close();
+        authentication.setSettings(newSettings);
         if (!newSettings.realmsFile().equals(previous.realmsFile())) {
             RealmFileWatcher next = createWatcher(newSettings);
-            next.setCredentialsListener(sessionCloser::credentialsChanged);
+            next.setCredentialsListener(revoker::credentialsChanged);
             watcher = next;
         }
-    }
-
-    private void closeRevokedSessions() {
-        tokenSessionCloser.sweep();
-        sessionCloser.sweep();
-    }
-
-    private void onCommit(List<Change> changes) {
-        tokenSessionCloser.onCommit(changes);
-        executor.remoteCredentialChanges(changes)
-                .forEach(user -> sessionCloser.credentialsChanged(user.realm(), user.name()));
-    }
-
-    /**
-     * Returns the key for dummy password records. It is persisted because salts that changed on
-     * restart would reveal which users do not exist.
-     */
-    private byte[] loadOrCreateDummyKey() {
-        Optional<byte[]> storedKey =
-                repository.bytes(DUMMY_KEY_ID).filter(key -> key.length == DUMMY_KEY_BYTES);
-        if (storedKey.isPresent()) {
-            return storedKey.get();
-        }
-        byte[] key = RandomSecrets.bytes(DUMMY_KEY_BYTES);
-        repository
-                .commit(List.of(DUMMY_KEY_ID.put(key)), WriteOrigin.GENERATED)
-                .whenComplete(
-                        (done, failure) -> {
-                            if (failure != null) {
-                                LOG.error(
-                                        "Failed to store the key for dummy password"
-                                                + " records; it will change on restart",
-                                        failure);
-                            }
-                        });
-        return key;
-    }
-
-    private LoginService createLoginService(SecuritySettings newSettings) {
-        var cache = new VerifiedPasswordCache(newSettings.passwordCache(), System::nanoTime);
-        var hashExecutor = new PasswordHashExecutor(newSettings.passwordHashing(), cache);
-        var hasher = new RealmPasswordHasher(hashExecutor);
-        return new LoginService(
-                hashExecutor,
-                authenticator,
-                this::resolveToken,
-                dummyRecords,
-                new PasswordRehasher(repository, hasher, new UserOperations(executor, hasher)),
-                (realm, username) -> publish(UserOperations.loggedInEvent(realm, username)),
-                newSettings.loginThrottle(),
-                System::nanoTime);
     }
 
     private Optional<TokenSubject> resolveToken(Uri realm, TokenKind kind, String token) {
@@ -303,11 +207,6 @@ public final class SecurityComponent
         }
         // Not a rejection, which would make the client discard a valid token.
         throw new WampException(WampError.UNAVAILABLE, Payload.of("no bundle verifies this token"));
-    }
-
-    private LoginAttempt beginLogin(
-            StoredRealmSecurity security, @Nullable String authid, ConnectionInfo connection) {
-        return loginService.begin(security, authid, connection);
     }
 
     private void publish(SecurityEvent event) {
@@ -332,7 +231,7 @@ public final class SecurityComponent
         }
         try {
             adminBootstrap.runIfNeeded(
-                    liveSettings.get().adminPasswordFile(), loginService.hashExecutor());
+                    liveSettings.get().adminPasswordFile(), authentication.hashExecutor());
             if (adminBootstrap.unmetCondition().isEmpty()) {
                 store.completeBootstrap(); // a failure is retried by the next check
                 repository.publishQuota();
@@ -347,17 +246,15 @@ public final class SecurityComponent
                 newSettings.realmsFile(),
                 newSettings.isRealmsFileRequired(baseDir),
                 repository,
-                passwordHasher);
+                authentication.passwordHasher);
     }
 
     @Deactivate
     void deactivate() {
         liveSettings.close();
         worker.shutdown();
-        tokenSweeper.shutdown();
-        storeRegistration.close();
-        loginService.hashExecutor().close();
-        tokenRevoker.close();
+        revoker.close();
+        authentication.close();
         executor.close();
         directory.close();
     }
@@ -367,17 +264,13 @@ public final class SecurityComponent
         return watcher.unmetCondition().or(adminBootstrap::unmetCondition);
     }
 
-    TokenSessionCloser tokenSessionCloser() {
-        return tokenSessionCloser;
-    }
-
-    SessionCloser sessionCloser() {
-        return sessionCloser;
+    SessionRevoker revoker() {
+        return revoker;
     }
 
     /** Returns the client that calls dynamic authenticators and authorizers. */
     AuthProcedureClient procedureClient() {
-        return procedureClient;
+        return authentication.procedureClient;
     }
 
     @Override
@@ -406,8 +299,7 @@ public final class SecurityComponent
     @Override
     public void collect(Sink sink) {
         watcher.collect(sink);
-        loginService.collect(sink);
-        procedureClient.collect(sink);
-        tokenSessionCloser.collect(sink);
+        authentication.collect(sink);
+        revoker.collect(sink);
     }
 }

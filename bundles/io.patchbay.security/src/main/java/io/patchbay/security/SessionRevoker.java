@@ -1,0 +1,87 @@
+package io.patchbay.security;
+
+import io.patchbay.api.listener.ListenerRegistration;
+import io.patchbay.api.metrics.MetricSource;
+import io.patchbay.api.session.SessionTerminator;
+import io.patchbay.security.operation.OperationExecutor;
+import io.patchbay.security.operation.SessionCloser;
+import io.patchbay.security.realm.StoredRealmDirectory;
+import io.patchbay.security.realm.TokenSessionCloser;
+import io.patchbay.security.repository.SecurityRepository;
+import io.patchbay.security.token.TokenRevoker;
+import io.patchbay.spi.store.Change;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Ends the sessions of this node that a change on any node has invalidated: those of changed users
+ * ({@link SessionCloser}) and of expired or revoked tokens ({@link TokenSessionCloser}).
+ * Thread-safe.
+ */
+final class SessionRevoker implements AutoCloseable {
+    /** Its own thread, so that loading the realm file cannot delay a revocation. */
+    private final ScheduledExecutorService sweeper =
+            Executors.newSingleThreadScheduledExecutor(
+                    Thread.ofPlatform().name("patchbay-security-tokens").daemon().factory());
+
+    private final OperationExecutor executor;
+    private final TokenRevoker tokenRevoker;
+    private final SessionCloser userSessions;
+    private final TokenSessionCloser tokenSessions;
+    private final ListenerRegistration registration;
+
+    SessionRevoker(
+            StoredRealmDirectory directory,
+            SecurityRepository repository,
+            OperationExecutor executor) {
+        this.executor = executor;
+        this.tokenRevoker = new TokenRevoker(directory, repository, executor);
+        this.userSessions = new SessionCloser(directory, repository);
+        this.tokenSessions = new TokenSessionCloser(directory, repository, InstantSource.system());
+        executor.addListener(userSessions);
+        this.registration = repository.listen(this::onCommit);
+        long interval = TokenSessionCloser.INTERVAL.toMillis();
+        sweeper.scheduleWithFixedDelay(this::sweep, 0, interval, TimeUnit.MILLISECONDS);
+    }
+
+    /** Sets the service that kills sessions, or {@code null}, and catches up on missed changes. */
+    void setTerminator(@Nullable SessionTerminator terminator) {
+        userSessions.setTerminator(terminator);
+        tokenSessions.setTerminator(terminator);
+        userSessions.closeStaleSessions();
+    }
+
+    /** Handles a credential change made by the realm file or on another node. */
+    void credentialsChanged(Uri realm, String username) {
+        userSessions.credentialsChanged(realm, username);
+    }
+
+    private void onCommit(List<Change> changes) {
+        tokenSessions.onCommit(changes);
+        executor.remoteCredentialChanges(changes)
+                .forEach(user -> credentialsChanged(user.realm(), user.name()));
+    }
+
+    private void sweep() {
+        tokenSessions.sweep();
+        userSessions.sweep();
+    }
+
+    void collect(MetricSource.Sink sink) {
+        tokenSessions.collect(sink);
+    }
+
+    @Override
+    public void close() {
+        sweeper.shutdown();
+        registration.close();
+        tokenRevoker.close();
+    }
+}
