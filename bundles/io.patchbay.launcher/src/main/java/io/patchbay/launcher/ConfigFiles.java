@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -52,24 +53,17 @@ final class ConfigFiles {
         features.add(FeatureCatalog.PLATFORM);
         var components = new HashMap<String, SettingsFile.Instances>();
         for (Feature.Entry bundle : catalog.bundles(features)) {
-            if (bundle.artifact().startsWith(PREFIX)) {
-                // The PID of a bundle is its name, which keeps the files of a removed jar valid.
-                SettingsDeclaration.read(bundle.jar())
-                        .filter(declared -> !declared.isEmpty())
-                        .ifPresentOrElse(
-                                declared ->
-                                        declared.forEach(
-                                                each ->
-                                                        components.put(
-                                                                each.pid(), each.instances())),
-                                () ->
-                                        components.put(
-                                                bundle.artifact(),
-                                                SettingsFile.Instances.ONE_OR_MORE));
+            if (!bundle.artifact().startsWith(PREFIX)) {
+                continue;
             }
-        }
-        for (String name : List.of("http", "transport.longpoll", "transport.sse")) {
-            components.putIfAbsent(PREFIX + name, SettingsFile.Instances.ONE_OR_MORE);
+            Optional<List<SettingsDeclaration>> declared = SettingsDeclaration.read(bundle.jar());
+            if (declared.isPresent()) {
+                declared.get().forEach(each -> components.put(each.pid(), each.instances()));
+            } else {
+                // A PID is usually the name of its bundle, so the file of a removed jar stays
+                // valid.
+                components.put(bundle.artifact(), SettingsFile.Instances.ONE_OR_MORE);
+            }
         }
         return new ConfigFiles(components, layout.etc(), layout.deploy());
     }

@@ -58,9 +58,8 @@ final class ConfigurationReference {
     private static List<ReferenceEntry> settings() throws Exception {
         var rows = new TreeMap<String, List<String>>();
         records().forEach((id, type) -> rows.put(id, rows(type)));
-        List<String> http = rows.getOrDefault("io.patchbay.http", new ArrayList<>());
-        List<String> rawSocket =
-                rows.getOrDefault("io.patchbay.transport.rawsocket", new ArrayList<>());
+        List<String> http = rows.get("io.patchbay.http");
+        List<String> rawSocket = rows.get("io.patchbay.transport.rawsocket");
         var common = new ArrayList<>(http);
         common.retainAll(rawSocket);
         http.removeAll(common);

@@ -5,8 +5,6 @@ import org.jspecify.annotations.Nullable;
 import java.io.File;
 import java.io.IOException;
 import java.io.StringReader;
-import java.lang.annotation.Annotation;
-import java.lang.reflect.Method;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,7 +13,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
@@ -23,17 +20,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Creates a {@link ConfigReader} for the properties of a Declarative Services component. May block
- * on file I/O.
- *
- * <p>A component must not fall back to defaults if its configuration is invalid. On activation, it
- * either reports that it is not ready or throws the {@link ConfigException}, which makes a starting
- * router exit. On modification, it logs the error and keeps its previous configuration.
- *
- * <p>{@code patchbay config check} calls the method {@code static void
- * checkConfiguration(Map<String, Object> properties, Path base)} of a component class, if it has
- * one, outside the OSGi framework. The method must have no side effects and throw a {@link
- * ConfigException} for an invalid configuration. It may return a {@code List<String>} of warnings.
+ * Reads the files and the properties of Declarative Services components, which {@link
+ * SettingsBinder} binds to records. May block on file I/O.
  */
 public final class ComponentConfig {
     private static final String FILE = "felix.fileinstall.filename";
@@ -52,26 +40,10 @@ public final class ComponentConfig {
      * Returns a reader in which every declared key has its configured or default value.
      *
      * @param pid the source name for error messages, if the properties contain no file name or PID
-     * @param definition the annotation type that declares the keys and defaults
      * @param prefixes the prefixes of further keys, which the caller validates
      * @throws ConfigException if a key is unknown or set twice, or refers to an unset variable
      */
-    public static ConfigReader read(
-            String pid,
-            Class<? extends Annotation> definition,
-            Map<String, ?> properties,
-            String... prefixes) {
-        var defaults = new TreeMap<String, Object>();
-        for (Method key : definition.getDeclaredMethods()) {
-            defaults.put(
-                    propertyName(key.getName()),
-                    Objects.requireNonNullElse(key.getDefaultValue(), ""));
-        }
-        return read(pid, defaults, properties, prefixes);
-    }
-
-    /** Like {@link #read(String, Class, Map, String...)}, with the keys and defaults in a map. */
-    public static ConfigReader read(
+    static ConfigReader read(
             String pid, Map<String, ?> defaults, Map<String, ?> properties, String... prefixes) {
         // Configuration Admin keeps only the last of duplicate keys, so the file is read again.
         Set<String> keysInFile =
@@ -178,10 +150,5 @@ public final class ComponentConfig {
             return file.substring(file.lastIndexOf('/') + 1);
         }
         return properties.get(SERVICE_PID) instanceof String configured ? configured : pid;
-    }
-
-    /** Maps an annotation method name to its property name, as Declarative Services does. */
-    private static String propertyName(String method) {
-        return method.replace("$", "").replace("__", "\0").replace('_', '.').replace('\0', '_');
     }
 }

@@ -289,15 +289,6 @@ public final class ConfigReader {
         }
     }
 
-    /**
-     * Returns a required timeout or interval whose key ends in {@code ms}.
-     *
-     * @throws ConfigException unless it is between {@code minMillis} and one day
-     */
-    public Duration getMillis(String key, int minMillis) {
-        return Duration.ofMillis(getLong(key, minMillis, Duration.ofDays(1).toMillis()));
-    }
-
     /** Returns a required boolean: {@code true}, {@code false}, {@code on} or {@code off}. */
     public boolean getBoolean(String key) {
         return switch (String.valueOf(value(key))) {
