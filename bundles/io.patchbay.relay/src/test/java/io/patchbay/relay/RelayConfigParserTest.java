@@ -44,7 +44,6 @@ class RelayConfigParserTest {
     void parsesBondyKeys() {
         Map<String, Object> properties =
                 Map.of(
-                        "service.pid", "io.patchbay.relay",
                         "core", "on",
                         "core.endpoint", "core.example.com:18092",
                         "core.reconnect.backoff.min", "2s",
