@@ -13,7 +13,6 @@ import static io.patchbay.api.management.Schema.anyOf;
 import static io.patchbay.api.management.Schema.enumOf;
 import static io.patchbay.api.management.Schema.mapOf;
 import static io.patchbay.api.management.Schema.object;
-import static io.patchbay.bridge.config.BridgeSpecRepository.PAUSED;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
@@ -33,7 +32,6 @@ import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.ReplayRejectedException;
 import io.patchbay.expression.InvalidExpressionException;
-import io.patchbay.spi.store.Store;
 import io.patchbay.support.secret.SecretReferences;
 import io.patchbay.support.spec.SpecRepository;
 import io.patchbay.wamp.Payload;
@@ -106,39 +104,30 @@ final class BridgeProcedures {
                     .required(STRING, "cause")
                     .optional(ANY, "content");
 
-    private final Control control;
+    private final BridgeController control;
+    private final BridgeSpecRepository specs;
+    private final LinkAndMappingManager bridges;
+    private final SpecValidator validator;
     private final SpecRepository<LinkSpec> links;
     private final SpecRepository<MappingSpec> mappings;
     private final Executor worker;
-
-    /** The bridge operations that the procedures depend on. */
-    interface Control {
-        SpecValidator validator();
-
-        BridgeSpecRepository specs();
-
-        LinkAndMappingManager bridges();
-
-        /** Returns the store, or throws if it is unavailable. */
-        Store store();
-
-        /** Returns the result of applying a mapping to a sample, without sending anything. */
-        Map<String, Object> preview(MappingSpec spec, Map<String, Object> sample)
-                throws InvalidExpressionException, ConversionException;
-
-        /** Applies the stored specifications. The stage completes when they are in effect. */
-        CompletionStage<Void> reconcile();
-    }
 
     /**
      * Creates the procedures.
      *
      * @param worker the executor for blocking file operations
      */
-    BridgeProcedures(Control control, Executor worker) {
+    BridgeProcedures(
+            BridgeController control,
+            BridgeSpecRepository specs,
+            SpecValidator validator,
+            Executor worker) {
+        this.specs = specs;
+        this.validator = validator;
+        this.bridges = validator.bridges();
         this.control = control;
-        this.links = control.specs().linkRepository();
-        this.mappings = control.specs().mappingRepository();
+        this.links = specs.linkRepository();
+        this.mappings = specs.mappingRepository();
         this.worker = worker;
     }
 
@@ -177,7 +166,7 @@ final class BridgeProcedures {
                         .handledBy(onWorker(this::update)),
                 onMaster("bridge.remove", "Remove a mapping", name)
                         .route("DELETE /bridges/{mapping}")
-                        .handledBy(call -> remove(call, mappings, PAUSED)),
+                        .handledBy(call -> remove(call, mappings)),
                 onMaster("bridge.get", "Get a mapping", name)
                         .returns(MAPPING_SPEC)
                         .route("GET /bridges/{mapping}")
@@ -259,7 +248,7 @@ final class BridgeProcedures {
 
     /** Rejects a change that would break a mapping, such as another connector or version. */
     private void requireSupportForMappings(LinkSpec link) {
-        for (MappingSpec mapping : control.specs().mappings()) {
+        for (MappingSpec mapping : specs.mappings()) {
             if (mapping.link().equals(link.name())
                     && findError(mapping, links.all().get(link.name())).isEmpty()) {
                 Optional<String> error = findError(mapping, link);
@@ -275,7 +264,7 @@ final class BridgeProcedures {
 
     private Optional<String> findError(MappingSpec mapping, @Nullable LinkSpec link) {
         try {
-            control.validator().validateOptions(mapping, link);
+            validator.validateOptions(mapping, link);
             return Optional.empty();
         } catch (ConfigException e) {
             return Optional.of(String.valueOf(e.getMessage()));
@@ -288,14 +277,13 @@ final class BridgeProcedures {
                 json,
                 LINK,
                 link -> {
-                    control.validator().validateLink(link);
+                    validator.validateLink(link);
                     var changed = new HashMap<>(links.all());
                     changed.put(link.name(), link);
-                    control.validator()
-                            .validateClientIds(
-                                    mappings.all().values(),
-                                    changed,
-                                    mapping -> mapping.link().equals(link.name()));
+                    validator.validateClientIds(
+                            mappings.all().values(),
+                            changed,
+                            mapping -> mapping.link().equals(link.name()));
                 });
     }
 
@@ -304,23 +292,23 @@ final class BridgeProcedures {
     }
 
     private CompletionStage<Payload> listLinks(ManagementCall call) {
-        return result(control.specs().links().stream().map(this::describeLink).toList());
+        return result(specs.links().stream().map(this::describeLink).toList());
     }
 
     private Map<String, Object> describeLink(LinkSpec spec) {
-        Map<String, Object> view = new SpecRedactor(control.bridges()).redact(spec);
-        view.put(ERROR, Objects.toString(control.bridges().linkError(spec.name()), ""));
+        Map<String, Object> view = new SpecRedactor(bridges).redact(spec);
+        view.put(ERROR, Objects.toString(bridges.linkError(spec.name()), ""));
         return view;
     }
 
     private Map<String, Object> describeMapping(MappingSpec spec) {
-        return new SpecRedactor(control.bridges()).redact(spec, links.all().get(spec.link()));
+        return new SpecRedactor(bridges).redact(spec, links.all().get(spec.link()));
     }
 
     private CompletionStage<Payload> add(ManagementCall call) {
         MappingSpec spec = readAndValidate(SpecRedactor.restore(call.dictArg(MAPPING), Map.of()));
         return apply(
-                mappings.add(control.store(), spec.name(), spec.json(), PAUSED),
+                mappings.add(control.store(), spec.name(), spec.json()),
                 Payload.of(describeMapping(spec)));
     }
 
@@ -342,31 +330,30 @@ final class BridgeProcedures {
                     validate(spec);
                     var changed = new HashMap<>(mappings.all());
                     changed.put(spec.name(), spec);
-                    control.validator()
-                            .validateClientIds(changed.values(), links.all(), spec::equals);
+                    validator.validateClientIds(changed.values(), links.all(), spec::equals);
                 });
     }
 
     private void validate(MappingSpec spec) {
-        control.validator().validateMapping(spec, links.all().get(spec.link()));
+        validator.validateMapping(spec, links.all().get(spec.link()));
     }
 
     private MappingSpec requireMappingSpec(ManagementCall call) {
-        return control.specs().requireMapping(call.stringArg(NAME));
+        return specs.requireMapping(call.stringArg(NAME));
     }
 
     private CompletionStage<Payload> list(ManagementCall call) {
-        return result(control.specs().mappings().stream().map(this::describeMapping).toList());
+        return result(specs.mappings().stream().map(this::describeMapping).toList());
     }
 
     private CompletionStage<Payload> pause(ManagementCall call, boolean isPaused) {
         String name = call.stringArg(NAME);
-        return apply(control.specs().pause(control.store(), name, isPaused), Payload.EMPTY);
+        return apply(specs.pause(control.store(), name, isPaused), Payload.EMPTY);
     }
 
     private CompletionStage<Payload> restart(ManagementCall call) {
         String name = requireMappingSpec(call).name();
-        return CompletableFuture.runAsync(() -> control.bridges().restart(name), worker)
+        return CompletableFuture.runAsync(() -> bridges.restart(name), worker)
                 .thenApply(ignored -> Payload.EMPTY);
     }
 
@@ -392,10 +379,9 @@ final class BridgeProcedures {
         }
     }
 
-    private CompletionStage<Payload> remove(
-            ManagementCall call, SpecRepository<?> repository, String... relatedMaps) {
+    private CompletionStage<Payload> remove(ManagementCall call, SpecRepository<?> repository) {
         String name = call.stringArg(NAME);
-        return apply(repository.remove(control.store(), name, relatedMaps), Payload.EMPTY);
+        return apply(repository.remove(control.store(), name), Payload.EMPTY);
     }
 
     private CompletionStage<Payload> apply(CompletionStage<Void> commit, Payload result) {
@@ -405,13 +391,12 @@ final class BridgeProcedures {
     private CompletionStage<Payload> status(ManagementCall call) {
         return call.has(NAME)
                 ? result(runningMapping(call).status())
-                : result(
-                        control.bridges().mappings().stream().map(RunningMapping::status).toList());
+                : result(bridges.mappings().stream().map(RunningMapping::status).toList());
     }
 
     private RunningMapping runningMapping(ManagementCall call) {
         String name = call.stringArg(NAME);
-        return control.bridges().mapping(name).orElseThrow(() -> mappings.notFound(name));
+        return bridges.mapping(name).orElseThrow(() -> mappings.notFound(name));
     }
 
     private CompletionStage<Payload> check(ManagementCall call) {
@@ -420,7 +405,7 @@ final class BridgeProcedures {
         MappingSpec spec = mappings.parse(json, MAPPING, this::validate);
         Map<String, Object> sample = call.has("sample") ? call.dictArg("sample") : Map.of();
         try {
-            return result(control.preview(spec, sample));
+            return result(validator.dryRun().apply(spec).preview(sample));
         } catch (ConfigException
                 | ConnectorException
                 | InvalidExpressionException

@@ -7,14 +7,17 @@ import io.patchbay.bridge.convert.ConversionContext;
 import io.patchbay.bridge.convert.ConversionException;
 import io.patchbay.bridge.convert.ConverterLookup;
 import io.patchbay.bridge.convert.InboundConverter;
+import io.patchbay.bridge.convert.LoopDetector;
 import io.patchbay.bridge.convert.OutboundConverter;
 import io.patchbay.bridge.convert.PayloadEncoding;
 import io.patchbay.bridge.convert.RecordFields;
+import io.patchbay.bridge.mapping.BridgeContext;
 import io.patchbay.bridge.mapping.ConverterRegistry;
 import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.JsonValues;
+import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
@@ -172,5 +175,17 @@ record MappingDryRun(MappingSpec spec, ConversionContext context, ConverterRegis
                 Map.entry("args", request.payload().args()),
                 Map.entry("kwargs", request.payload().kwargs()),
                 Map.entry("options", request.options().asMap()));
+    }
+
+    /** Prepares a dry run with the links and converters of this node. */
+    static MappingDryRun of(MappingSpec spec, LinkAndMappingManager bridges) {
+        BridgeContext context = bridges.context();
+        var conversion =
+                new ConversionContext(
+                        bridges.templateContext(spec.link()),
+                        new LoopDetector(context.origin(), spec.link()),
+                        context.formats(),
+                        new MappingStats());
+        return new MappingDryRun(spec, conversion, context.converters());
     }
 }

@@ -2,6 +2,7 @@ package io.patchbay.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.bridge.BridgeConnector;
 import io.patchbay.api.bridge.BrokerConnection;
@@ -9,7 +10,9 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.spi.store.Change;
 import io.patchbay.support.spec.UnknownKeyPolicy;
+import io.patchbay.testsupport.MemoryStore;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +40,8 @@ class BridgeComponentTest {
                 Map.of(
                         "getProperty",
                         base.toString(),
+                        "getServiceReferences",
+                        List.of(),
                         "getBundle",
                         stub(Bundle.class, Map.of("getVersion", Version.emptyVersion))));
     }
@@ -92,7 +97,7 @@ class BridgeComponentTest {
     private void reload(BridgeComponent component, String json) throws IOException {
         Files.writeString(base.resolve("etc/bridges.json"), json.replace('`', '"'));
         component.modified(Map.of());
-        component.reconcile().toCompletableFuture().join();
+        component.controller().reconcile().toCompletableFuture().join();
     }
 
     @ParameterizedTest
@@ -212,6 +217,28 @@ class BridgeComponentTest {
     }
 
     @Test
+    void requiredMappingBlocksReadinessUnlessItsLinkIsQuarantined() throws IOException {
+        Files.createDirectories(base.resolve("etc"));
+        var realm = new FakeRealm();
+        var store = new MemoryStore();
+        var component = new BridgeComponent(context(), Map.of(), realm, realm);
+        try {
+            component.addStore(store);
+            reload(
+                    component,
+                    "{`subscriptions`: [{`name`: `orders`, `bridge`: `erp`, `ready`: true,"
+                            + " `match`: {`realm`: `a`, `topic`: `a`}, `action`: {}}]}");
+            await().until(() -> component.unmetCondition().orElse("").contains("link erp"));
+
+            store.commit(List.of(Change.put("bridge.links", "erp", new byte[] {'?'})));
+
+            await().until(() -> component.unmetCondition().isEmpty());
+        } finally {
+            component.deactivate();
+        }
+    }
+
+    @Test
     void excludesSecondManagerFromTheQueueDirectory() {
         var realm = new FakeRealm();
         var first = new BridgeComponent(context(), Map.of(), realm, realm);
@@ -241,7 +268,7 @@ class BridgeComponentTest {
             RunningMapping before = component.bridges().mapping("orders").orElseThrow();
 
             component.modified(Map.of("link.erp.url", "http://localhost"));
-            component.reconcile().toCompletableFuture().join();
+            component.controller().reconcile().toCompletableFuture().join();
 
             assertThat(component.specs().links()).hasSize(1);
             assertThat(component.bridges().mapping("orders")).containsSame(before);
@@ -260,11 +287,11 @@ class BridgeComponentTest {
 
             Files.writeString(base.resolve("a.json"), "{\"links\": [{\"name\": \"erp\"}]}");
             component.modified(properties);
-            component.reconcile().toCompletableFuture().join();
+            component.controller().reconcile().toCompletableFuture().join();
             Files.delete(base.resolve("a.json"));
             component.modified(properties);
             component.modified(Map.of("file", "b.json"));
-            component.reconcile().toCompletableFuture().join();
+            component.controller().reconcile().toCompletableFuture().join();
 
             assertThat(component.unmetCondition()).isEmpty();
             assertThat(component.specs().links()).hasSize(1);

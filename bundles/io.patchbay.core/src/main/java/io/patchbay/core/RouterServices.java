@@ -10,6 +10,7 @@ import io.patchbay.api.session.SessionTerminator;
 import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.core.meta.RoutingProcedures;
 import io.patchbay.spi.cluster.ClusterProtocol;
+import io.patchbay.spi.deploy.ShutdownParticipant;
 import io.patchbay.support.deploy.BundleAbsenceWatcher;
 import io.patchbay.support.deploy.PendingStart;
 
@@ -59,7 +60,14 @@ public final class RouterServices {
         this.clusterPresence =
                 BundleAbsenceWatcher.whenAbsent(bundle, CLUSTER, router::onClusterAbsent);
         register(ReadyCheck.class, router::unmetCondition, ReadyCheck.ROUTING);
-        register(Runnable.class, router::drain, "patchbay.shutdown=drain");
+        register(
+                ShutdownParticipant.class,
+                new ShutdownParticipant() {
+                    @Override
+                    public void drain() {
+                        router.drain();
+                    }
+                });
         register(MetricSource.class, router.newMetrics());
         register(SessionTerminator.class, router.realms());
         this.taps =

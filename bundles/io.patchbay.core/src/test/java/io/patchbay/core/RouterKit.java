@@ -275,7 +275,7 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
         realms.restoreEvents();
     }
 
-    /** Replaces and reloads the realm file. */
+    /** Replaces and reloads the realm file, and confirms its plan. */
     public void realms(String json) {
         try {
             Path temporary = file.resolveSibling("realms.json.new");
@@ -285,6 +285,7 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
             throw new UncheckedIOException(e);
         }
         watcher.reloadIfChanged();
+        watcher.ownership().plan().ifPresent(plan -> watcher.ownership().apply(plan.id()));
         settle();
         otherNodes.forEach(other -> other.realms(json));
     }

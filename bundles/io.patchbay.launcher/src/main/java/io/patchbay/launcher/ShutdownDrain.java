@@ -15,17 +15,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 
 /**
- * Drains the router before the framework stops: runs every {@link Runnable} service with the
- * property {@code patchbay.shutdown=drain}, all at once, and waits for them for a bounded time.
- * Services with {@code patchbay.shutdown=sources} run first, for at most half of that time, so that
- * their last messages still reach sessions and other nodes.
+ * Drains the router before the framework stops: runs the phases of all {@code ShutdownParticipant}
+ * services, and waits for them for a bounded time. Stopping the sources may take half of that time.
  */
 final class ShutdownDrain {
     private static final Logger LOG = LoggerFactory.getLogger(ShutdownDrain.class);
-    private static final String FILTER = "(patchbay.shutdown=drain)";
-    private static final String SOURCES_FILTER = "(patchbay.shutdown=sources)";
+    private static final String PARTICIPANT = "io.patchbay.spi.deploy.ShutdownParticipant";
 
     private final BundleContext system;
     private final Duration timeout;
@@ -37,24 +35,25 @@ final class ShutdownDrain {
 
     void run() throws InterruptedException {
         long start = System.nanoTime();
-        if (!runPhase(SOURCES_FILTER, timeout.dividedBy(2))) {
+        if (!runPhase("stopSources", timeout.dividedBy(2))) {
             LOG.warn("Timed out waiting for sources to stop; continuing the shutdown");
         }
-        if (!runPhase(FILTER, timeout.minusNanos(System.nanoTime() - start))) {
+        if (!runPhase("drain", timeout.minusNanos(System.nanoTime() - start))) {
             LOG.warn(
                     "Draining sessions timed out after {} s; continuing the shutdown",
                     timeout.toSeconds());
         }
     }
 
-    /** Runs the matching services concurrently and returns false on timeout. */
-    private boolean runPhase(String filter, Duration limit) throws InterruptedException {
+    /** Runs a phase on all participants concurrently and returns false on timeout. */
+    @SuppressWarnings("unchecked") // a participant is a Consumer<String>
+    private boolean runPhase(String phase, Duration limit) throws InterruptedException {
         Executor threads = Thread.ofPlatform().name("patchbay-drain").daemon()::start;
         var running =
-                services(filter).stream()
-                        .map(reference -> (Runnable) system.getService(reference))
+                participants().stream()
+                        .map(reference -> (Consumer<String>) system.getService(reference))
                         .filter(Objects::nonNull)
-                        .map(task -> CompletableFuture.runAsync(task, threads))
+                        .map(each -> CompletableFuture.runAsync(() -> each.accept(phase), threads))
                         .toArray(CompletableFuture<?>[]::new);
         try {
             CompletableFuture.allOf(running).get(limit.toMillis(), MILLISECONDS);
@@ -67,10 +66,9 @@ final class ShutdownDrain {
     }
 
     /** Includes services that also implement API types, of which the launcher has its own copy. */
-    private List<ServiceReference<?>> services(String filter) {
+    private List<ServiceReference<?>> participants() {
         try {
-            ServiceReference<?>[] references =
-                    system.getAllServiceReferences(Runnable.class.getName(), filter);
+            ServiceReference<?>[] references = system.getAllServiceReferences(PARTICIPANT, null);
             return references == null ? List.of() : List.of(references);
         } catch (InvalidSyntaxException e) {
             throw new IllegalStateException(e);

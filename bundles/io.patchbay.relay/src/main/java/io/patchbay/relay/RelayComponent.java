@@ -1,7 +1,5 @@
 package io.patchbay.relay;
 
-import io.patchbay.api.config.SettingsBinder;
-import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
@@ -17,6 +15,8 @@ import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.store.Store;
 import io.patchbay.support.metrics.ScopedSink;
 import io.patchbay.support.plugin.Providers;
+import io.patchbay.support.reload.LiveSettings;
+import io.patchbay.support.spec.SpecConfiguration;
 import io.patchbay.support.spec.SpecRepository;
 
 import org.jspecify.annotations.Nullable;
@@ -48,8 +48,8 @@ import java.util.concurrent.RejectedExecutionException;
         name = RelayComponent.PID,
         configurationPid = RelayComponent.PID,
         immediate = true,
-        service = {ManagementProcedures.class, MetricSource.class, ReadyCheck.class})
-public final class RelayComponent implements ManagementProcedures, MetricSource, ReadyCheck {
+        service = {ManagementProcedures.class, MetricSource.class})
+public final class RelayComponent implements ManagementProcedures, MetricSource {
     static final String PID = "io.patchbay.relay";
     static final String FILE = PID + ".cfg";
 
@@ -63,6 +63,8 @@ public final class RelayComponent implements ManagementProcedures, MetricSource,
                     task -> Thread.ofPlatform().name("patchbay-relay").daemon().unstarted(task));
     private final Providers<Serializer> serializers = new Providers<>(Serializer.class);
     private final SpecRepository<RelaySpec> specs;
+    private final LiveSettings<RelaySettings> settings = new LiveSettings<>(RelaySettings.class);
+    private final SpecConfiguration configuration;
     private final Store store;
     private final RelayManager relays;
     private final RelayProcedures procedures;
@@ -90,18 +92,15 @@ public final class RelayComponent implements ManagementProcedures, MetricSource,
         this.relays = new RelayManager(context);
         this.procedures = new RelayProcedures(specs, store, relays, this::reconcile);
         this.storeRegistration = specs.listen(store, this::reconcile);
-        specs.refresh(store);
+        this.configuration = new SpecConfiguration(store, specs, FILE);
         modified(properties);
     }
 
     @Modified
     void modified(Map<String, Object> properties) {
-        specs.configure(FILE, () -> parse(properties));
+        settings.update(properties, it -> configuration.update(it.documents(), properties));
+        specs.refresh(store);
         reconcile();
-    }
-
-    private static Map<String, Object> parse(Map<String, Object> properties) {
-        return SettingsBinder.bind(RelaySettings.class, properties).documents();
     }
 
     private CompletionStage<Void> reconcile() {
@@ -125,6 +124,8 @@ public final class RelayComponent implements ManagementProcedures, MetricSource,
 
     @Deactivate
     void deactivate() {
+        settings.close();
+        configuration.close();
         storeRegistration.close();
         worker.shutdown();
         relays.close();
@@ -164,11 +165,6 @@ public final class RelayComponent implements ManagementProcedures, MetricSource,
         }
         relays.setCluster(null);
         reconcile();
-    }
-
-    @Override
-    public Optional<String> unmetCondition() {
-        return specs.unmetCondition();
     }
 
     @Override

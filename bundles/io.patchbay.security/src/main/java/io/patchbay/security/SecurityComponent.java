@@ -195,6 +195,7 @@ public final class SecurityComponent
         if (!newSettings.realmsFile().equals(previous.realmsFile())) {
             RealmFileWatcher next = createWatcher(newSettings);
             next.setCredentialsListener(revoker::credentialsChanged);
+            watcher.close();
             watcher = next;
         }
     }
@@ -253,6 +254,7 @@ public final class SecurityComponent
     void deactivate() {
         liveSettings.close();
         worker.shutdown();
+        watcher.close();
         revoker.close();
         authentication.close();
         executor.close();
@@ -298,7 +300,6 @@ public final class SecurityComponent
 
     @Override
     public void collect(Sink sink) {
-        watcher.collect(sink);
         authentication.collect(sink);
         revoker.collect(sink);
     }

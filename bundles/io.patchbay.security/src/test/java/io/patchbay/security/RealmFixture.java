@@ -9,6 +9,7 @@ import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.realm.StoredRealmSecurity;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.repository.SecurityRepository;
+import io.patchbay.support.reload.FilePlan;
 import io.patchbay.testsupport.MemoryStore;
 import io.patchbay.wamp.Uri;
 
@@ -17,6 +18,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 
 /** A test fixture that loads realms from a temporary realm file. */
 public final class RealmFixture {
@@ -70,11 +72,16 @@ public final class RealmFixture {
         }
         file.toFile().deleteOnExit();
         watcher = new RealmFileWatcher(file, repository, hasher);
-        loadRealms(json);
+        editRealms(json);
     }
 
-    /** Overwrites the realm file and reloads it. */
+    /** Overwrites the realm file, reloads it and confirms its plan. */
     public void loadRealms(String json) {
+        editRealms(json).ifPresent(plan -> watcher.ownership().apply(plan.id()));
+    }
+
+    /** Overwrites the realm file, reloads it and returns the plan that waits for confirmation. */
+    public Optional<FilePlan> editRealms(String json) {
         try {
             // vary the size to force a reload
             Files.writeString(file, json + " ".repeat(writes++));
@@ -82,6 +89,7 @@ public final class RealmFixture {
             throw new UncheckedIOException(e);
         }
         watcher.reloadIfChanged();
+        return watcher.ownership().plan();
     }
 
     /**

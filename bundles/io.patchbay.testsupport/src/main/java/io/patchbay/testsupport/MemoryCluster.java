@@ -7,11 +7,8 @@ import io.patchbay.spi.store.RecordMap;
 import io.patchbay.spi.store.Store;
 
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The non-persistent stores of several nodes. Changes to replicated maps are visible on all nodes
@@ -20,17 +17,10 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class MemoryCluster {
     private final MemoryStore shared = new MemoryStore();
-    private final Set<String> members = ConcurrentHashMap.newKeySet();
 
     /** Adds a node and returns its store. */
     public Store addNode(String name) {
-        members.add(name);
         return new NodeStore(name);
-    }
-
-    /** Removes a node from the {@link Store#peerNames} of the others. */
-    public void removeNode(String name) {
-        members.remove(name);
     }
 
     private final class NodeStore implements Store {
@@ -63,13 +53,6 @@ public final class MemoryCluster {
         @Override
         public String nodeName() {
             return node;
-        }
-
-        @Override
-        public Set<String> peerNames() {
-            var peers = new HashSet<>(members);
-            peers.remove(node);
-            return peers;
         }
 
         @Override

@@ -1,11 +1,8 @@
 package io.patchbay.bridge.config;
 
-import static io.patchbay.support.reload.FileManifests.digest;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.bridge.spec.BridgeSpecFile;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
@@ -16,10 +13,8 @@ import io.patchbay.spi.store.CorruptRecordException;
 import io.patchbay.spi.store.Store;
 import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.support.io.PrivateFiles;
-import io.patchbay.support.reload.FileManifests;
 import io.patchbay.support.spec.SpecRepository;
 
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,15 +27,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * Merges the link and mapping specifications from the configuration with those created through the
- * management API, which are in the store.
+ * The link and mapping specifications in the store, which the management API and two files write.
  *
  * <p>A cached copy is used until the store is available, so that mappings are running before any
  * client can publish. Thread-safe.
@@ -50,26 +41,25 @@ public final class BridgeSpecRepository {
     private static final String MAPPINGS = "bridge.mappings";
 
     /** The store map of paused flags, which override the specifications. */
-    public static final String PAUSED = "bridge.paused";
+    private static final String PAUSED = "bridge.paused";
 
     private static final String ORIGIN = "bridge.origin";
-    private static final String LINK_KEY = "link ";
-    private static final String MAPPING_KEY = "mapping ";
     private static final Logger LOG = LoggerFactory.getLogger(BridgeSpecRepository.class);
 
     private final Path cacheFile;
     private final SpecRepository<LinkSpec> links =
             new SpecRepository<>("link", LINKS, LinkSpec::read);
     private final SpecRepository<MappingSpec> mappings =
-            new SpecRepository<>("mapping", MAPPINGS, MappingSpec::read);
+            new SpecRepository<>("mapping", MAPPINGS, MappingSpec::read, PAUSED);
     private final SpecRepository<Boolean> paused =
             new SpecRepository<>("paused flag", PAUSED, (flag, ignored) -> flag.asBoolean(false));
     private final Map<String, SpecRepository<?>> repositories =
             Map.of(LINKS, links, MAPPINGS, mappings, PAUSED, paused);
-    private volatile @Nullable FileManifests manifests;
-
-    /** The digests of the configured specifications, or null until the file has been accepted. */
-    private @Nullable Map<String, byte[]> digests;
+    private final DeclarationFile settingsFile =
+            new DeclarationFile("bridge-settings", List.of(links));
+    private final DeclarationFile bridgeFile =
+            new DeclarationFile("bridges", List.of(links, mappings));
+    private final List<DeclarationFile> files = List.of(settingsFile, bridgeFile);
 
     private volatile String origin = Long.toHexString(ThreadLocalRandom.current().nextLong());
 
@@ -86,6 +76,7 @@ public final class BridgeSpecRepository {
                 ConfigReader cache = ConfigReader.of("", Json.read(Files.readAllBytes(cacheFile)));
                 origin = cache.getString(ORIGIN);
                 repositories.forEach((map, specs) -> specs.load(cache.get(map).asMap()));
+                files.forEach(file -> file.restore(cache.get(file.kind()).asMap()));
             }
         } catch (IOException | InvalidJsonException | RuntimeException e) {
             LOG.warn(
@@ -96,48 +87,60 @@ public final class BridgeSpecRepository {
         }
     }
 
-    /** Sets the specifications from configuration files, which take precedence over stored ones. */
-    public synchronized void configure(Collection<LinkSpec> propertyLinks, BridgeSpecFile file) {
-        var configuredLinks = new HashMap<String, LinkSpec>();
-        propertyLinks.forEach(link -> configuredLinks.put(link.name(), link));
-        file.links().forEach(link -> configuredLinks.put(link.name(), link));
-        links.configure(configuredLinks);
-        mappings.configure(
-                file.mappings().stream()
-                        .collect(Collectors.toMap(MappingSpec::name, spec -> spec)));
+    /** Sets the links of the settings. They are stored by {@link #storeDeclarations}. */
+    public void declareSettings(String name, List<LinkSpec> declaredLinks) {
+        declare(settingsFile, name, new BridgeSpecFile(declaredLinks, List.of()));
     }
 
-    /** Sets the specifications that {@link #compareFiles} compares with those of other nodes. */
-    public synchronized void declare(Collection<LinkSpec> propertyLinks, BridgeSpecFile file) {
-        var declared = new TreeMap<String, byte[]>();
-        Stream.concat(propertyLinks.stream(), file.links().stream())
-                .forEach(link -> declared.put(LINK_KEY + link.name(), digest(link.toJson())));
-        file.mappings()
-                .forEach(spec -> declared.put(MAPPING_KEY + spec.name(), digest(spec.json())));
-        digests = declared;
-        Optional.ofNullable(manifests).ifPresent(current -> current.declare(declared));
+    /** Sets the content of the bridge file. It is stored by {@link #storeDeclarations}. */
+    public void declareFile(String name, BridgeSpecFile content) {
+        declare(bridgeFile, name, content);
     }
 
-    /** Starts comparing the configuration with that of the other nodes that share the store. */
-    public synchronized void attach(Store store) {
-        var attached = new FileManifests(store, "bridges");
-        Optional.ofNullable(digests).ifPresent(attached::declare);
-        links.setDeclaringNodes(name -> attached.declaringNodes(LINK_KEY + name));
-        mappings.setDeclaringNodes(name -> attached.declaringNodes(MAPPING_KEY + name));
-        manifests = attached;
+    private void declare(DeclarationFile file, String name, BridgeSpecFile content) {
+        var declarations = new HashMap<String, Object>();
+        content.links().forEach(link -> declarations.put(links.key(link.name()), link.toJson()));
+        content.mappings()
+                .forEach(spec -> declarations.put(mappings.key(spec.name()), spec.json()));
+        file.declare(name, declarations);
+        anticipateDeclarations();
     }
 
-    /** Raises or clears the alarm about files that differ between nodes. Call it periodically. */
-    public void compareFiles() {
-        Optional.ofNullable(manifests).ifPresent(FileManifests::poll);
+    /** Changes no more records for the settings until they are declared again. */
+    public void withdrawSettings() {
+        settingsFile.withdraw();
     }
 
-    public void collect(Sink sink) {
-        Optional.ofNullable(manifests).ifPresent(current -> current.collect(sink));
+    /** Changes no more records for the bridge file until it is declared again. */
+    public void withdrawFile() {
+        bridgeFile.withdraw();
     }
 
-    /** Stops reporting problems. */
+    /** Returns whether the last valid bridge file declared anything. */
+    public boolean hasFileDeclarations() {
+        return !bridgeFile.declared().isEmpty();
+    }
+
+    /** Writes the edits of the files to the store, or reports their plans. Blocks on the store. */
+    public void storeDeclarations(Store store) {
+        files.forEach(file -> file.submit(store));
+    }
+
+    /** Lets the edits of the files take effect on this node before they can be stored. */
+    private void anticipateDeclarations() {
+        var submitted = new HashMap<String, Object>();
+        var declared = new HashMap<String, Object>();
+        for (DeclarationFile file : files) {
+            submitted.putAll(file.submitted());
+            declared.putAll(file.declared());
+        }
+        links.setDeclarations(submitted, declared);
+        mappings.setDeclarations(submitted, declared);
+    }
+
+    /** Drops the pending plans and stops reporting problems. */
     public void close() {
+        files.forEach(DeclarationFile::close);
         repositories.values().forEach(specs -> specs.quarantine().close());
     }
 
@@ -153,6 +156,8 @@ public final class BridgeSpecRepository {
                 entry.getValue().refresh(store);
                 cache.put(entry.getKey(), entry.getValue().documents());
             }
+            anticipateDeclarations();
+            files.forEach(file -> cache.put(file.kind(), file.submitted()));
             writeCache(cache);
         }
         if (storedOrigin.isEmpty()) {

@@ -1,14 +1,11 @@
 package io.patchbay.bridge.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.patchbay.api.session.WampException;
 import io.patchbay.bridge.spec.BridgeSpecFile;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.spi.store.Store;
 import io.patchbay.support.spec.UnknownKeyPolicy;
-import io.patchbay.testsupport.MemoryCluster;
 import io.patchbay.testsupport.MemoryStore;
 
 import org.junit.jupiter.api.Test;
@@ -28,25 +25,32 @@ class BridgeSpecRepositoryTest {
         return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
     }
 
+    private static BridgeSpecFile fileWith(String url) {
+        var link = new LinkSpec("broker", "http", Map.of("url", url), UnknownKeyPolicy.REJECT);
+        return new BridgeSpecFile(List.of(link), List.of());
+    }
+
+    private BridgeSpecRepository restart(BridgeSpecFile file) {
+        var specs = new BridgeSpecRepository(base);
+        specs.declareFile("bridges.json", file);
+        return specs;
+    }
+
     @Test
-    void refusesToChangeLinkWhileAnotherNodeDeclaresIt() {
-        var cluster = new MemoryCluster();
-        var declaring = new BridgeSpecRepository(base.resolve("a"));
-        declaring.attach(cluster.addNode("a"));
-        var link = new LinkSpec("broker", "http", Map.of(), UnknownKeyPolicy.REJECT);
-        declaring.declare(List.of(link), BridgeSpecFile.EMPTY);
-        declaring.compareFiles();
-        Store store = cluster.addNode("b");
-        var other = new BridgeSpecRepository(base.resolve("b"));
-        other.attach(store);
+    void anticipatesEditsBeforeTheStoreIsAvailableOnlyForLinksThatTheFileOwns() {
+        Store store = new MemoryStore();
+        BridgeSpecRepository specs = restart(fileWith("first"));
+        assertThat(specs.links()).containsExactlyElementsOf(fileWith("first").links());
+        specs.storeDeclarations(store);
+        specs.load(store);
+        assertThat(restart(fileWith("edited")).links())
+                .containsExactlyElementsOf(fileWith("edited").links());
+        assertThat(restart(BridgeSpecFile.EMPTY).links()).isEmpty();
 
-        assertThatThrownBy(() -> other.linkRepository().add(store, "broker", link.toJson()))
-                .isInstanceOfSatisfying(
-                        WampException.class,
-                        e -> assertThat(e.payload().args().toString()).contains("of nodes [a]"));
+        specs.linkRepository().remove(store, "broker");
+        specs.load(store);
 
-        cluster.removeNode("a");
-        assertThat(other.linkRepository().add(store, "broker", link.toJson())).isCompleted();
+        assertThat(restart(fileWith("edited")).links()).isEmpty();
     }
 
     /** Link specifications may contain passwords. */

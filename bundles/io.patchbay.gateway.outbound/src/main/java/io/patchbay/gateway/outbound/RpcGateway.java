@@ -9,8 +9,6 @@ import static io.patchbay.api.management.Schema.object;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.SecretProvider;
-import io.patchbay.api.config.SettingsBinder;
-import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
@@ -21,8 +19,10 @@ import io.patchbay.api.session.LocalSessions;
 import io.patchbay.spi.store.Store;
 import io.patchbay.support.concurrent.InFlightCounter;
 import io.patchbay.support.http.BoundedHttpClient;
+import io.patchbay.support.reload.LiveSettings;
 import io.patchbay.support.secret.SecretReferences;
 import io.patchbay.support.spec.Quarantine;
+import io.patchbay.support.spec.SpecConfiguration;
 import io.patchbay.support.spec.SpecRepository;
 import io.patchbay.wamp.Payload;
 
@@ -57,8 +57,8 @@ import java.util.concurrent.TimeUnit;
         name = RpcGateway.PID,
         configurationPid = RpcGateway.PID,
         immediate = true,
-        service = {ManagementProcedures.class, ReadyCheck.class})
-public final class RpcGateway implements ManagementProcedures, ReadyCheck {
+        service = ManagementProcedures.class)
+public final class RpcGateway implements ManagementProcedures {
     static final String PID = "io.patchbay.gateway.outbound";
 
     private static final Logger LOG = LoggerFactory.getLogger(RpcGateway.class);
@@ -76,6 +76,9 @@ public final class RpcGateway implements ManagementProcedures, ReadyCheck {
     private final Map<String, String> errors = new HashMap<>();
     private final ListenerRegistration storeRegistration;
     private final SpecRepository<ServiceSpec> specs = newRepository();
+    private final LiveSettings<RpcGatewaySettings> settings =
+            new LiveSettings<>(RpcGatewaySettings.class);
+    private final SpecConfiguration configuration;
     private final InFlightCounter inFlight = new InFlightCounter();
     private boolean isRetryScheduled;
     private boolean isClosed;
@@ -90,6 +93,7 @@ public final class RpcGateway implements ManagementProcedures, ReadyCheck {
             @Reference Store store) {
         this.sessions = sessions;
         this.store = store;
+        this.configuration = new SpecConfiguration(store, specs, PID + ".cfg");
         configure(properties);
         this.storeRegistration =
                 specs.listen(store, () -> Thread.startVirtualThread(this::reconcile));
@@ -118,6 +122,8 @@ public final class RpcGateway implements ManagementProcedures, ReadyCheck {
 
     @Deactivate
     synchronized void close() {
+        settings.close();
+        configuration.close();
         specs.quarantine().close();
         storeRegistration.close();
         running.values().forEach(entry -> entry.registrations.unregister());
@@ -129,15 +135,6 @@ public final class RpcGateway implements ManagementProcedures, ReadyCheck {
         running.clear();
         isClosed = true;
         http.close();
-    }
-
-    private void configure(Map<String, Object> properties) {
-        specs.configure(PID + ".cfg", () -> parse(properties));
-    }
-
-    @Override
-    public Optional<String> unmetCondition() {
-        return specs.unmetCondition();
     }
 
     /** Starts and stops services to match their specifications. Unchanged services keep running. */
@@ -248,7 +245,6 @@ public final class RpcGateway implements ManagementProcedures, ReadyCheck {
         return CompletableFuture.completedStage(Payload.of(SecretReferences.redact(found)));
     }
 
-    /** Returns the specification of a service created through the management API. */
     private Optional<Map<?, ?>> findStored(String name) {
         return specs.documents().get(name) instanceof Map<?, ?> json
                 ? Optional.of(json)
@@ -278,7 +274,7 @@ public final class RpcGateway implements ManagementProcedures, ReadyCheck {
         return new SpecRepository<>("HTTP service", "rpc_services", ServiceSpec::read);
     }
 
-    private static Map<String, Object> parse(Map<String, Object> properties) {
-        return SettingsBinder.bind(RpcGatewaySettings.class, properties).documents();
+    private void configure(Map<String, Object> properties) {
+        settings.update(properties, it -> configuration.update(it.documents(), properties));
     }
 }

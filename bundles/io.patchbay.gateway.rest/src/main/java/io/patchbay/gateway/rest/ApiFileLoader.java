@@ -9,11 +9,12 @@ import io.patchbay.json.Json;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.Store;
 import io.patchbay.spi.store.WriteOrigin;
-import io.patchbay.support.reload.FileManifests;
+import io.patchbay.support.reload.DeclaredRecords;
 import io.patchbay.support.reload.FileOwnership;
 import io.patchbay.support.reload.FileReloader;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,14 +22,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiFunction;
 
 /**
- * Loads a file with one API specification or a list of them, and applies the edits that {@link
- * FileOwnership} selects. If any specification is invalid, nothing changes.
+ * Loads a file with one API specification or a list of them, and applies it by the rule of {@link
+ * FileOwnership}. If any specification is invalid, nothing changes.
  */
 final class ApiFileLoader implements FileReloader.Loader {
     private static final Logger LOG = LoggerFactory.getLogger(ApiFileLoader.class);
@@ -36,18 +40,14 @@ final class ApiFileLoader implements FileReloader.Loader {
 
     private final ApiRegistry registry;
     private final ApiSpecRepository repository;
+    private final Store store;
     private final FileOwnership ownership;
-    private List<String> loadedIds = List.of();
 
     ApiFileLoader(ApiRegistry registry, ApiSpecRepository repository, Store store) {
         this.registry = registry;
         this.repository = repository;
-        this.ownership =
-                new FileOwnership(
-                        store,
-                        "apis",
-                        "local.gateway.file",
-                        changes -> store.commit(changes, WriteOrigin.FILE));
+        this.store = store;
+        this.ownership = new FileOwnership(store, "apis");
     }
 
     FileOwnership ownership() {
@@ -56,80 +56,67 @@ final class ApiFileLoader implements FileReloader.Loader {
 
     @Override
     public void load(Path file) throws IOException, InvalidJsonException {
+        ownership.withdraw();
         if (Files.notExists(file)) {
-            if (!loadedIds.isEmpty()) {
+            if (!ownership.loadedKeys().isEmpty()) {
                 LOG.warn(
                         "API file {} no longer exists; its APIs {} stay loaded until they are deleted through the management API",
                         file,
-                        loadedIds);
+                        ownership.loadedKeys());
             }
-            ownership.withdraw();
             return;
         }
-        List<ConfigReader> specs = readSpecs(file);
-        var apis = new LinkedHashMap<String, Declaration>();
-        var digests = new LinkedHashMap<String, byte[]>();
-        for (ConfigReader spec : specs) {
+        var apis = new Declarations();
+        for (ConfigReader spec : readSpecs(file)) {
             CompiledApi api = compile(spec, registry::compile);
-            if (apis.put(api.id(), new Declaration(api, spec.asMap())) != null) {
+            if (apis.compiled.put(api.id(), api) != null) {
                 throw spec.invalid("id", "a unique ID");
             }
-            digests.put(api.id(), FileManifests.digest(spec.asMap()));
+            apis.specs.put(api.id(), spec.asMap());
         }
-        boolean isFirstLoad = ownership.isFirstLoad();
-        FileOwnership.Plan plan =
-                ownership.plan(
-                        digests, id -> isFirstLoad && isChangedByApi(id), FileOwnership.Veto.NONE);
-        apply(plan, apis);
-        loadedIds = List.copyOf(apis.keySet());
-        List<String> overridden =
-                apis.values().stream()
-                        .filter(each -> !isStored(each))
-                        .map(each -> each.api.id())
-                        .toList();
-        if (!overridden.isEmpty()) {
-            LOG.warn("APIs {} differ from their declaration in {}", overridden, file);
-        }
+        ownership.declare(String.valueOf(file.getFileName()), apis);
     }
 
-    private record Declaration(CompiledApi api, Map<String, Object> spec) {}
+    /** The APIs of one version of the file, by ID. */
+    private final class Declarations implements DeclaredRecords {
+        private final Map<String, CompiledApi> compiled = new LinkedHashMap<>();
+        private final Map<String, Map<String, Object>> specs = new LinkedHashMap<>();
 
-    private void apply(FileOwnership.Plan plan, Map<String, Declaration> apis) {
-        var changes = new ArrayList<Change>();
-        var written = new ArrayList<CompiledApi>();
-        apis.forEach(
-                (id, declared) -> {
-                    boolean isDue =
-                            plan.writes().contains(id) || repository.corruptIds().contains(id);
-                    if (isDue && !isStored(declared)) {
-                        written.add(declared.api);
-                        repository.addRevision(id, declared.spec, AUTHOR, changes);
-                    }
-                });
-        // An API that was replaced through the management API is no longer the file's.
-        List<String> removed = plan.removals().stream().filter(id -> !isChangedByApi(id)).toList();
-        removed.forEach(id -> changes.add(Change.remove(ApiSpecRepository.CURRENT_MAP, id)));
-        registry.checkConflicts(written, removed);
-        written.forEach(ApiManagementProcedures::logWarnings);
-        ownership.commit(plan, changes);
-        if (!changes.isEmpty()) {
+        @Override
+        public Map<String, Object> declarations() {
+            return Collections.unmodifiableMap(specs);
+        }
+
+        @Override
+        public @Nullable Object stored(String id) {
+            return repository.get(id).map(ApiSpecRepository.SpecRevision::spec).orElse(null);
+        }
+
+        @Override
+        public Set<String> corruptKeys() {
+            return repository.corruptIds();
+        }
+
+        @Override
+        public String describe(String id) {
+            return "API " + id;
+        }
+
+        @Override
+        public void commit(Set<String> writes, Set<String> removals, List<Change> bookkeeping) {
+            List<CompiledApi> written =
+                    compiled.values().stream().filter(api -> writes.contains(api.id())).toList();
+            registry.checkConflicts(written, List.copyOf(removals));
+            var changes = new ArrayList<>(bookkeeping);
+            for (CompiledApi api : written) {
+                Map<String, Object> spec = Objects.requireNonNull(specs.get(api.id()));
+                repository.addRevision(api.id(), spec, AUTHOR, changes);
+                ApiManagementProcedures.logWarnings(api);
+            }
+            removals.forEach(id -> changes.add(Change.remove(ApiSpecRepository.CURRENT_MAP, id)));
+            store.commit(changes, WriteOrigin.FILE).toCompletableFuture().join();
             registry.refresh(false);
         }
-    }
-
-    private boolean isStored(Declaration declared) {
-        return repository
-                .get(declared.api.id())
-                .filter(stored -> stored.spec().equals(declared.spec))
-                .isPresent();
-    }
-
-    /** Returns whether the API was deleted, or last loaded through the management API. */
-    private boolean isChangedByApi(String id) {
-        return repository
-                .get(id)
-                .map(stored -> !stored.author().equals(AUTHOR))
-                .orElseGet(() -> !repository.history(id).isEmpty());
     }
 
     static List<ConfigReader> readSpecs(Path file) throws IOException, InvalidJsonException {

@@ -152,9 +152,7 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
 
     private void pollFile() {
         apiFile.poll();
-        if (fileOwnership.poll()) {
-            apiFile.reloadIfAccepted();
-        }
+        fileOwnership.poll();
     }
 
     private void onCommit(List<Change> committed) {
@@ -247,7 +245,6 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
     @Override
     public void collect(Sink sink) {
         metrics.collect(sink, registry.ids());
-        fileOwnership.collect(sink);
     }
 
     @Override
@@ -263,6 +260,8 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
     @Deactivate
     void deactivate() {
         storeListener.close();
+        fileOwnership.close();
+        apiFile.close();
         worker.shutdownNow();
         managementExecutor.shutdown();
         synchronized (this) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.json.Json;
 import io.patchbay.spi.store.Store;
+import io.patchbay.support.reload.FileOwnership;
 import io.patchbay.testsupport.MemoryCluster;
 
 import org.junit.jupiter.api.Test;
@@ -27,11 +28,13 @@ class ApiFileLoaderTest {
     }
 
     /** Starts a node with a file. The APIs have no paths, so they need no request services. */
-    private void start(Store store, Object... apis) throws Exception {
+    private FileOwnership start(Store store, Object... apis) throws Exception {
         var specs = new ApiSpecRepository(store);
         var registry = new ApiRegistry(specs, Map::of, List::of, null, () -> 1, enabled -> {});
         Path file = Files.write(directory.resolve("apis.json"), Json.write(List.of(apis)));
-        new ApiFileLoader(registry, specs, store).load(file);
+        var loader = new ApiFileLoader(registry, specs, store);
+        loader.load(file);
+        return loader.ownership();
     }
 
     private Object name(String id) {
@@ -49,7 +52,9 @@ class ApiFileLoaderTest {
         start(cluster.addNode("b"), file);
 
         assertThat(List.of(name("changed"), name("gone"))).containsExactly("managed", "deleted");
-        start(a, api("changed", "edited"), api("gone", "file"));
+        FileOwnership edited = start(a, api("changed", "edited"), api("gone", "file"));
+        assertThat(name("changed")).isEqualTo("managed");
+        edited.apply(edited.plan().orElseThrow().id());
         assertThat(List.of(name("changed"), name("gone"))).containsExactly("edited", "deleted");
     }
 
@@ -63,15 +68,11 @@ class ApiFileLoaderTest {
     }
 
     @Test
-    void deletesApiWhenNoFileDeclaresItUnlessItWasReplaced() throws Exception {
-        Store b = cluster.addNode("b");
-        Object[] file = {api("shop", "file"), api("replaced", "file")};
-        start(a, file);
-        start(b, file);
+    void deletesRemovedApiUnlessItWasReplaced() throws Exception {
+        start(a, api("shop", "file"), api("replaced", "file"));
         repository.put("replaced", api("replaced", "managed"), "admin");
 
-        start(b);
-        assertThat(name("shop")).isEqualTo("file");
+        start(a, api("replaced", "file"));
         start(a);
 
         assertThat(List.of(name("shop"), name("replaced"))).containsExactly("deleted", "managed");

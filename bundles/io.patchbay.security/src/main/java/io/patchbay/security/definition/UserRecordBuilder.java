@@ -93,9 +93,13 @@ public record UserRecordBuilder(
                 : new UserRevision(previous.revision().id(), "", session);
     }
 
+    /** Serializes a user with the revision that follows from the stored user. */
+    public byte[] encode(Uri realm, UserRecord user) {
+        return RecordJsonCodec.write(user.withRevision(revision(realm, user)).toJson());
+    }
+
     private void put(Map<RecordId, byte[]> changes, Uri realm, UserRecord user) {
-        UserRecord stored = user.withRevision(revision(realm, user));
-        changes.put(RecordId.user(realm, user.username()), RecordJsonCodec.write(stored.toJson()));
+        changes.put(RecordId.user(realm, user.username()), encode(realm, user));
         for (String alias : user.aliases()) {
             changes.put(
                     RecordId.alias(realm, alias), user.username().getBytes(StandardCharsets.UTF_8));

@@ -1,7 +1,6 @@
 package io.patchbay.security.file;
 
 import io.patchbay.api.config.ConfigException;
-import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.security.definition.BlockingPasswordHasher;
 import io.patchbay.security.definition.RealmDefinition;
 import io.patchbay.security.record.RealmRecord;
@@ -24,13 +23,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 
 /**
- * Applies changes in the static realm file to the store. An invalid file changes nothing. Not
+ * Applies the realm file by the rule of {@link FileOwnership}. An invalid file changes nothing. Not
  * thread-safe; blocks on the store.
  */
-public final class RealmFileWatcher {
+public final class RealmFileWatcher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RealmFileWatcher.class);
 
     private final FileReloader reloader;
@@ -39,9 +40,6 @@ public final class RealmFileWatcher {
     private final SecurityRepository repository;
     private final BlockingPasswordHasher hasher;
     private volatile BiConsumer<Uri, String> listener = (realm, username) -> {};
-
-    /** Whether the store was initialized by another node and this node has no baseline yet. */
-    private boolean isJoining;
 
     /** Creates a watcher for a file that may be absent. */
     public RealmFileWatcher(
@@ -60,18 +58,9 @@ public final class RealmFileWatcher {
             SecurityRepository repository,
             BlockingPasswordHasher hasher) {
         this.isRequired = isRequired;
-        this.ownership =
-                new FileOwnership(
-                        repository.store(),
-                        "realms",
-                        RecordId.FILE_MARKERS,
-                        changes -> repository.commit(changes, WriteOrigin.FILE));
+        this.ownership = new FileOwnership(repository.store(), "realms");
         this.repository = repository;
         this.hasher = hasher;
-        this.isJoining =
-                repository.bytes(RecordId.MASTER_CREATED).isPresent()
-                        && repository.bytes(RecordId.FILE_BASELINE).isEmpty()
-                        && repository.fileRecordIds().isEmpty();
         this.reloader = new FileReloader(file, this::load);
     }
 
@@ -83,17 +72,21 @@ public final class RealmFileWatcher {
         listener = credentialsListener;
     }
 
-    /** Applies new edits of the file, and deferred ones that have become due. */
+    /** Applies the edits of the file that need no confirmation. */
     public void reloadIfChanged() {
         reloader.poll();
-        if (ownership.poll()) {
-            reloader.reloadIfAccepted();
-        }
+        ownership.poll();
     }
 
-    /** Reports the alarms about this file. Thread-safe. */
-    public void collect(Sink sink) {
-        ownership.collect(sink);
+    public FileOwnership ownership() {
+        return ownership;
+    }
+
+    /** Drops the pending plan and the problems of the file. Thread-safe. */
+    @Override
+    public void close() {
+        ownership.close();
+        reloader.close();
     }
 
     /** Returns the error until a valid file has been applied. Thread-safe. */
@@ -102,20 +95,24 @@ public final class RealmFileWatcher {
     }
 
     private void load(Path file) {
+        ownership.withdraw();
+        if (!repository.contains(RecordId.MASTER_CREATED)) {
+            ownership.claim(); // even if the file is invalid, so that its correction is applied
+        }
         if (!isRequired && Files.notExists(file)) {
             LOG.error("Realm file {} does not exist; realms are unchanged", file);
-            ownership.withdraw();
-            markBaseline();
             return;
         }
-        if (!isJoining) {
-            markBaseline(); // even if the file is invalid, so that its correction is applied
-        }
         FileReloader.requireExists(file, "realms.file");
-        var lookup = new RecordsOutsideRealmFile(repository, repository.fileRecordIds());
-        List<RealmDefinition> definitions = new RealmFile(file).read(lookup);
-        apply(RealmFileDiff.of(repository, ownership, hasher, definitions, isJoining));
-        markBaseline();
+        Set<RecordId> declared =
+                ownership.loadedKeys().stream()
+                        .map(RecordId::ofFileKey)
+                        .collect(Collectors.toSet());
+        List<RealmDefinition> definitions =
+                new RealmFile(file).read(new RecordsOutsideRealmFile(repository, declared));
+        ownership.declare(
+                String.valueOf(file.getFileName()),
+                new RealmDeclarations(definitions, repository, hasher, this::commit));
         List<Uri> realms = definitions.stream().map(each -> each.realm().uri()).toList();
         LOG.info("Loaded realm file {}: {}", file, realms);
         definitions.forEach(each -> warnIfUnreachable(each.realm()));
@@ -126,6 +123,7 @@ public final class RealmFileWatcher {
         if (Boolean.FALSE.equals(realm.inheritable().securityEnabled())
                 && !realm.isPrototype()
                 && realm.prototypeUri() == null
+                && repository.contains(RecordId.realm(realm.uri()))
                 && repository.ids(RecordId.SOURCES, RecordId.prefix(realm.uri())).isEmpty()) {
             LOG.warn(
                     "Realm {} has security disabled but no sources, so no client can join it; add"
@@ -134,17 +132,9 @@ public final class RealmFileWatcher {
         }
     }
 
-    private void markBaseline() {
-        if (repository.bytes(RecordId.FILE_BASELINE).isEmpty()) {
-            Change marker = RecordId.FILE_BASELINE.put(new byte[] {'1'});
-            repository.commit(List.of(marker), WriteOrigin.FILE).toCompletableFuture().join();
-        }
-        isJoining = false;
-    }
-
-    private void apply(RealmFileDiff.Result diff) {
-        List<RecordId> users = usersWithChangedCredentials(diff.changes());
-        ownership.commit(diff.plan(), diff.changes());
+    private void commit(List<Change> changes) {
+        List<RecordId> users = usersWithChangedCredentials(changes);
+        repository.commit(changes, WriteOrigin.FILE).toCompletableFuture().join();
         users.forEach(user -> listener.accept(user.realm(), user.name()));
     }
 

@@ -36,9 +36,6 @@ public record RecordId(String map, String key) implements Comparable<RecordId> {
     /** The map of markers that record on which node a user's credentials were changed. */
     public static final String CREDENTIAL_CHANGES = "security.renewed";
 
-    /** The node-local map with a digest of each record as the realm file last declared it. */
-    public static final String FILE_MARKERS = "local.security.file";
-
     /** The maps that hold a realm's contents, with one key per record. */
     public static final List<String> REALM_CONTENT_MAPS =
             List.of(GROUPS, USERS, ALIASES, SOURCES, GRANTS, TICKETS, TOKENS, CREDENTIAL_CHANGES);
@@ -48,9 +45,6 @@ public record RecordId(String map, String key) implements Comparable<RecordId> {
 
     /** Exists once the master realm and its administrator have been created. */
     public static final RecordId MASTER_CREATED = internal("master");
-
-    /** Exists once {@link #FILE_MARKERS} is the baseline for edits of the file, even if empty. */
-    public static final RecordId FILE_BASELINE = new RecordId("local.security.state", "baseline");
 
     private static final char SEPARATOR = '\0';
     private static final String ALLOW = "allow";

@@ -7,8 +7,6 @@ import io.patchbay.wamp.Uri;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -156,19 +154,6 @@ public record UserRecord(
         }
         revision.write(json);
         return json;
-    }
-
-    /** Returns the fields of the persisted form that must be replaced along with the given ones. */
-    public static Set<String> dependentFields(Set<String> fields) {
-        var dependent = new HashSet<String>();
-        if (fields.contains("sso_realm_uri")) {
-            dependent.addAll(Set.of(PASSWORD_FIELD, "authorized_keys"));
-        }
-        if (!Collections.disjoint(
-                fields, Set.of("sso_realm_uri", PASSWORD_FIELD, "authorized_keys"))) {
-            dependent.addAll(UserRevision.CREDENTIAL_FIELDS);
-        }
-        return dependent;
     }
 
     private static void putIfNotEmpty(Map<String, Object> json, String key, List<String> list) {

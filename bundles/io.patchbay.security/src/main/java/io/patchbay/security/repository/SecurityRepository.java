@@ -17,7 +17,6 @@ import org.slf4j.LoggerFactory;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -227,19 +226,6 @@ public final class SecurityRepository implements RecordView {
                         ids.add(id);
                     }
                 });
-        return ids;
-    }
-
-    /** Returns the changes that delete a realm and its contents. */
-    public List<Change> realmDeletionChanges(Uri realm) {
-        return List.of(RecordId.realm(realm).remove());
-    }
-
-    /** Returns the IDs of the records loaded from the static realm file. */
-    public Set<RecordId> fileRecordIds() {
-        var ids = new HashSet<RecordId>();
-        store.map(RecordId.FILE_MARKERS)
-                .forEach("", (key, value) -> ids.add(RecordId.ofFileKey(key)));
         return ids;
     }
 }

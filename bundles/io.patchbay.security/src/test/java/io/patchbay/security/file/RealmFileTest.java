@@ -9,6 +9,7 @@ import ch.qos.logback.core.read.ListAppender;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.listener.ListenerRegistration;
+import io.patchbay.security.RealmFixture;
 import io.patchbay.security.definition.RealmDefinition;
 import io.patchbay.security.definition.RealmReader;
 import io.patchbay.security.dynamic.AuthProcedureClient;
@@ -340,6 +341,7 @@ class RealmFileTest {
             Files.writeString(
                     file, "[{\"uri\": \"a\", \"uri_rule\": \"strict\"}, {\"uri\": \"new\"}]");
             watcher.reloadIfChanged();
+            watcher.ownership().apply(watcher.ownership().plan().orElseThrow().id());
         }
         Files.writeString(file, "[]");
         watcher.reloadIfChanged();
@@ -385,6 +387,17 @@ class RealmFileTest {
                     .isInstanceOf(ConfigException.class)
                     .hasMessageContaining("to 254 bytes");
         }
+    }
+
+    /** Fails if storing a record changes it, because that looks like a management change. */
+    @Test
+    void ownsEveryKindOfRecordThatItHasWritten() {
+        var fixture = new RealmFixture(BONDY);
+
+        assertThat(fixture.editRealms("[]").orElseThrow().steps())
+                .filteredOn(step -> !step.reason().isEmpty())
+                .hasSize(3)
+                .allMatch(step -> step.reason().contains("cannot be undone"));
     }
 
     @Test

@@ -1,4 +1,4 @@
-/** Notifies bundles of deployments; see {@link io.patchbay.spi.deploy.Deployment}. */
+/** Notifies bundles of deployments and of the shutdown. */
 @NullMarked
 @Export
 @Version("1.0.0")

@@ -1,350 +1,490 @@
 package io.patchbay.support.reload;
 
-import static io.patchbay.support.reload.FileManifests.ABSENT;
-import static io.patchbay.support.reload.FileManifests.summarize;
-import static io.patchbay.support.reload.FileManifests.versionOf;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.patchbay.api.metrics.MetricSource.Sink;
+import io.patchbay.json.Json;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.CorruptRecordException;
 import io.patchbay.spi.store.Store;
 import io.patchbay.spi.store.WriteOrigin;
-import io.patchbay.support.reload.FileManifests.Manifest;
+import io.patchbay.support.crypto.Hashes;
+import io.patchbay.support.health.ProblemKind;
+import io.patchbay.support.health.ProblemReporter;
+import io.patchbay.support.reload.FilePlan.Action;
+import io.patchbay.support.reload.FilePlan.Step;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
- * Decides which edits of a configuration file a node applies to replicated records.
+ * Applies a file that declares stored records, such as realms, APIs, bridges or relays.
  *
- * <p>Only a declaration that changed since this node last loaded the file is an edit, so an
- * unchanged file never reverts a change by the management API. The cluster remembers the applied
- * versions of each declaration, and an edit is:
+ * <p><b>A file owns a record as long as the record is what this node's copy of the file last
+ * declared.</b> An edit that only creates records, or changes or deletes those that the file owns,
+ * is applied at once. Any other edit waits as a whole until an operator {@linkplain #apply
+ * confirms} its plan. A declaration that was not edited changes nothing, so changes through the
+ * management API survive restarts.
+ *
+ * <p>Three versions of each record, which are digests of its JSON, decide this:
  *
  * <ul>
- *   <li>skipped if another node has already applied it;
- *   <li>applied if it leads from the current version to one that was never applied;
- *   <li>otherwise (a removal, a rollback or an edit of an outdated copy) deferred until no other
- *       node's file has the current version.
+ *   <li><i>loaded</i>, local to this node: what its file declared before the edit;
+ *   <li><i>applied</i>, replicated: what the file of any node last wrote. It makes the same edit on
+ *       a second node a no-op, and reveals files that differ;
+ *   <li><i>stored</i>: the record itself, which the management API may have changed.
  * </ul>
  *
- * <p>Not thread-safe, except for {@link #collect}. Methods that write block on the store.
+ * <p>Thread-safe. The methods block on the store, so its thread must not call them.
  */
-public final class FileOwnership {
+public final class FileOwnership implements AutoCloseable {
+
     private static final Logger LOG = LoggerFactory.getLogger(FileOwnership.class);
 
-    /** Holds, by kind, the {@link Store#incarnation} in which the file was last loaded. */
-    private static final String STATE_MAP = "local.files";
+    /** Holds, by kind, the {@link Store#incarnation} in which the loaded versions are valid. */
+    private static final String INCARNATIONS = "local.files";
 
-    private static final int MAX_VERSIONS = 16;
+    /** Holds, by kind, a value that changes together with the applied versions. */
+    private static final String REVISIONS = "files.revisions";
 
+    /** The version of a record that is not declared or not stored. */
+    private static final String ABSENT = "";
+
+    private static final int VERSION_BYTES = 16;
+    private static final int MAX_LOGGED_ITEMS = 10;
+
+    /** The files of this node that have a plan. */
+    private static final Set<FileOwnership> PENDING = ConcurrentHashMap.newKeySet();
+
+    private final ProblemReporter problems = new ProblemReporter();
     private final Store store;
     private final String kind;
-    private final String markerMap;
-    private final String versionsMap;
-    private final Function<List<Change>, CompletionStage<Void>> writer;
-    private final FileManifests manifests;
-    private volatile @Nullable Plan lastPlan;
+    private final String loadedMap;
+    private final String appliedMap;
 
-    /** Defers edits for reasons that depend on the kind of record. */
-    @FunctionalInterface
-    public interface Veto {
-        /** Defers nothing. */
-        Veto NONE = (edits, deferred) -> Map.of();
+    private @Nullable Source source;
+    private String comparedRevision = "";
+    private boolean isClosed;
 
-        /**
-         * Selects further edits to defer. Called again at each poll while any edit is deferred.
-         *
-         * @param edits the keys of the edits that would be applied
-         * @param deferred the keys of the edits that other nodes' files hold back
-         * @return the reason, as text for an operator, by key
-         */
-        Map<String, String> select(Set<String> edits, Set<String> deferred);
+    /** The current content of the file, with the version of each declaration. */
+    private record Source(String file, DeclaredRecords records, Map<String, String> versions) {
+
+        static Source of(String file, DeclaredRecords records) {
+            var versions = new HashMap<String, String>();
+            records.declarations().forEach((key, json) -> versions.put(key, versionOf(json)));
+            return new Source(file, records, versions);
+        }
     }
 
     /**
-     * Creates the ownership state of one kind of file.
+     * Creates the ownership of one file. The caller must close it.
      *
-     * @param kind a lower-case name for log messages, metrics and store maps, such as {@code
-     *     realms}
-     * @param markerMap the node-local map for the digest of each declaration as last loaded
-     * @param writer commits changes to the store atomically with {@link WriteOrigin#FILE}
+     * @param kind a lower-case name for the store maps, such as {@code realms}
      */
-    public FileOwnership(
-            Store store,
-            String kind,
-            String markerMap,
-            Function<List<Change>, CompletionStage<Void>> writer) {
-        this.writer = writer;
+    public FileOwnership(Store store, String kind) {
         this.store = store;
         this.kind = kind;
-        this.markerMap = markerMap;
-        this.versionsMap = "files." + kind + ".versions";
-        this.manifests = new FileManifests(store, kind);
+        this.loadedMap = "local.files." + kind;
+        this.appliedMap = appliedMap(kind);
+    }
+
+    /** Returns the store map that changes whenever a node applies its file of the given kind. */
+    public static String appliedMap(String kind) {
+        return "files." + kind;
+    }
+
+    /** Returns the plans that wait for confirmation on this node, sorted by file name. */
+    public static List<FilePlan> pendingPlans() {
+        return PENDING.stream()
+                .flatMap(file -> file.plan().stream())
+                .sorted(Comparator.comparing(FilePlan::file))
+                .toList();
     }
 
     /**
-     * Compares the file with its previous content and with the cluster. Changes nothing.
+     * Applies one of the {@link #pendingPlans}. Fails like {@link DeclaredRecords#commit}.
      *
-     * @param digests the digest of each declaration in the file, by key
-     * @param isBaseline selects keys whose declaration is recorded as loaded without being applied
+     * @return {@code false} if no plan has that ID, because the file or the records have changed
      */
-    public Plan plan(Map<String, byte[]> digests, Predicate<String> isBaseline, Veto veto) {
-        var plan = new Plan(digests, veto);
-        var markers = new HashMap<String, byte[]>();
-        store.map(markerMap).forEach("", markers::put);
-        var keys = new TreeSet<>(markers.keySet());
-        keys.addAll(digests.keySet());
-        for (String key : keys) {
-            plan.add(key, markers.get(key), isBaseline.test(key));
-        }
-        plan.applyVeto();
-        return plan;
-    }
-
-    /** The edits to apply and to defer for one version of the file. */
-    public final class Plan {
-        private final Map<String, byte[]> digests;
-        private final Veto veto;
-        private final Map<String, Manifest> peers = manifests.peers();
-        private final Set<String> writes = new TreeSet<>();
-        private final Set<String> removals = new TreeSet<>();
-        private final Map<String, String> deferred = new TreeMap<>();
-
-        /** The bookkeeping of each edit that is due unless it is vetoed. */
-        private final Map<String, List<Change>> edits = new HashMap<>();
-
-        private final List<Change> bookkeeping = new ArrayList<>();
-        private final boolean isFirstLoad = isFirstLoad();
-
-        /** Whether the markers come from a backup, which may have been made with another file. */
-        private final boolean isRestored;
-
-        private Plan(Map<String, byte[]> digests, Veto veto) {
-            this.digests = digests;
-            this.veto = veto;
-            byte[] incarnation = store.incarnation().getBytes(StandardCharsets.UTF_8);
-            boolean isCurrent = Arrays.equals(incarnation, read(STATE_MAP, kind));
-            this.isRestored = !isCurrent && !isFirstLoad;
-            if (!isCurrent) {
-                bookkeeping.add(Change.put(STATE_MAP, kind, incarnation));
-            }
-        }
-
-        /** Returns the keys whose declaration must be written. */
-        public Set<String> writes() {
-            return Collections.unmodifiableSet(writes);
-        }
-
-        /** Returns the keys whose record must be deleted. */
-        public Set<String> removals() {
-            return Collections.unmodifiableSet(removals);
-        }
-
-        /** Returns the keys whose record must be left unchanged although the file was edited. */
-        public Set<String> deferred() {
-            return Collections.unmodifiableSet(deferred.keySet());
-        }
-
-        private void add(String key, byte @Nullable [] marker, boolean isBaseline) {
-            byte[] digest = digests.get(key);
-            long previous = versionOf(marker);
-            long declared = versionOf(digest);
-            if (previous == declared && !isFirstLoad) {
-                return;
-            }
-            List<Long> versions = versions(key);
-            if (isFirstLoad && versions.isEmpty() && marker != null) {
-                // The declaration was applied by a release that did not record versions.
-                versions = List.of(previous);
-                bookkeeping.add(Change.put(versionsMap, key, encode(previous, List.of())));
-            }
-            long current = versions.isEmpty() ? ABSENT : versions.getFirst();
-            boolean isEdit = previous != declared && !isBaseline && (digest != null || !isRestored);
-            var markerChange = new Change(markerMap, key, digest);
-            if (isEdit && declared != current) {
-                Change versionChange = Change.put(versionsMap, key, encode(declared, versions));
-                conflict(key, previous, declared, current)
-                        .ifPresentOrElse(
-                                reason -> deferred.put(key, reason),
-                                () -> edits.put(key, List.of(markerChange, versionChange)));
-            } else if (previous != declared) {
-                bookkeeping.add(markerChange);
-            }
-        }
-
-        private void applyVeto() {
-            deferred.putAll(veto.select(edits.keySet(), deferred()));
-            edits.forEach(
-                    (key, changes) -> {
-                        if (!deferred.containsKey(key)) {
-                            (digests.containsKey(key) ? writes : removals).add(key);
-                            bookkeeping.addAll(changes);
-                        }
-                    });
-        }
-
-        private Optional<String> conflict(String key, long previous, long declared, long current) {
-            List<Long> versions = versions(key);
-            boolean isNew = declared != ABSENT && !versions.contains(declared);
-            if (isNew && (previous == current || versions.isEmpty())) {
-                return Optional.empty();
-            }
-            // A node whose file declares nothing does not object to an addition.
-            Predicate<Manifest> objects =
-                    peer ->
-                            declared == ABSENT
-                                    ? peer.version(key) != ABSENT
-                                    : peer.version(key) == current && !peer.isEmpty();
-            List<String> nodes = FileManifests.nodes(peers, objects);
-            return nodes.isEmpty()
-                    ? Optional.empty()
-                    : Optional.of("the file of nodes " + nodes + " does not have the same edit");
-        }
-    }
-
-    /** Returns whether this node has never committed a plan for the file. */
-    public boolean isFirstLoad() {
-        return read(STATE_MAP, kind) == null;
-    }
-
-    /** Returns whether this node has already processed this version of a declaration. */
-    public boolean isLoaded(String key, byte[] digest) {
-        return Arrays.equals(digest, read(markerMap, key));
-    }
-
-    /** Returns whether the file of any node created or last overwrote the key's record. */
-    public boolean isFileOwned(String key) {
-        List<Long> versions = versions(key);
-        return versions.isEmpty() ? read(markerMap, key) != null : versions.getFirst() != ABSENT;
-    }
-
-    /** Returns the applied versions of a declaration, newest first. */
-    private List<Long> versions(String key) {
-        var versions = new ArrayList<Long>();
-        byte[] value = read(versionsMap, key);
-        var buffer = ByteBuffer.wrap(value == null ? new byte[0] : value);
-        while (buffer.remaining() >= Long.BYTES) {
-            versions.add(buffer.getLong());
-        }
-        return versions;
-    }
-
-    private static byte[] encode(long current, List<Long> earlier) {
-        List<Long> kept =
-                earlier.stream().filter(each -> each != current).limit(MAX_VERSIONS - 1).toList();
-        var buffer = ByteBuffer.allocate((1 + kept.size()) * Long.BYTES).putLong(current);
-        kept.forEach(buffer::putLong);
-        return buffer.array();
-    }
-
-    private byte @Nullable [] read(String map, String key) {
-        try {
-            return store.map(map).get(key).orElse(null);
-        } catch (CorruptRecordException e) {
-            return null; // the store has logged it, and the next edit overwrites it
-        }
+    public static boolean applyPending(String planId) {
+        return PENDING.stream().anyMatch(file -> file.apply(planId));
     }
 
     /**
-     * Commits a plan and logs its edits.
+     * Applies a new version of the file, or reports its plan as a problem of the node. Fails like
+     * {@link DeclaredRecords#commit}.
      *
-     * @param changes the record changes that carry out the plan, which are committed atomically
-     *     with it
-     * @throws java.util.concurrent.CompletionException if the store rejects the commit
+     * @param file the name of the file, for messages
      */
-    public void commit(Plan plan, List<Change> changes) {
-        var all = new ArrayList<>(changes);
-        all.addAll(plan.bookkeeping);
-        all.addAll(manifests.publicationChanges(Manifest.of(plan.digests)));
-        commit(all);
-        manifests.declare(plan.digests);
-        if (!plan.writes.isEmpty() && !plan.isFirstLoad) {
-            LOG.info("The {} file wrote {}", kind, summarize(List.copyOf(plan.writes)));
-        }
-        if (!plan.removals.isEmpty()) {
-            LOG.info("The {} file removed {}", kind, summarize(List.copyOf(plan.removals)));
-        }
-        reportDeferred(plan);
-    }
-
-    private void commit(List<Change> changes) {
-        if (!changes.isEmpty()) {
-            writer.apply(changes).toCompletableFuture().join();
-        }
-    }
-
-    private void reportDeferred(Plan plan) {
-        Plan previous = lastPlan;
-        lastPlan = plan;
-        if (plan.deferred.equals(previous == null ? Map.of() : previous.deferred)) {
+    public synchronized void declare(String file, DeclaredRecords records) {
+        if (isClosed) {
             return;
         }
-        if (plan.deferred.isEmpty()) {
-            LOG.info("The {} file has no deferred edits any more", kind);
+        Source declared = Source.of(file, records);
+        source = declared;
+        try {
+            reconcile(declared);
+        } catch (RuntimeException e) {
+            withdraw();
+            throw e;
         }
-        var keysByReason = new TreeMap<String, List<String>>();
-        plan.deferred.forEach(
-                (key, reason) ->
-                        keysByReason.computeIfAbsent(reason, none -> new ArrayList<>()).add(key));
-        keysByReason.forEach(
-                (reason, keys) ->
-                        LOG.warn(
-                                "Deferring edits of the {} file because {}; not applied yet: {}",
-                                kind,
-                                reason,
-                                summarize(keys)));
-    }
-
-    /** Stops declaring anything without deleting records, because the file does not exist. */
-    public void withdraw() {
-        lastPlan = null;
-        commit(manifests.withdraw());
+        logChangedRecords(declared);
     }
 
     /**
-     * Updates the alarms. Call it periodically.
-     *
-     * @return whether a deferred edit has become due, so that the file must be loaded again
+     * Like {@link #declare}, but reports a failure instead of throwing it, as {@link #poll} does.
      */
-    public boolean poll() {
-        manifests.poll();
-        Plan previous = lastPlan;
-        if (previous == null || previous.deferred.isEmpty()) {
-            return false;
+    public synchronized void submit(String file, DeclaredRecords records) {
+        if (!isClosed) {
+            Source submitted = Source.of(file, records);
+            source = submitted;
+            comparedRevision = "";
+            poll();
+            logChangedRecords(submitted);
         }
-        Plan plan = plan(previous.digests, key -> false, previous.veto);
-        if (plan.bookkeeping.isEmpty()) {
-            reportDeferred(plan);
-        }
-        return !plan.bookkeeping.isEmpty();
     }
 
-    public void collect(Sink sink) {
-        manifests.collect(sink);
-        Plan plan = lastPlan;
-        sink.gauge(
-                "patchbay_config_file_deferred_edits",
-                "Edits of the `realms` or `apis` file that this node has not applied" + " yet",
-                plan == null ? 0 : plan.deferred.size(),
-                "file",
-                kind);
+    /** Names the records of an applied file that the management API has changed or deleted. */
+    private void logChangedRecords(Source current) {
+        if (PENDING.contains(this)) {
+            return;
+        }
+        DeclaredRecords records = current.records;
+        List<String> changed =
+                current.versions.entrySet().stream()
+                        .filter(it -> !it.getValue().equals(versionOf(records.stored(it.getKey()))))
+                        .map(it -> records.describe(it.getKey()))
+                        .sorted()
+                        .toList();
+        if (!changed.isEmpty()) {
+            LOG.warn(
+                    "Records differ from their declaration in {}: {}",
+                    current.file,
+                    summarize(changed));
+        }
+    }
+
+    /** Drops the plan without changing records, because the file is missing or was changed. */
+    public synchronized void withdraw() {
+        source = null;
+        clearPending();
+    }
+
+    /**
+     * Compares the file with the store again if other nodes or the management API may have changed
+     * the outcome, or if a commit has failed. Reports a failure instead of throwing it.
+     */
+    public synchronized void poll() {
+        Source current = source;
+        if (current == null || (!PENDING.contains(this) && revision().equals(comparedRevision))) {
+            return;
+        }
+        try {
+            reconcile(current);
+        } catch (RuntimeException e) {
+            String message = "its changes cannot be stored: " + e.getMessage();
+            if (raisePending(current, message)) {
+                LOG.error("Failed to apply {}; retrying", current.file, e);
+            }
+        }
+    }
+
+    private void reconcile(Source current) {
+        comparedRevision = "";
+        String revision = revision();
+        var diff = new Diff(current);
+        Optional<Step> obstacle = diff.findObstacle();
+        if (obstacle.isEmpty()) {
+            commit(diff);
+        } else {
+            diff.commitWithoutEdits();
+            String message = "the file is not applied, because it would " + obstacle.get();
+            if (raisePending(current, message)) {
+                LOG.warn(
+                        "Changes of {} wait for 'patchbay config apply': {}",
+                        current.file,
+                        summarize(diff.steps()));
+            }
+        }
+        comparedRevision = revision;
+    }
+
+    private void commit(Diff diff) {
+        List<Step> steps = diff.steps();
+        diff.commitAll();
+        clearPending();
+        if (!steps.isEmpty()) {
+            LOG.info("Applied {}: {}", diff.source.file, summarize(steps));
+        }
+    }
+
+    /** Returns the changes that wait for confirmation, if any. */
+    public synchronized Optional<FilePlan> plan() {
+        return Optional.ofNullable(source)
+                .map(Diff::new)
+                .filter(diff -> !diff.edits.isEmpty())
+                .map(Diff::toPlan);
+    }
+
+    /**
+     * Applies the {@link #plan} if it still has the given ID, and returns whether it had. Fails
+     * like {@link DeclaredRecords#commit}.
+     */
+    public synchronized boolean apply(String planId) {
+        Optional<Diff> confirmed =
+                Optional.ofNullable(source)
+                        .map(Diff::new)
+                        .filter(diff -> diff.toPlan().id().equals(planId));
+        confirmed.ifPresent(this::commit);
+        return confirmed.isPresent();
+    }
+
+    /** Records that this node sets up the cluster, so its file applies even if it loads later. */
+    public synchronized void claim() {
+        if (!hasLoadedBefore()) {
+            store.commit(List.of(incarnationChange()), WriteOrigin.FILE)
+                    .toCompletableFuture()
+                    .join();
+        }
+    }
+
+    /** Returns the keys that the file declared when it was last applied. */
+    public Set<String> loadedKeys() {
+        return readVersions(loadedMap).keySet();
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        withdraw();
+    }
+
+    private boolean raisePending(Source current, String message) {
+        PENDING.add(this);
+        return problems.raise(ProblemKind.CONFIG_PENDING, current.file, message);
+    }
+
+    private void clearPending() {
+        PENDING.remove(this);
+        problems.replaceAll(ProblemKind.CONFIG_PENDING, Map.of());
+    }
+
+    /** A record that must change for the store to match the file. */
+    private record Edit(String loaded, String applied, String stored, String declared) {
+
+        Action action() {
+            if (declared.equals(ABSENT)) {
+                return Action.DELETE;
+            }
+            return stored.equals(ABSENT) ? Action.CREATE : Action.UPDATE;
+        }
+    }
+
+    /** The comparison of the file with the store at one moment. */
+    private final class Diff {
+
+        private final Source source;
+        private final DeclaredRecords records;
+        private final Map<String, Edit> edits = new TreeMap<>();
+
+        /** The declarations that only overwrite a corrupt record. */
+        private final Set<String> repairs = new TreeSet<>();
+
+        /** Catches up with the edits that another node has applied. */
+        private final List<Change> catchUp = new ArrayList<>();
+
+        /** Makes the file the owner of the records that it edits or that already match it. */
+        private final List<Change> takeOver = new ArrayList<>();
+
+        /** Whether the records came from another node or a backup, and never matched this file. */
+        private final boolean isInherited;
+
+        Diff(Source source) {
+            this.source = source;
+            this.records = source.records;
+            Map<String, String> loaded = readVersions(loadedMap);
+            Map<String, String> applied = readVersions(appliedMap);
+            this.isInherited =
+                    !hasLoadedBefore() && (!applied.isEmpty() || records.isInitialized());
+            Set<String> corrupt = records.corruptKeys();
+            var keys = new TreeSet<>(loaded.keySet());
+            keys.addAll(source.versions.keySet());
+            for (String key : keys) {
+                compare(
+                        key,
+                        loaded.getOrDefault(key, ABSENT),
+                        applied.getOrDefault(key, ABSENT),
+                        corrupt.contains(key));
+            }
+        }
+
+        private void compare(String key, String loaded, String applied, boolean isCorrupt) {
+            String declared = source.versions.getOrDefault(key, ABSENT);
+            if (declared.equals(applied)) {
+                if (!declared.equals(loaded)) {
+                    catchUp.add(versionChange(loadedMap, key, declared));
+                }
+                if (isCorrupt && !declared.equals(ABSENT)) {
+                    repairs.add(key);
+                }
+                return;
+            }
+            takeOver.add(versionChange(loadedMap, key, declared));
+            takeOver.add(versionChange(appliedMap, key, declared));
+            // Nothing is lost by overwriting a corrupt record.
+            String stored = isCorrupt ? applied : versionOf(records.stored(key));
+            if (!declared.equals(stored)) {
+                edits.put(key, new Edit(loaded, applied, stored, declared));
+            }
+        }
+
+        /** Returns why an edit needs confirmation, or an empty string. */
+        private String reason(String key, Edit edit) {
+            if (isInherited) {
+                return "the records are from another node or a backup, and differ from this file";
+            } else if (!edit.loaded.equals(edit.applied)) {
+                return "the file of another node differs";
+            } else if (!edit.stored.equals(edit.applied)) {
+                return "the management API has changed it";
+            }
+            return records.findHazard(key, edits.keySet()).orElse("");
+        }
+
+        /** Returns a step that needs confirmation. Scans for children only as a last resort. */
+        Optional<Step> findObstacle() {
+            return edits.entrySet().stream()
+                    .filter(it -> !reason(it.getKey(), it.getValue()).isEmpty())
+                    .findFirst()
+                    .map(it -> step(it.getKey()))
+                    .or(() -> undeclaredDeletions().findFirst());
+        }
+
+        List<Step> steps() {
+            return Stream.concat(edits.keySet().stream().map(this::step), undeclaredDeletions())
+                    .sorted(Comparator.comparing(step -> !step.needsConfirmation()))
+                    .toList();
+        }
+
+        private Step step(String key) {
+            Edit edit = Objects.requireNonNull(edits.get(key));
+            List<String> fields =
+                    edit.action() == Action.UPDATE
+                            ? changedFields(records.stored(key), records.declarations().get(key))
+                            : List.of();
+            return new Step(edit.action(), records.describe(key), fields, reason(key, edit));
+        }
+
+        private Stream<Step> undeclaredDeletions() {
+            String reason = "the file did not declare it";
+            return removals().stream()
+                    .flatMap(key -> records.children(key).stream())
+                    .filter(child -> !edits.containsKey(child))
+                    .distinct()
+                    .map(key -> new Step(Action.DELETE, records.describe(key), List.of(), reason));
+        }
+
+        private Set<String> removals() {
+            var removals = new TreeSet<>(edits.keySet());
+            removals.removeAll(source.versions.keySet());
+            return removals;
+        }
+
+        FilePlan toPlan() {
+            List<Step> steps = steps();
+            return new FilePlan(source.file, versionOf(kind + edits + steps), steps);
+        }
+
+        void commitWithoutEdits() {
+            if (!repairs.isEmpty() || !catchUp.isEmpty()) {
+                records.commit(repairs, Set.of(), catchUp);
+            }
+        }
+
+        void commitAll() {
+            var writes = new TreeSet<>(edits.keySet());
+            writes.retainAll(source.versions.keySet());
+            writes.addAll(repairs);
+            var bookkeeping = new ArrayList<>(catchUp);
+            bookkeeping.addAll(takeOver);
+            if (!takeOver.isEmpty()) {
+                bookkeeping.add(versionChange(REVISIONS, kind, UUID.randomUUID().toString()));
+            }
+            if (!hasLoadedBefore()) {
+                bookkeeping.add(incarnationChange());
+            }
+            if (!writes.isEmpty() || !bookkeeping.isEmpty()) {
+                records.commit(writes, removals(), bookkeeping);
+            }
+        }
+    }
+
+    private static List<String> changedFields(@Nullable Object stored, @Nullable Object declared) {
+        if (!(stored instanceof Map<?, ?> before && declared instanceof Map<?, ?> after)) {
+            return List.of();
+        }
+        return Stream.concat(before.keySet().stream(), after.keySet().stream())
+                .filter(field -> !versionOf(before.get(field)).equals(versionOf(after.get(field))))
+                .map(String::valueOf)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private static String summarize(List<?> items) {
+        int omitted = items.size() - MAX_LOGGED_ITEMS;
+        return omitted <= 0
+                ? items.toString()
+                : items.subList(0, MAX_LOGGED_ITEMS) + " and " + omitted + " more";
+    }
+
+    private static String versionOf(@Nullable Object json) {
+        return json == null
+                ? ABSENT
+                : HexFormat.of().formatHex(Hashes.sha256(Json.canonical(json)), 0, VERSION_BYTES);
+    }
+
+    private static Change versionChange(String map, String key, String version) {
+        return new Change(map, key, version.equals(ABSENT) ? null : version.getBytes(UTF_8));
+    }
+
+    private Change incarnationChange() {
+        return versionChange(INCARNATIONS, kind, store.incarnation());
+    }
+
+    private boolean hasLoadedBefore() {
+        return store.incarnation().equals(read(INCARNATIONS));
+    }
+
+    private String revision() {
+        return store.incarnation() + " " + read(REVISIONS);
+    }
+
+    private String read(String map) {
+        try {
+            return store.map(map).get(kind).map(value -> new String(value, UTF_8)).orElse(ABSENT);
+        } catch (CorruptRecordException e) {
+            return ABSENT; // the store has logged it, and a later commit overwrites it
+        }
+    }
+
+    private Map<String, String> readVersions(String map) {
+        var versions = new HashMap<String, String>();
+        store.map(map).forEach("", (key, value) -> versions.put(key, new String(value, UTF_8)));
+        return versions;
     }
 }

@@ -3,6 +3,8 @@ package io.patchbay.support.reload;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.json.InvalidJsonException;
+import io.patchbay.support.health.ProblemKind;
+import io.patchbay.support.health.ProblemReporter;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,12 +17,13 @@ import java.util.concurrent.CompletionException;
 
 /**
  * Loads a configuration file whenever it changes. After a failure, the last valid configuration
- * stays in force; if there is none, {@link #unmetCondition} reports the error. One thread at a time
- * may poll.
+ * stays in force; if there is none, {@link #unmetCondition} reports the error. Either is a problem
+ * of the node until it is corrected or this is closed. One thread at a time may poll.
  */
-public final class FileReloader implements ReadyCheck {
+public final class FileReloader implements ReadyCheck, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FileReloader.class);
 
+    private final ProblemReporter problems = new ProblemReporter();
     private final Path file;
     private final FileWatch watch;
     private final Loader loader;
@@ -74,12 +77,10 @@ public final class FileReloader implements ReadyCheck {
             loader.load(file);
             startupError = Optional.empty();
             lastError = "";
+            clearProblems();
         } catch (Exception e) {
             isRetryDue = e instanceof IOException || e instanceof CompletionException;
-            String cause = isRetryDue || e.getMessage() == null ? e.toString() : e.getMessage();
-            boolean namesFile =
-                    cause.startsWith(file.toString()) || cause.contains(file.getFileName() + ":");
-            String error = namesFile ? cause : file + ": " + cause;
+            String error = describe(e);
             if (!wasRetry || !error.equals(lastError)) {
                 LOG.error(
                         "Failed to load {}; {}",
@@ -92,18 +93,45 @@ public final class FileReloader implements ReadyCheck {
             if (startupError.isPresent()) {
                 startupError = Optional.of(error);
             }
+            // A failure that may be temporary must not end the startup.
+            boolean isFatal = startupError.isPresent() && !isRetryDue;
+            problems.raise(
+                    isFatal ? ProblemKind.CONFIG_INVALID : ProblemKind.CONFIG_REJECTED,
+                    name(),
+                    error);
         }
+    }
+
+    private String describe(Exception failure) {
+        String message = failure.getMessage();
+        String cause = isRetryDue || message == null ? failure.toString() : message;
+        boolean namesFile = cause.startsWith(file.toString()) || cause.contains(name() + ":");
+        return namesFile ? cause : file + ": " + cause;
+    }
+
+    private String name() {
+        return String.valueOf(file.getFileName());
+    }
+
+    private void clearProblems() {
+        problems.clear(ProblemKind.CONFIG_INVALID, name());
+        problems.clear(ProblemKind.CONFIG_REJECTED, name());
     }
 
     /** Makes the next poll load a rejected file again, for example after a plug-in was added. */
     public void retryIfRejected() {
         isRetryDue = !lastError.isEmpty();
+        problems.clear(ProblemKind.CONFIG_INVALID, name()); // undecided until that poll
     }
 
-    /** Loads the unchanged file again, unless it was rejected. Blocks, and logs any failure. */
-    public void reloadIfAccepted() {
-        isRetryDue |= lastError.isEmpty();
-        poll();
+    /** Makes the next poll load the file even if it is unchanged. */
+    public void reloadAtNextPoll() {
+        isRetryDue = true;
+    }
+
+    @Override
+    public void close() {
+        problems.close();
     }
 
     @Override

@@ -1,4 +1,4 @@
-/** Detection and reloading of changed files. */
+/** Detection and reloading of changed files, and the ownership of the records that they declare. */
 @NullMarked
 @Export
 @Version("1.0.0")

@@ -2,57 +2,53 @@ package io.patchbay.support.spec;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.session.WampException;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.CorruptRecordException;
 import io.patchbay.spi.store.Store;
+import io.patchbay.support.reload.FileOwnership;
 import io.patchbay.wamp.Uri;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The named specifications of one kind. Those from configuration files are read-only and take
- * precedence over those that the management API writes to the store. Thread-safe.
+ * The named specifications of one kind in the store, which the management API and files (see {@link
+ * DeclaredSpecs}) write. Thread-safe.
  *
  * <p>The methods for management procedures throw a {@code WampException} with a {@link
  * ManagementError} URI. Writes become visible after the next {@link #refresh}.
  */
-public final class SpecRepository<T> implements ReadyCheck {
-    private static final Logger LOG = LoggerFactory.getLogger(SpecRepository.class);
+public final class SpecRepository<T> {
 
     private final Quarantine quarantine;
     private final String kind;
     private final String map;
     private final BiFunction<ConfigReader, UnknownKeyPolicy, T> parser;
-    private volatile Map<String, T> configured = Map.of();
+    private final List<String> relatedMaps;
     private volatile Map<String, T> stored = Map.of();
     private volatile Map<String, Object> documents = Map.of();
-    private volatile Function<String, List<String>> declaringNodes = name -> List.of();
-    private Set<String> shadowed = Set.of();
+    private Map<String, Object> previouslyDeclared = Map.of();
+    private Map<String, Object> declared = Map.of();
     private Map<String, String> invalid = Map.of();
-    private volatile Optional<String> startupError =
-            Optional.of("the configuration has not been loaded yet");
 
     /**
      * Creates an empty repository.
@@ -60,80 +56,86 @@ public final class SpecRepository<T> implements ReadyCheck {
      * @param kind the term for a specification in messages, such as {@code relay}
      * @param map the name of the store map
      * @param parser throws a {@link ConfigException} for an invalid specification
+     * @param relatedMaps maps with records of the same names, which end with their specification
      */
     public SpecRepository(
-            String kind, String map, BiFunction<ConfigReader, UnknownKeyPolicy, T> parser) {
+            String kind,
+            String map,
+            BiFunction<ConfigReader, UnknownKeyPolicy, T> parser,
+            String... relatedMaps) {
+        this.relatedMaps = List.of(relatedMaps);
         this.quarantine = new Quarantine(kind);
         this.kind = kind;
         this.map = map;
         this.parser = parser;
     }
 
-    /** Replaces the configured specifications. */
-    public void configure(Map<String, T> specs) {
-        configured = Map.copyOf(specs);
-        startupError = Optional.empty();
-        reportShadowed();
+    /** Returns the key of a specification among the declarations of a file. */
+    public String key(String name) {
+        return kind + " " + name;
+    }
+
+    boolean hasKey(String key) {
+        return key.startsWith(key(""));
+    }
+
+    String nameOf(String key) {
+        return key.substring(key("").length());
+    }
+
+    String map() {
+        return map;
     }
 
     /**
-     * Makes the specifications in other nodes' files read-only too.
-     *
-     * @param lookup returns the other nodes whose file declares a name
+     * Sets what this node's files declare, by {@link #key}. Unknown keys in these specifications
+     * are errors. An edit that is not stored yet takes effect on this node if the file owns the
+     * record, that is, if the stored specification is the previous declaration.
      */
-    public void setDeclaringNodes(Function<String, List<String>> lookup) {
-        declaringNodes = lookup;
-    }
-
-    private synchronized void reportShadowed() {
-        var names = new TreeSet<>(configured.keySet());
-        names.retainAll(stored.keySet());
-        if (!names.isEmpty() && !names.equals(shadowed)) {
-            LOG.warn("A file in etc/ overrides the stored {} {} on this node", kind, names);
+    public synchronized void setDeclarations(
+            Map<String, Object> previous, Map<String, Object> current) {
+        if (!previous.equals(previouslyDeclared) || !current.equals(declared)) {
+            previouslyDeclared = previous;
+            declared = current;
+            parseDocuments();
         }
-        shadowed = names;
     }
 
     /**
-     * Parses and applies the documents of a file, by name. If any is invalid, logs the error and
-     * changes nothing.
+     * Runs a callback, which must not block, after each commit that changes the specifications or
+     * their owner.
      */
-    public void configure(String file, Supplier<Map<String, Object>> source) {
-        try {
-            configure(parseAll(file, source.get()));
-        } catch (ConfigException e) {
-            startupError =
-                    startupError.isPresent() ? Optional.of(e.getMessage()) : Optional.empty();
-            LOG.error(
-                    "{}; {}",
-                    e.getMessage(),
-                    startupError.isPresent()
-                            ? "the router is not ready until the file is corrected"
-                            : "keeping the previous configuration");
-        }
-    }
-
-    /** Returns the configuration error until a valid configuration has been applied. */
-    @Override
-    public Optional<String> unmetCondition() {
-        return startupError;
-    }
-
-    /** Runs a callback, which must not block, after each commit to this repository's map. */
     public ListenerRegistration listen(Store store, Runnable onChange) {
+        Set<String> maps = Set.of(map, FileOwnership.appliedMap(map));
         return store.listen(
                 changes -> {
-                    if (changes.stream().anyMatch(change -> change.map().equals(map))) {
+                    if (changes.stream().anyMatch(change -> maps.contains(change.map()))) {
                         onChange.run();
                     }
                 });
+    }
+
+    Set<String> corruptNames(Store store) {
+        return store.map(map).corruptKeys();
+    }
+
+    /**
+     * Reads a document from the store. One that is not valid JSON is returned as the error text.
+     */
+    @Nullable Object readDocument(Store store, String name) {
+        try {
+            Optional<byte[]> value = store.map(map).get(name);
+            return value.isEmpty() ? null : Json.readUntrusted(value.get());
+        } catch (InvalidJsonException | CorruptRecordException e) {
+            return e.toString();
+        }
     }
 
     /** Reloads the stored specifications. */
     public synchronized void refresh(Store store) {
         var json = new TreeMap<String, Object>();
         var errors = new HashMap<String, String>();
-        store.map(map).corruptKeys().forEach(name -> errors.put(name, "it is corrupt"));
+        corruptNames(store).forEach(name -> errors.put(name, "it is corrupt"));
         store.map(map)
                 .forEach(
                         "",
@@ -151,25 +153,34 @@ public final class SpecRepository<T> implements ReadyCheck {
 
     /** Replaces the stored specifications, for example from a cache. Skips invalid ones. */
     public synchronized void load(Map<String, Object> json) {
-        if (json.equals(documents)) {
-            return;
+        if (!json.equals(documents)) {
+            documents = Collections.unmodifiableMap(json);
+            parseDocuments();
         }
+    }
+
+    private void parseDocuments() {
+        var names = new HashSet<>(documents.keySet());
+        declared.keySet().stream().filter(this::hasKey).map(this::nameOf).forEach(names::add);
         var specs = new HashMap<String, T>();
         var errors = new HashMap<String, String>();
-        for (String name : json.keySet()) {
+        for (String name : names) {
+            String key = key(name);
+            boolean isOwned = Objects.equals(documents.get(name), previouslyDeclared.get(key));
+            Object json = isOwned ? declared.get(key) : documents.get(name);
+            UnknownKeyPolicy policy = isOwned ? UnknownKeyPolicy.REJECT : UnknownKeyPolicy.WARN;
+            if (json == null && previouslyDeclared.containsKey(key)) {
+                continue; // removed from the file, or deleted through the management API
+            }
             try {
-                var reader = ConfigReader.of(kind + " " + name, json.get(name));
-                specs.put(
-                        name,
-                        Quarantine.attempt(() -> parser.apply(reader, UnknownKeyPolicy.WARN)));
+                var reader = ConfigReader.of(key, json);
+                specs.put(name, Quarantine.attempt(() -> parser.apply(reader, policy)));
             } catch (ConfigException e) {
                 errors.put(name, e.getMessage());
             }
         }
-        documents = Collections.unmodifiableMap(json);
         stored = specs;
         invalid = errors;
-        reportShadowed();
     }
 
     /** Returns the stored specifications that the last {@link #refresh} could not load. */
@@ -182,11 +193,9 @@ public final class SpecRepository<T> implements ReadyCheck {
         return documents;
     }
 
-    /** Returns the effective specifications, sorted by name. */
+    /** Returns the valid specifications, sorted by name. */
     public Map<String, T> all() {
-        var merged = new TreeMap<>(stored);
-        merged.putAll(configured);
-        return merged;
+        return new TreeMap<>(stored);
     }
 
     /** Returns the named specification, which must exist. */
@@ -210,58 +219,44 @@ public final class SpecRepository<T> implements ReadyCheck {
      * Stores a specification whose name must be new, and removes the records that an earlier one of
      * that name has left in the related maps.
      */
-    public CompletionStage<Void> add(Store store, String name, Object json, String... relatedMaps) {
+    public CompletionStage<Void> add(Store store, String name, Object json) {
         if (all().containsKey(name)) {
             throw error(ManagementError.ALREADY_EXISTS, name, "already exists");
         }
-        checkModifiable(name);
-        var changes = new ArrayList<>(List.of(Change.put(map, name, Json.write(json))));
-        Stream.of(relatedMaps).forEach(each -> changes.add(Change.remove(each, name)));
+        var changes = new ArrayList<>(List.of(putChange(name, json)));
+        relatedMaps.forEach(each -> changes.add(Change.remove(each, name)));
         return store.commit(changes);
     }
 
     /** Stores or replaces a specification. */
     public CompletionStage<Void> put(Store store, String name, Object json) {
-        checkModifiable(name);
-        return store.commit(List.of(Change.put(map, name, Json.write(json))));
+        return store.commit(List.of(putChange(name, json)));
+    }
+
+    Change putChange(String name, Object json) {
+        return Change.put(map, name, Json.write(json));
     }
 
     /**
      * Removes a stored specification, even an invalid one, atomically with its records in the
      * related maps.
      */
-    public CompletionStage<Void> remove(Store store, String name, String... relatedMaps) {
-        checkModifiable(name);
+    public CompletionStage<Void> remove(Store store, String name) {
         if (!Quarantine.exists(store.map(map), name)) {
             throw notFound(name);
         }
-        return store.commit(
-                Stream.concat(Stream.of(map), Stream.of(relatedMaps))
-                        .map(each -> Change.remove(each, name))
-                        .toList());
+        return store.commit(removalChanges(name));
+    }
+
+    List<Change> removalChanges(String name) {
+        return Stream.concat(Stream.of(map), relatedMaps.stream())
+                .map(each -> Change.remove(each, name))
+                .toList();
     }
 
     /** Creates the error for an unknown name. */
     public WampException notFound(String name) {
         return error(ManagementError.NOT_FOUND, name, "does not exist");
-    }
-
-    private void checkModifiable(String name) {
-        if (configured.containsKey(name)) {
-            throw error(
-                    ManagementError.INVALID_VALUE,
-                    name,
-                    "is defined in a file in etc/ and can be changed only there");
-        }
-        List<String> nodes = declaringNodes.apply(name);
-        if (!nodes.isEmpty()) {
-            throw error(
-                    ManagementError.INVALID_VALUE,
-                    name,
-                    "is defined in a file in etc/ of nodes "
-                            + nodes
-                            + " and can be changed only there");
-        }
     }
 
     private WampException error(Uri uri, String name, String problem) {

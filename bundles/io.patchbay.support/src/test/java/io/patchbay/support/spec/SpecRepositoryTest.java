@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.api.session.WampException;
+import io.patchbay.testsupport.MemoryStore;
 
 import org.junit.jupiter.api.Test;
 
@@ -20,22 +21,23 @@ class SpecRepositoryTest {
                         return url;
                     });
 
-    private void configure(Map<String, Object> properties) {
-        specs.configure("a.cfg", () -> DottedKeys.toTree(properties, "service."));
-    }
-
     @Test
-    void appliesConfigurationCompletelyOrNotAtAll() {
+    void appliesConfigurationCompletelyOrNotAtAllAndKeepsItWithoutFile() {
+        var store = new MemoryStore();
+        Map<String, Object> file = Map.of("service.pid", "a");
         Map<String, Object> invalid =
-                Map.of("service.a.url", "1", "service.b.url", "2", "service.b.tsl", "on");
-        configure(invalid);
-        assertThat(specs.all()).isEmpty();
-        assertThat(specs.unmetCondition().orElseThrow()).contains("a.cfg, service b: /tsl");
+                Map.of("a", Map.of("url", "1"), "b", Map.of("url", "2", "tsl", "on"));
+        try (var configuration = new SpecConfiguration(store, specs, "a.cfg")) {
+            configuration.update(Map.of("a", Map.of("url", "3")), file);
+            assertThatThrownBy(() -> configuration.update(invalid, file))
+                    .hasMessageContaining("a.cfg, service b: /tsl");
+            configuration.update(Map.of(), Map.of());
+            specs.refresh(store);
+            assertThat(specs.all()).isEqualTo(Map.of("a", "3"));
 
-        configure(Map.of("service.a.url", "3"));
-        configure(invalid);
-        assertThat(specs.all()).isEqualTo(Map.of("a", "3"));
-        assertThat(specs.unmetCondition()).isEmpty();
+            configuration.update(Map.of(), file);
+            assertThat(store.map("services").size()).isZero();
+        }
     }
 
     @Test

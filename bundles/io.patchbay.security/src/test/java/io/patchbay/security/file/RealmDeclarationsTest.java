@@ -7,13 +7,16 @@ import io.patchbay.api.session.Identity;
 import io.patchbay.security.RealmFixture;
 import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
+import io.patchbay.security.key.SigningKey;
 import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.record.GroupRecord;
+import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordJsonCodec;
 import io.patchbay.security.record.UserRecord;
 import io.patchbay.security.record.UserRevision;
 import io.patchbay.spi.store.Change;
+import io.patchbay.support.reload.FilePlan;
 import io.patchbay.testsupport.MemoryStore;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
@@ -25,7 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-class RealmFileDiffTest {
+class RealmDeclarationsTest {
     private static final Uri REALM = Uri.of("com.realm");
     private static final Uri SSO = Uri.of("com.sso");
     private static final String REALMS =
@@ -79,37 +82,92 @@ class RealmFileDiffTest {
         assertThat(user(REALM, "joe").passwordHash()).containsEntry("kept", "correct horse");
     }
 
+    private void store(RecordId id, Map<String, Object> json) {
+        fixture.repository().commit(List.of(id.put(RecordJsonCodec.write(json))));
+    }
+
     @Test
-    void editOfOneFieldKeepsManagementChangesToTheOthers() {
-        Map<String, Object> revoked =
-                user(REALM, "joe").withPassword(Map.of("kept", "changed by API")).toJson();
-        revoked.put("enabled", false);
-        revoked.remove("groups");
-        Map<String, Object> locked = fixture.repository().realm(REALM).orElseThrow().toJson();
-        locked.put("allow_connections", false);
-        fixture.repository()
-                .commit(
-                        List.of(
-                                RecordId.user(REALM, "joe").put(RecordJsonCodec.write(revoked)),
-                                RecordId.realm(REALM).put(RecordJsonCodec.write(locked))));
-        String edited =
-                REALMS.replace("[{\"name\"", "[{\"name\": \"staff\"}, {\"name\"")
-                        .replace("[\"ops\"],", "[\"ops\", \"staff\"],")
-                        .replace("\"com.realm\",", "\"com.realm\", \"description\": \"edited\",");
+    void editOfDisabledUserWaitsAndShowsThatItWouldEnableIt() {
+        Map<String, Object> disabled = user(REALM, "joe").toJson();
+        disabled.put("enabled", false);
+        store(RecordId.user(REALM, "joe"), disabled);
+
+        assertThat(fixture.editRealms(REALMS.replace("correct horse", "edited in file"))).isEmpty();
+        assertThat(user(REALM, "joe").passwordHash()).containsEntry("kept", "edited in file");
+        String edited = REALMS.replace("[\"ops\"],", "[],");
+        FilePlan.Step step = fixture.editRealms(edited).orElseThrow().steps().getFirst();
+
+        assertThat(step.fields()).containsExactly("enabled", "groups");
+        assertThat(user(REALM, "joe").isEnabled()).isFalse();
+    }
+
+    @Test
+    void changedPasswordSurvivesEditOfUserAndDoesNotDelayItsRemoval() {
+        store(
+                RecordId.user(REALM, "joe"),
+                user(REALM, "joe").withPassword(Map.of("kept", "changed by API")).toJson());
+
+        assertThat(fixture.editRealms(REALMS.replace("[\"ops\"],", "[],"))).isEmpty();
+        assertThat(user(REALM, "joe").groups()).isEmpty();
+        assertThat(user(REALM, "joe").passwordHash()).containsEntry("kept", "changed by API");
+
+        assertThat(fixture.editRealms(REALMS.replace("\"joe\"", "\"jim\""))).isEmpty();
+        assertThat(fixture.repository().hasUser(REALM, "joe")).isFalse();
+    }
+
+    @Test
+    void generatedKeysSurviveEditOfRealm() {
+        var keys = new RealmRecord.Keys(List.of(SigningKey.generate()), List.of());
+        RealmRecord realm = fixture.repository().realm(REALM).orElseThrow();
+        store(RecordId.realm(REALM), realm.withKeys(keys).toJson());
+
+        String edited = REALMS.replace("\"com.realm\",", "\"com.realm\", \"description\": \"x\",");
+
+        assertThat(fixture.editRealms(edited)).isEmpty();
+        assertThat(fixture.repository().realm(REALM).orElseThrow().keys()).isEqualTo(keys);
+    }
+
+    @Test
+    void mistypedRealmChangesNothingEvenAtRestart() {
+        store(RecordId.group(REALM, "more"), new GroupRecord("more", List.of(), Map.of()).toJson());
+        String mistyped = REALMS.replace("com.realm", "com.relm");
+
+        assertThat(fixture.editRealms(mistyped).orElseThrow().steps())
+                .map(Object::toString)
+                .contains(
+                        "delete group more in realm com.realm (the file did not declare it)",
+                        "create realm com.relm");
+        new RealmFixture(mistyped, fixture.store());
+
+        assertThat(fixture.directory().find(Uri.of("com.relm"))).isEmpty();
+        assertThat(fixture.editRealms(REALMS)).isEmpty();
+        assertThat(fixture.repository().groups(REALM)).containsOnlyKeys("ops", "more");
+    }
+
+    @Test
+    void removalOfUserWaitsIfItWouldDeleteUndeclaredGrant() {
+        var json = Map.of("roles", "user/joe", "permissions", List.of("wamp.call"), "uri", "x");
+        String grant = new String(RecordJsonCodec.write(json));
+        var other =
+                new RealmFixture(REALMS.replace("\"grants\": [", "\"grants\": [" + grant + ","));
+        other.repository().grants(REALM).forEach((id, record) -> store(id, record.toJson()));
+
+        FilePlan plan = fixture.editRealms(REALMS.replace("\"joe\"", "\"jim\"")).orElseThrow();
+
+        assertThat(plan.steps().getFirst().record()).startsWith("grant user/joe");
+        assertThat(fixture.repository().hasUser(REALM, "joe")).isTrue();
+    }
+
+    @Test
+    void editRestoresDeletedRealmOnlyAfterConfirmation() {
+        fixture.repository().commit(List.of(RecordId.realm(REALM).remove()));
+        String edited = REALMS.replace("[{\"name\"", "[{\"name\": \"staff\"}, {\"name\"");
+
+        assertThat(fixture.editRealms(edited)).isPresent();
+        assertThat(fixture.directory().find(REALM)).isEmpty();
 
         fixture.loadRealms(edited);
-
-        assertThat(user(REALM, "joe").isEnabled()).isFalse();
-        assertThat(user(REALM, "joe").groups()).containsExactly("staff");
-        assertThat(user(REALM, "joe").passwordHash()).containsEntry("kept", "changed by API");
-        assertThat(fixture.repository().realm(REALM).orElseThrow().toJson())
-                .containsEntry("description", "edited")
-                .containsEntry("allow_connections", false);
-
-        fixture.loadRealms(edited.replace("correct horse", "edited in file"));
-
-        assertThat(user(REALM, "joe").passwordHash()).containsEntry("kept", "edited in file");
-        assertThat(user(REALM, "joe").isEnabled()).isFalse();
+        assertThat(mayCall("joe", "com.a")).isTrue();
     }
 
     @Test
@@ -172,7 +230,6 @@ class RealmFileDiffTest {
 
         assertThat(fixture.directory().realms()).isEmpty();
         assertThat(fixture.repository().groups(REALM)).isEmpty();
-        assertThat(fixture.repository().fileRecordIds()).isEmpty();
         for (String map : List.of(RecordId.USERS, RecordId.ALIASES, RecordId.GRANTS)) {
             assertThat(fixture.store().map(map).size()).isZero();
         }
@@ -225,6 +282,9 @@ class RealmFileDiffTest {
         var copy = new ArrayList<Change>(List.of(RecordId.MASTER_CREATED.put(new byte[] {'1'})));
         var maps = new ArrayList<>(RecordId.REALM_CONTENT_MAPS);
         maps.add(RecordId.REALMS);
+        fixture.store()
+                .map("files.realms")
+                .forEach("", (key, value) -> copy.add(Change.put("files.realms", key, value)));
         for (String map : maps) {
             fixture.repository().forEach(map, "", (id, value) -> copy.add(id.put(value)));
         }
@@ -259,7 +319,7 @@ class RealmFileDiffTest {
     }
 
     @Test
-    void joiningAddsNoRealmUntilItIsEdited() {
+    void joiningAddsNoRealmUntilItIsConfirmed() {
         var joined = new RealmFixture("[{\"uri\": \"realm1\"}]", joinedStore());
         assertThat(joined.directory().find(Uri.of("realm1"))).isEmpty();
 

@@ -1,0 +1,39 @@
+package io.patchbay.bridge;
+
+import io.patchbay.api.transport.Connection;
+import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.bridge.failover.QueueReplicator;
+import io.patchbay.spi.cluster.ClusterProtocol;
+import io.patchbay.spi.cluster.Node;
+import io.patchbay.spi.cluster.NodeRemovalListener;
+
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/** Offers the {@link QueueReplicator} of the bridge to the cluster. */
+@Component(immediate = true)
+public final class FailoverComponent implements ClusterProtocol, NodeRemovalListener {
+
+    private final QueueReplicator replicator;
+
+    @Activate
+    public FailoverComponent(@Reference BridgeComponent bridge) {
+        this.replicator = bridge.bridges().context().replicator();
+    }
+
+    @Override
+    public String name() {
+        return replicator.name();
+    }
+
+    @Override
+    public ConnectionHandler open(Connection channel, Node node, int index) {
+        return replicator.open(channel, node, index);
+    }
+
+    @Override
+    public void onNodeRemoved(String node) {
+        replicator.onNodeRemoved(node);
+    }
+}

@@ -1,0 +1,341 @@
+package io.patchbay.security.file;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.patchbay.api.config.ConfigReader;
+import io.patchbay.security.definition.BlockingPasswordHasher;
+import io.patchbay.security.definition.RealmDefinition;
+import io.patchbay.security.definition.UserDefinition;
+import io.patchbay.security.definition.UserRecordBuilder;
+import io.patchbay.security.record.RealmRecord;
+import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.RecordJsonCodec;
+import io.patchbay.security.record.RecordView;
+import io.patchbay.security.record.UserRecord;
+import io.patchbay.security.record.UserRevision;
+import io.patchbay.security.repository.SecurityRepository;
+import io.patchbay.spi.store.Change;
+import io.patchbay.support.reload.DeclaredRecords;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * The records that one version of the realm file declares.
+ *
+ * <p>A password is a declaration of its own. Otherwise, users who change their password would delay
+ * every edit of their record, including their removal.
+ */
+final class RealmDeclarations implements DeclaredRecords {
+
+    /** Takes the place of the map in the ID of a password, which is stored within its user. */
+    private static final String PASSWORDS = "security.passwords";
+
+    /** The terms for the records that a file can declare, by map. */
+    private static final Map<String, String> TERMS =
+            Map.of(
+                    RecordId.REALMS,
+                    "realm",
+                    RecordId.GROUPS,
+                    "group",
+                    RecordId.USERS,
+                    "user",
+                    PASSWORDS,
+                    "password of",
+                    RecordId.ALIASES,
+                    "alias",
+                    RecordId.SOURCES,
+                    "source",
+                    RecordId.GRANTS,
+                    "grant");
+
+    private final SecurityRepository repository;
+    private final Consumer<List<Change>> writer;
+    private final UserRecordBuilder userBuilder;
+    private final Map<String, Object> declarations = new LinkedHashMap<>();
+    private final Map<Uri, RealmRecord> realms = new HashMap<>();
+    private final Map<RecordId, UserRecord> users = new HashMap<>();
+
+    /** The SSO accounts to which declared users link. */
+    private final Set<RecordId> linkedAccounts = new HashSet<>();
+
+    /** The SSO accounts of which the file declares only the credentials, in a linked user. */
+    private final Set<RecordId> credentialAccounts = new HashSet<>();
+
+    /**
+     * Blocks while hashing the passwords in the file.
+     *
+     * @param definitions the realms, with each SSO realm before the realms that use it
+     * @param writer commits changes and waits for them
+     */
+    RealmDeclarations(
+            List<RealmDefinition> definitions,
+            SecurityRepository repository,
+            BlockingPasswordHasher hasher,
+            Consumer<List<Change>> writer) {
+        this.repository = repository;
+        this.writer = writer;
+        this.userBuilder = new UserRecordBuilder(repository, hasher);
+        definitions.forEach(each -> realms.put(each.realm().uri(), each.realm()));
+        // Without the stored users, every node computes the same declarations.
+        var builder = new UserRecordBuilder(RecordView.EMPTY, hasher);
+        for (RealmDefinition definition : definitions) {
+            RealmRecord realm = definition.realm();
+            declare(RecordId.realm(realm.uri()), realm.toJson());
+            definition.policyRecords().forEach(this::declare);
+            definition.users().forEach(user -> declareUser(realm, user, builder));
+        }
+    }
+
+    private void declare(RecordId id, Object json) {
+        declarations.put(id.fileKey(), json);
+    }
+
+    private void declareUser(RealmRecord realm, UserDefinition user, UserRecordBuilder builder) {
+        Uri ssoUri = user.user().ssoRealmUri();
+        RealmRecord credentialRealm = null;
+        if (ssoUri != null) {
+            linkedAccounts.add(RecordId.user(ssoUri, user.username()));
+            credentialRealm = user.hasCredentials() ? findRealm(ssoUri) : null;
+        }
+        for (var record : builder.build(realm, user, credentialRealm).entrySet()) {
+            RecordId id = record.getKey();
+            if (id.map().equals(RecordId.ALIASES)) {
+                declare(id, user.username());
+            } else if (!users.containsKey(id)) {
+                declareUser(id, RecordView.parse(id, record.getValue(), UserRecord::readStored));
+                if (!id.realm().equals(realm.uri())) {
+                    credentialAccounts.add(id);
+                }
+            }
+        }
+    }
+
+    private void declareUser(RecordId id, UserRecord user) {
+        users.put(id, user);
+        declare(id, withoutPassword(user));
+        if (!user.passwordHash().isEmpty()) {
+            declare(passwordOf(id), user.passwordHash());
+        }
+    }
+
+    private @Nullable RealmRecord findRealm(Uri uri) {
+        return Optional.ofNullable(realms.get(uri)).or(() -> repository.realm(uri)).orElse(null);
+    }
+
+    private static RecordId passwordOf(RecordId user) {
+        return new RecordId(PASSWORDS, user.key());
+    }
+
+    private static RecordId userOf(RecordId password) {
+        return new RecordId(RecordId.USERS, password.key());
+    }
+
+    private static Map<String, Object> withoutPassword(UserRecord user) {
+        return user.withPassword(Map.of()).withRevision(UserRevision.of("")).toJson();
+    }
+
+    private static UserRecord emptyUser(String username) {
+        return UserRecord.read(ConfigReader.of(Map.of("username", username)));
+    }
+
+    @Override
+    public Map<String, Object> declarations() {
+        return declarations;
+    }
+
+    @Override
+    public @Nullable Object stored(String key) {
+        RecordId id = RecordId.ofFileKey(key);
+        if (!declarations.containsKey(key) && outlivesDeclaration(id)) {
+            return null;
+        }
+        if (id.map().equals(PASSWORDS)) {
+            return repository
+                    .find(userOf(id), UserRecord::readStored)
+                    .map(UserRecord::passwordHash)
+                    .filter(hash -> !hash.isEmpty())
+                    .orElse(null);
+        }
+        // An alias is plain text, and an invalid record counts as its text.
+        return repository
+                .bytes(id)
+                .map(value -> readStored(id, value).orElseGet(() -> new String(value, UTF_8)))
+                .orElse(null);
+    }
+
+    /** The master realm is needed to manage the others, and an SSO account by its links. */
+    private boolean outlivesDeclaration(RecordId id) {
+        return id.map().equals(PASSWORDS)
+                || id.equals(RecordId.realm(RealmRecord.MASTER))
+                || linkedAccounts.contains(id);
+    }
+
+    private Optional<Object> readStored(RecordId id, byte[] value) {
+        return switch (id.map()) {
+            case RecordId.ALIASES -> Optional.empty();
+            case RecordId.REALMS ->
+                    RecordView.read(id, value, RealmRecord::read).map(this::withoutGeneratedKeys);
+            case RecordId.USERS ->
+                    RecordView.read(id, value, UserRecord::readStored)
+                            .map(user -> withoutPassword(declaredPart(id, user)));
+            default -> RecordView.read(id, value, ConfigReader::asMap);
+        };
+    }
+
+    private Map<String, Object> withoutGeneratedKeys(RealmRecord stored) {
+        RealmRecord.Keys declared = realms.getOrDefault(stored.uri(), stored).keys();
+        var keys =
+                new RealmRecord.Keys(
+                        declared.signing().isEmpty() ? List.of() : stored.keys().signing(),
+                        declared.encryption().isEmpty() ? List.of() : stored.keys().encryption());
+        return stored.withKeys(keys).toJson();
+    }
+
+    private UserRecord declaredPart(RecordId id, UserRecord stored) {
+        UserRecord declared = users.get(id);
+        if (declared == null || !credentialAccounts.contains(id)) {
+            return stored;
+        }
+        return declared.authorizedKeys().isEmpty()
+                ? declared
+                : declared.withCredentials(stored.authorizedKeys(), Map.of());
+    }
+
+    @Override
+    public Set<String> corruptKeys() {
+        return TERMS.keySet().stream()
+                .filter(map -> !map.equals(PASSWORDS))
+                .flatMap(map -> repository.corruptIds(map).stream())
+                .map(RecordId::fileKey)
+                .collect(Collectors.toSet());
+    }
+
+    @Override
+    public String describe(String key) {
+        RecordId id = RecordId.ofFileKey(key);
+        if (id.map().equals(RecordId.REALMS)) {
+            return "realm " + id.realm();
+        }
+        return "%s %s in realm %s"
+                .formatted(TERMS.get(id.map()), id.name().replace('\0', ' '), id.realm());
+    }
+
+    @Override
+    public Optional<String> findHazard(String key, Set<String> edits) {
+        RecordId id = RecordId.ofFileKey(key);
+        if (!declarations.containsKey(key)) {
+            return id.map().equals(RecordId.REALMS)
+                    ? Optional.of("this ends its sessions and cannot be undone")
+                    : Optional.empty();
+        }
+        boolean isNewRealm = edits.contains(RecordId.realm(id.realm()).fileKey());
+        return isNewRealm || exists(id.realm())
+                ? Optional.empty()
+                : Optional.of("this restores its realm, which the management API has deleted");
+    }
+
+    private boolean exists(Uri realm) {
+        RecordId id = RecordId.realm(realm);
+        return repository.contains(id) || repository.corruptIds(id.map()).contains(id);
+    }
+
+    /** Omits tickets and tokens, which no file can declare. */
+    @Override
+    public List<String> children(String key) {
+        return RecordId.ofFileKey(key).childPrefixes().stream()
+                .filter(prefix -> TERMS.containsKey(prefix.map()))
+                .flatMap(prefix -> repository.ids(prefix.map(), prefix.key()).stream())
+                .map(RecordId::fileKey)
+                .toList();
+    }
+
+    @Override
+    public boolean isInitialized() {
+        return repository.contains(RecordId.MASTER_CREATED);
+    }
+
+    @Override
+    public void commit(Set<String> writes, Set<String> removals, List<Change> bookkeeping) {
+        var changes = new ArrayList<>(bookkeeping);
+        removals.forEach(key -> changes.add(RecordId.ofFileKey(key).remove()));
+        Set<RecordId> written = withMissingRealms(writes);
+        var records = new LinkedHashMap<RecordId, byte[]>();
+        for (RecordId id : written) {
+            switch (id.map()) {
+                case RecordId.USERS -> putUser(id, written, records);
+                case PASSWORDS -> putUser(userOf(id), written, records);
+                case RecordId.REALMS -> records.put(id, encodeRealm(id.realm()));
+                case RecordId.ALIASES -> records.put(id, declared(id).toString().getBytes(UTF_8));
+                default -> records.put(id, RecordJsonCodec.write(declared(id)));
+            }
+        }
+        records.forEach((id, value) -> changes.add(id.put(value)));
+        writer.accept(changes);
+    }
+
+    private Object declared(RecordId id) {
+        return Objects.requireNonNull(declarations.get(id.fileKey()));
+    }
+
+    /** Adds all declarations of the realms that do not exist, so that none is created in part. */
+    private Set<RecordId> withMissingRealms(Set<String> writes) {
+        Set<Uri> missing =
+                writes.stream()
+                        .map(key -> RecordId.ofFileKey(key).realm())
+                        .distinct()
+                        .filter(realm -> !exists(realm))
+                        .collect(Collectors.toSet());
+        return declarations.keySet().stream()
+                .map(RecordId::ofFileKey)
+                .filter(id -> writes.contains(id.fileKey()) || missing.contains(id.realm()))
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    /** Keeps the stored keys if the file specifies none. */
+    private byte[] encodeRealm(Uri uri) {
+        RealmRecord realm = Objects.requireNonNull(realms.get(uri));
+        RealmRecord.Keys declared = realm.keys();
+        RealmRecord.Keys stored = repository.realm(uri).orElse(realm).keys();
+        var keys =
+                new RealmRecord.Keys(
+                        (declared.signing().isEmpty() ? stored : declared).signing(),
+                        (declared.encryption().isEmpty() ? stored : declared).encryption());
+        return RecordJsonCodec.write(realm.withKeys(keys).toJson());
+    }
+
+    /** Writes the user, its password or both, and keeps the other part as it is stored. */
+    private void putUser(RecordId id, Set<RecordId> written, Map<RecordId, byte[]> records) {
+        UserRecord declared = Objects.requireNonNull(users.get(id));
+        UserRecord stored = repository.find(id, UserRecord::readStored).orElse(declared);
+        UserRecord user = stored;
+        if (written.contains(id)) {
+            user =
+                    credentialAccounts.contains(id)
+                            ? stored.withCredentials(declared.authorizedKeys(), Map.of())
+                            : declared;
+        }
+        Uri ssoUri = user.ssoRealmUri();
+        boolean keepsPassword = ssoUri == null && !written.contains(passwordOf(id));
+        user = user.withPassword((keepsPassword ? stored : declared).passwordHash());
+        records.put(id, userBuilder.encode(id.realm(), user));
+        if (ssoUri != null && !repository.hasUser(ssoUri, user.username())) {
+            records.putIfAbsent(
+                    RecordId.user(ssoUri, user.username()),
+                    userBuilder.encode(ssoUri, emptyUser(user.username())));
+        }
+    }
+}
