@@ -2,6 +2,7 @@ package io.patchbay.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.patchbay.cli.admin.ConfigApplyCommand;
 import io.patchbay.cli.admin.IntegrationCommands;
 import io.patchbay.cli.admin.NodeCommands;
 import io.patchbay.cli.admin.SecurityCommands;
@@ -101,7 +102,7 @@ public final class Main {
                         NodeCommands.feature(),
                         NodeCommands.log(),
                         ContextCommands.context(),
-                        ConfigCommands.config(),
+                        ConfigCommands.config(ConfigApplyCommand.command()),
                         Doctor.command(),
                         LifecycleCommands.check(),
                         ToolCommands.store(),

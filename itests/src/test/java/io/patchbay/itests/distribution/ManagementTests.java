@@ -12,6 +12,7 @@ public final class ManagementTests {
         ApiManagementIT.class,
         RpcGatewayIT.class,
         RelayIT.class,
+        ConfigApplyIT.class,
         DeploymentIT.class
     };
 

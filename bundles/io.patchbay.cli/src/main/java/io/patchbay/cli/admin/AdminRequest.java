@@ -48,8 +48,7 @@ final class AdminRequest {
                             "KEY=VALUE",
                             "Set a field to a JSON value or a string. Dots in KEY separate nested fields.")
                     .repeatable();
-    private static final Option YES =
-            Option.flag("-y --yes", "Do not ask for confirmation on a terminal.");
+    static final Option YES = Option.flag("-y --yes", "Do not ask for confirmation on a terminal.");
     private static final Option WATCH =
             Option.flag("-w --watch", "Print the list again whenever it changes.");
     private static final Option LIMIT =

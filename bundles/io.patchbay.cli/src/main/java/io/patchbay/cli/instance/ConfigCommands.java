@@ -25,10 +25,13 @@ public final class ConfigCommands {
 
     private ConfigCommands() {}
 
-    public static Command config() {
+    /**
+     * @param apply the subcommand that needs a running router
+     */
+    public static Command config(Command apply) {
         return Command.group(
                 "config",
-                "Validate and print the configuration in etc/, without the router.",
+                "Validate and print the configuration in etc/, and confirm its edits.",
                 Command.of(
                                 "check",
                                 "Validate all files in etc/ with the parsers of the enabled components.")
@@ -45,7 +48,8 @@ public final class ConfigCommands {
                                 "The source is the default, the file, or a variable of this command's environment. Secrets are redacted.")
                         .example("config show port", "config show --changed")
                         .options(FILTER, CHANGED, LocalInstance.NODE, Option.JSON)
-                        .runs(ConfigCommands::show));
+                        .runs(ConfigCommands::show),
+                apply);
     }
 
     private static OfflineConfiguration configuration(Invocation invocation) {
