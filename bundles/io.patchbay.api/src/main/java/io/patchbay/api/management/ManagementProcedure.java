@@ -93,7 +93,10 @@ public record ManagementProcedure(ManagementOperation operation, Handler handler
             return returns(type);
         }
 
-        /** Declares that calls change nothing and are not audited. A GET route implies this. */
+        /**
+         * Declares that calls change nothing and are not audited. This is implied if the operation
+         * has routes and all of them use GET.
+         */
         public Builder readOnly() {
             isReadOnly = true;
             return this;
@@ -133,7 +136,6 @@ public record ManagementProcedure(ManagementOperation operation, Handler handler
         public Builder route(String request, int status) {
             String method = request.split(" ", -1)[0];
             routes.add(new Route(method, request.substring(method.length()).strip(), status));
-            isReadOnly |= method.equals("GET");
             return this;
         }
 
@@ -165,7 +167,7 @@ public record ManagementProcedure(ManagementOperation operation, Handler handler
                             parameters,
                             result,
                             isResultOptional,
-                            isReadOnly,
+                            isReadOnly || hasOnlyGetRoutes(),
                             permission,
                             maxBodyBytes,
                             routes);
@@ -175,6 +177,11 @@ public record ManagementProcedure(ManagementOperation operation, Handler handler
                         checkPermission(operation, call.caller());
                         return handler.handle(call);
                     });
+        }
+
+        private boolean hasOnlyGetRoutes() {
+            return !routes.isEmpty()
+                    && routes.stream().allMatch(route -> route.method().equals("GET"));
         }
 
         private static void checkPermission(ManagementOperation operation, Session caller) {

@@ -41,6 +41,14 @@ class RouteMatchingTest {
                 .operation();
     }
 
+    @ParameterizedTest
+    @CsvSource({"GET /b, true", "POST /a, false", "DELETE /a, false"})
+    void auditsOperationUnlessAllRoutesUseGet(String second, boolean isReadOnly) {
+        var declaration = onMaster("some.run", "Run").route("GET /a").route(second);
+
+        assertThat(declaration.answers(call -> "").operation().isReadOnly()).isEqualTo(isReadOnly);
+    }
+
     @Test
     void keepsFirstOfConflictingRoutes() {
         assertThat(routes("GET /items/{a}", "GET /items/{b}").all())
