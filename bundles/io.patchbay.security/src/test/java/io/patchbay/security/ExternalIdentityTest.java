@@ -110,9 +110,9 @@ class ExternalIdentityTest {
         String ticket = done(node.tickets.issueFederated(REALM, id, List.of("staff"), 900)).token();
 
         assertThat(node.login(REALM, "kate", "ticket", ticket)).isEmpty();
-        done(node.tickets.revokeAll(REALM, "kate", false));
+        done(node.tickets.revokeAll(REALM, "kate", false, REALM));
         assertThat(node.login(REALM, id, "ticket", ticket)).isPresent();
-        done(node.tickets.revokeAll(REALM, id, false));
+        done(node.tickets.revokeAll(REALM, id, false, REALM));
         assertThat(node.login(REALM, id, "ticket", ticket)).isEmpty();
     }
 

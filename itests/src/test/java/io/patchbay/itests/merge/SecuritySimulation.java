@@ -281,7 +281,7 @@ final class SecuritySimulation implements AutoCloseable {
             case 14 ->
                     new Step(
                             "revoke tickets " + name,
-                            () -> node.tickets.revokeAll(realm, username, true));
+                            () -> node.tickets.revokeAll(realm, username, true, realm));
             default -> new Step("edit " + name, () -> users.update(realm, username, meta()));
         };
     }

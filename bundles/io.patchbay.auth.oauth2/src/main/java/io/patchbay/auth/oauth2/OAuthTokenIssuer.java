@@ -331,12 +331,18 @@ public final class OAuthTokenIssuer implements AccessTokens, ManagementProcedure
                 });
     }
 
-    /** Revokes all of a user's grants for a client. */
-    public CompletionStage<Outcome> revokeAll(Uri realm, String client, String username) {
+    /**
+     * Revokes all of a user's grants for a client.
+     *
+     * @param callerRealm the realm whose share of the queue is used, so that a tenant cannot delay
+     *     a revocation from the master realm
+     */
+    public CompletionStage<Outcome> revokeAll(
+            Uri realm, String client, String username, Uri callerRealm) {
         String name =
                 authority.account(realm, username).map(TokenAccount::username).orElse(username);
         return authority.update(
-                realm,
+                callerRealm,
                 "",
                 transaction -> {
                     List<StoredOAuthGrant> found = grants(transaction, realm, name);

@@ -66,6 +66,7 @@ record TokenProcedures(OAuthTokenIssuer tokens) {
     }
 
     private CompletionStage<Outcome> revokeAll(ManagementCall call) {
-        return tokens.revokeAll(call.realm(), client(call), call.stringArg("authid"));
+        return tokens.revokeAll(
+                call.realm(), client(call), call.stringArg("authid"), call.caller().realm());
     }
 }

@@ -264,14 +264,16 @@ public record TicketIssuer(TokenAuthority authority, Supplier<TicketSettings> se
      *
      * @param includesOtherRealms whether to include the SSO tickets that sessions of other realms
      *     requested
+     * @param callerRealm the realm whose share of the queue is used, so that a tenant cannot delay
+     *     a revocation from the master realm
      */
     public CompletionStage<Outcome> revokeAll(
-            Uri realm, String username, boolean includesOtherRealms) {
+            Uri realm, String username, boolean includesOtherRealms, Uri callerRealm) {
         Optional<TokenAccount> account = authority.account(realm, username);
         String name = account.map(TokenAccount::username).orElse(username);
         Uri sso = account.map(TokenAccount::ssoRealm).orElse(null);
         return authority.update(
-                realm,
+                callerRealm,
                 "",
                 transaction -> {
                     boolean isChanged = removeAll(transaction, realm, name, stored -> true);

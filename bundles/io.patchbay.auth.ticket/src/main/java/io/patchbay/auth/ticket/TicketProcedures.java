@@ -166,7 +166,8 @@ public record TicketProcedures(TicketIssuer tickets) {
             Uri allScopes = Uri.of(TicketScope.RESOURCE_PREFIX);
             checkPermission(call.caller(), Action.REVOKE, allScopes, MatchPolicy.PREFIX);
         }
-        return tickets.revokeAll(call.realm(), authid, ownsSsoAccount(call, authid));
+        return tickets.revokeAll(
+                call.realm(), authid, ownsSsoAccount(call, authid), call.caller().realm());
     }
 
     /** Any tenant can link an SSO user, so a link alone gives no rights over other realms. */

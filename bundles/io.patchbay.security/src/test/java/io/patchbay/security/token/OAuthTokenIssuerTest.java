@@ -326,7 +326,7 @@ class OAuthTokenIssuerTest {
         TokenResponse second = grant("app", "d2");
         TokenResponse other = grant("web", "");
 
-        tokens.revokeAll(REALM, "app", "joe").toCompletableFuture().join();
+        tokens.revokeAll(REALM, "app", "joe", REALM).toCompletableFuture().join();
 
         assertThat(issuers.tokenHolder(REALM, first.accessToken())).isEmpty();
         assertThat(issuers.tokenHolder(REALM, second.accessToken())).isEmpty();

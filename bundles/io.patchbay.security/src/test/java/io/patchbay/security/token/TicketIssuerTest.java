@@ -14,6 +14,7 @@ import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.operation.OperationRejectedException;
 import io.patchbay.security.operation.SigningKeyProvider;
 import io.patchbay.security.record.RecordId;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
@@ -23,11 +24,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 class TicketIssuerTest {
     private static final Uri REALM = Uri.of("com.realm");
@@ -83,6 +87,29 @@ class TicketIssuerTest {
 
     private boolean isValid(Uri realm, TicketIssuer.IssuedTicket issued) {
         return tickets.verify(realm, issued.token()).isPresent();
+    }
+
+    @Test
+    void tenantCannotDisplaceRevocationsFromMasterRealm() {
+        var started = new CompletableFuture<Boolean>();
+        var released = new CompletableFuture<Boolean>();
+        issuers.authority.update(
+                OTHER, "", transaction -> started.complete(true) && released.join());
+        started.join();
+        CompletableFuture<Boolean> flood;
+        do {
+            flood = issuers.authority.update(REALM, "", transaction -> true).toCompletableFuture();
+        } while (!flood.isDone()); // until the queue is full
+
+        var revocations =
+                List.of(
+                        tickets.revokeAll(REALM, "joe", true, RealmDirectory.MASTER),
+                        issuers.tokens.revokeAll(REALM, "app", "joe", RealmDirectory.MASTER));
+        released.complete(true);
+
+        for (var revocation : revocations) {
+            assertThat(revocation).succeedsWithin(Duration.ofMinutes(1));
+        }
     }
 
     @Test
@@ -157,7 +184,7 @@ class TicketIssuerTest {
         TicketIssuer.IssuedTicket ssoTicket = issue("jane");
         TicketIssuer.IssuedTicket another = issue("joe");
 
-        tickets.revokeAll(REALM, "jane", false).toCompletableFuture().join();
+        tickets.revokeAll(REALM, "jane", false, REALM).toCompletableFuture().join();
 
         assertThat(isValid(REALM, local)).isFalse();
         assertThat(isValid(REALM, ssoTicket)).isFalse();

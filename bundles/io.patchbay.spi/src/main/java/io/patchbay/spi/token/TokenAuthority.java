@@ -85,8 +85,9 @@ public interface TokenAuthority {
     /**
      * Queues a change of the records. The stage completes once it is durable and in effect.
      *
-     * @param requester the user of the realm whose share of the queue is used, or an empty string
-     *     for its administrators
+     * @param realm the realm of the requester, which need not be the one whose records change
+     * @param requester the user whose share of the queue is used, or an empty string for the
+     *     realm's administrators
      * @param change runs again if another writer changes the records that it has read
      */
     <T> CompletionStage<T> update(
