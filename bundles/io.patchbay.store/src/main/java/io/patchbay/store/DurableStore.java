@@ -7,6 +7,7 @@ import io.patchbay.spi.store.LocalStore;
 import io.patchbay.spi.store.RecordMap;
 import io.patchbay.spi.store.StoreException;
 import io.patchbay.store.backup.BackupFile;
+import io.patchbay.store.file.CorruptStoreException;
 import io.patchbay.store.file.Database;
 import io.patchbay.store.file.StoreDirectory;
 import io.patchbay.store.file.StoredRecord;
@@ -22,7 +23,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,9 +57,6 @@ final class DurableStore implements LocalStore, AutoCloseable {
     private final BackupRunner backups = new BackupRunner(counters);
     private final Thread thread = new Thread(this::run, "patchbay-store");
 
-    /** The names of the records that may differ between memory and disk since a failure. */
-    private final Set<String> unsynced = new HashSet<>();
-
     private Database database;
     private volatile StoreSettings settings;
     private volatile String incarnation;
@@ -81,8 +78,7 @@ final class DurableStore implements LocalStore, AutoCloseable {
     /**
      * Opens the store and blocks until all records are loaded.
      *
-     * @throws io.patchbay.store.file.CorruptStoreException if the corruption goes beyond individual
-     *     values
+     * @throws CorruptStoreException if the corruption goes beyond individual values
      */
     static DurableStore open(StoreSettings settings) throws IOException {
         var directory = StoreDirectory.acquire(settings.directory());
@@ -270,9 +266,6 @@ final class DurableStore implements LocalStore, AutoCloseable {
                 commit.reject(stoppedException());
                 continue;
             }
-            if (failure != null) {
-                unsynced.addAll(commit.contents().keySet());
-            }
             applyToMemory(commit.contents());
             counters.recordCommit(commit);
             notifyListeners(commit.changes());
@@ -284,12 +277,7 @@ final class DurableStore implements LocalStore, AutoCloseable {
     private void persist(Map<String, byte @Nullable []> changes, String nextIncarnation)
             throws IOException {
         long start = System.nanoTime();
-        try {
-            database.commit(changes, nextIncarnation);
-        } catch (IOException e) {
-            unsynced.addAll(changes.keySet()); // the commit may be complete if only the sync failed
-            throw e;
-        }
+        database.commit(changes, nextIncarnation);
         counters.syncs.increment();
         counters.syncNanos.add(System.nanoTime() - start);
         fileBytes = database.fileBytes();
@@ -319,13 +307,9 @@ final class DurableStore implements LocalStore, AutoCloseable {
         nextRecoveryNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(recoveryDelayMillis);
     }
 
-    /** Overwrites what failed commits may have left, and adds the changes retained in memory. */
     private void tryRecovery() {
         try {
-            database.close();
-            database = directory.reopen();
-            persist(unsyncedContents(), incarnation);
-            unsynced.clear();
+            repairDatabase();
             problems.clear(ProblemKind.STORE_UNWRITABLE, PROBLEM_SUBJECT);
             failure = null;
             LOG.info("The store has recovered and accepts commits again");
@@ -336,12 +320,46 @@ final class DurableStore implements LocalStore, AutoCloseable {
         }
     }
 
-    private Map<String, byte @Nullable []> unsyncedContents() {
+    /**
+     * Makes the database agree with the records in memory. It may contain a failed commit, and it
+     * lacks the retained ones. If its files were damaged, it also lacks acknowledged commits.
+     */
+    private void repairDatabase() throws IOException {
+        database.close();
+        try {
+            database = directory.reopen();
+            persist(differencesToDatabase(), incarnation);
+        } catch (CorruptStoreException e) {
+            LOG.warn("The store's database is corrupt; replacing it with the records in memory");
+            LOG.debug("The store's database is corrupt", e);
+            database.close();
+            directory.replace(contentsInMemory(), incarnation);
+            database = directory.reopen();
+        }
+    }
+
+    private Map<String, byte @Nullable []> differencesToDatabase() throws IOException {
+        Map<String, byte @Nullable []> changes = contentsInMemory();
+        database.load(
+                stored -> {
+                    if (Arrays.equals(changes.get(stored.name()), stored.content())) {
+                        changes.remove(stored.name());
+                    } else {
+                        changes.putIfAbsent(stored.name(), null);
+                    }
+                });
+        return changes;
+    }
+
+    /** Returns all contents by full name, with the marker of a quarantined record. */
+    private Map<String, byte @Nullable []> contentsInMemory() {
+        var records = new ArrayList<StoredRecord>();
+        snapshot(records);
         var contents = new LinkedHashMap<String, byte @Nullable []>();
-        for (String name : unsynced) {
-            var record = new StoredRecord(name, new byte[0]);
-            RecordTable table = maps.get(record.map());
-            contents.put(name, table == null ? null : table.content(record.key()));
+        records.forEach(record -> contents.put(record.name(), record.content()));
+        for (RecordTable map : maps.values()) {
+            map.corruptKeys()
+                    .forEach(key -> contents.put(StoredRecord.name(map.name(), key), new byte[0]));
         }
         return contents;
     }

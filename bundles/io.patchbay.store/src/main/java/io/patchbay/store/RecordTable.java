@@ -81,14 +81,6 @@ final class RecordTable implements RecordMap {
         return bytes.get();
     }
 
-    /**
-     * Returns the content to store for a record, or {@code null} if there is no such record. It is
-     * empty for a corrupt record; see {@link StoredRecord#quarantined}.
-     */
-    byte @Nullable [] content(String key) {
-        return corruptKeys.contains(key) ? new byte[0] : contents.get(key);
-    }
-
     void markCorrupt(String key) {
         corruptKeys.add(key);
     }

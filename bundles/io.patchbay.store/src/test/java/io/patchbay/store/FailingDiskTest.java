@@ -106,6 +106,36 @@ class FailingDiskTest {
     }
 
     @Test
+    void rewritesAcknowledgedCommitsThatFilesHaveLost() throws IOException {
+        // Without the log, the database file is still empty.
+        assertRecoversFrom(Files.readAllBytes(base.resolve("hidden/store.db")));
+    }
+
+    @Test
+    void replacesDatabaseThatFailureHasCorrupted() throws IOException {
+        assertRecoversFrom(new byte[8192]);
+    }
+
+    private void assertRecoversFrom(byte[] databaseFile) throws IOException {
+        String incarnation = store.incarnation();
+        assertStopped(put("lost"));
+        Path damaged = Files.createDirectory(base.resolve("damaged"));
+        Files.write(damaged.resolve("store.db"), databaseFile);
+        Files.move(damaged, directory);
+
+        await().atMost(Duration.ofSeconds(60)).until(() -> store.failure().isEmpty());
+        put("next").toCompletableFuture().join();
+        store.close();
+
+        try (var reopened = DurableStore.open(DurableStoreTest.settings(directory))) {
+            var keys = new ArrayList<String>();
+            reopened.map("m").forEach("", (key, value) -> keys.add(key));
+            assertThat(keys).containsExactly("kept", "next");
+            assertThat(reopened.incarnation()).isEqualTo(incarnation);
+        }
+    }
+
+    @Test
     void reportsDirectoryThatCannotBeCreated() throws IOException {
         Path file = Files.createFile(base.resolve("file"));
 

@@ -74,8 +74,9 @@ public final class Database implements Closeable {
         return file.resolveSibling(file.getFileName() + "-wal");
     }
 
-    /** Writes a new database that has the given contents and a new incarnation, and syncs it. */
-    static void create(Path file, Map<String, byte @Nullable []> contents) throws IOException {
+    /** Writes a new database and syncs it. */
+    static void create(Path file, Map<String, byte @Nullable []> contents, String incarnation)
+            throws IOException {
         try (var database = new Database(PrivateFiles.createFile(file))) {
             database.execute(
                     "PRAGMA journal_mode = MEMORY", // the caller discards an incomplete file
@@ -86,7 +87,7 @@ public final class Database implements Closeable {
                     "CREATE TABLE records (name BLOB NOT NULL UNIQUE, content BLOB NOT NULL)",
                     "CREATE TABLE state (incarnation TEXT NOT NULL, checksums INTEGER NOT NULL)",
                     "INSERT INTO state VALUES ('', 0)");
-            database.commit(contents, newIncarnation());
+            database.commit(contents, incarnation);
             database.execute("PRAGMA journal_mode = WAL"); // stored in the file
         } catch (SQLException e) {
             throw failure(file, "written", e);

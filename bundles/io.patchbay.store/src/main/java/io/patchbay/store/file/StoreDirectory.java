@@ -108,6 +108,7 @@ public final class StoreDirectory implements Closeable {
      * Opens the database again after a failed commit.
      *
      * @throws IOException if it is not accessible, or if the next commits would fill the disk
+     * @throws CorruptStoreException if it is unreadable
      */
     public Database reopen() throws IOException {
         long free = Files.getFileStore(path).getUsableSpace();
@@ -116,11 +117,7 @@ public final class StoreDirectory implements Closeable {
                     "no space left in %s: %d bytes are free, but recovery needs at least %d"
                             .formatted(path, free, MIN_FREE_BYTES));
         }
-        try {
-            return Database.open(file);
-        } catch (CorruptStoreException e) {
-            throw new IOException(e.getMessage(), e);
-        }
+        return Database.open(file);
     }
 
     /**
@@ -142,10 +139,16 @@ public final class StoreDirectory implements Closeable {
      * @return the database file
      */
     public Path replace(Map<String, byte @Nullable []> contents) throws IOException {
+        return replace(contents, Database.newIncarnation());
+    }
+
+    /** Like {@link #replace(Map)}, for contents that continue the history of an incarnation. */
+    public Path replace(Map<String, byte @Nullable []> contents, String incarnation)
+            throws IOException {
         Path temporary = path.resolve("new.db");
         try {
             Files.deleteIfExists(temporary);
-            Database.create(temporary, contents);
+            Database.create(temporary, contents, incarnation);
             // The log must not be applied to the new file. A crash in between leaves no database,
             // so the store does not open.
             Path previous = path.resolve("store-" + System.currentTimeMillis() + ".db");
