@@ -112,7 +112,11 @@ class OpenIdIT {
         issuer = provider.inputReader(UTF_8).readLine();
         Path etc = folder.resolve("etc");
         Files.writeString(etc.resolve("apis.json"), API);
-        Files.writeString(etc.resolve("realms.json"), REALMS.formatted(issuer));
+        // The existing realms stay, because an edit that deletes one waits for a confirmation.
+        Path realms = etc.resolve("realms.json");
+        String added = REALMS.formatted(issuer).strip();
+        String existing = Files.readString(realms).strip();
+        Files.writeString(realms, added.substring(0, added.length() - 1) + "," + existing.substring(1));
         Files.writeString(
                 etc.resolve("io.patchbay.identity.endpoints-shop.cfg"),
                 "realm = com.shop\ntype = oidc\nbase.path = /shop\n");
