@@ -153,7 +153,7 @@ class HttpServiceInvokerTest {
 
     @Test
     void timesOutStalledResponse() throws InterruptedException {
-        CallHandler procedure = procedure(Map.of("timeout", "300ms", "pool", Map.of("size", 1)));
+        CallHandler procedure = procedure(Map.of("timeout", "3s", "pool", Map.of("size", 1)));
         response = STALLED_RESPONSE;
 
         assertThat(callExpectingFailure(procedure, Map.of()).error()).isEqualTo(WampError.TIMEOUT);
