@@ -23,6 +23,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -123,7 +124,11 @@ public final class BridgeSpecRepository {
 
     /** Writes the edits of the files to the store, or reports their plans. Blocks on the store. */
     public void storeDeclarations(Store store) {
-        files.forEach(file -> file.submit(store));
+        // A link that moves between the files must be deleted by one before the other creates it.
+        boolean movesToSettings =
+                !Collections.disjoint(
+                        bridgeFile.submitted().keySet(), settingsFile.declared().keySet());
+        (movesToSettings ? files.reversed() : files).forEach(file -> file.submit(store));
     }
 
     /** Lets the edits of the files take effect on this node before they can be stored. */
