@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -74,6 +75,9 @@ final class RealmDeclarations implements DeclaredRecords {
 
     /** The SSO accounts of which the file declares only the credentials, in a linked user. */
     private final Set<RecordId> credentialAccounts = new HashSet<>();
+
+    /** Caches a scan of all users, which a waiting edit would otherwise repeat at every poll. */
+    private final Map<Uri, Set<String>> groupsInUse = new HashMap<>();
 
     /**
      * Blocks while hashing the passwords in the file.
@@ -238,14 +242,53 @@ final class RealmDeclarations implements DeclaredRecords {
     public Optional<String> findHazard(String key, Set<String> edits) {
         RecordId id = RecordId.ofFileKey(key);
         if (!declarations.containsKey(key)) {
-            return id.map().equals(RecordId.REALMS)
-                    ? Optional.of("this ends its sessions and cannot be undone")
-                    : Optional.empty();
+            return findRemovalHazard(id, edits);
         }
         boolean isNewRealm = edits.contains(RecordId.realm(id.realm()).fileKey());
         return isNewRealm || exists(id.realm())
                 ? Optional.empty()
                 : Optional.of("this restores its realm, which the management API has deleted");
+    }
+
+    private Optional<String> findRemovalHazard(RecordId id, Set<String> edits) {
+        if (id.map().equals(RecordId.REALMS)) {
+            return Optional.of("this ends its sessions and cannot be undone");
+        }
+        // Declaring the group again would not bring its members back.
+        boolean losesMembers =
+                id.map().equals(RecordId.GROUPS)
+                        && realms.containsKey(id.realm())
+                        && groupsInUse
+                                .computeIfAbsent(id.realm(), realm -> findGroupsInUse(realm, edits))
+                                .contains(id.name());
+        return losesMembers
+                ? Optional.of("it has members that the file did not declare")
+                : Optional.empty();
+    }
+
+    /** Returns the groups of the unedited users and groups of a realm and of its inheritors. */
+    private Set<String> findGroupsInUse(Uri realm, Set<String> edits) {
+        var groups = new HashSet<String>();
+        BiConsumer<RecordId, byte[]> collector =
+                (id, value) -> {
+                    if (!edits.contains(id.fileKey())) {
+                        RecordView.read(id, value, json -> json.getStringList("groups"))
+                                .ifPresent(groups::addAll);
+                    }
+                };
+        for (RealmRecord each : repository.findAll(RecordId.REALMS, "", RealmRecord::read)) {
+            if (realm.equals(each.uri()) || realm.equals(each.prototypeUri())) {
+                repository.forEach(RecordId.USERS, RecordId.prefix(each.uri()), collector);
+                repository.forEach(RecordId.GROUPS, RecordId.prefix(each.uri()), collector);
+            }
+        }
+        return groups;
+    }
+
+    /** A new node with the default file must not propose to delete the realms of the cluster. */
+    @Override
+    public boolean covers(String key) {
+        return realms.containsKey(RecordId.ofFileKey(key).realm());
     }
 
     private boolean exists(Uri realm) {

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 class RealmDeclarationsTest {
     private static final Uri REALM = Uri.of("com.realm");
@@ -156,6 +157,20 @@ class RealmDeclarationsTest {
 
         assertThat(plan.steps().getFirst().record()).startsWith("grant user/joe");
         assertThat(fixture.repository().hasUser(REALM, "joe")).isTrue();
+    }
+
+    @Test
+    void removalOfGroupWaitsOnlyIfItHasUndeclaredMembers() {
+        String renamed = REALMS.replace("\"ops\"", "\"opps\"");
+        assertThat(fixture.editRealms(renamed)).isEmpty();
+        assertThat(fixture.editRealms(REALMS)).isEmpty();
+        store(RecordId.user(REALM, "ann"), Map.of("username", "ann", "groups", List.of("ops")));
+
+        Optional<FilePlan> plan = fixture.editRealms(renamed);
+        assertThat(fixture.editRealms(REALMS)).isEmpty();
+
+        assertThat(user(REALM, "ann").groups()).containsExactly("ops");
+        assertThat(plan.orElseThrow().steps().getFirst().record()).startsWith("group ops");
     }
 
     @Test
@@ -316,6 +331,20 @@ class RealmDeclarationsTest {
             assertThat(restarted.repository().findUser(SSO, "jane").orElseThrow().passwordHash())
                     .containsEntry("kept", "edited in file");
         }
+    }
+
+    @Test
+    void joiningReportsRemovalsOnlyInTheRealmsOfTheFile() {
+        String revoked = REALMS.replaceFirst("\"grants\": \\[.*]", "\"grants\": []");
+        var joined = new RealmFixture(revoked, joinedStore());
+        assertThat(joined.editRealms(revoked).orElseThrow().steps())
+                .singleElement()
+                .asString()
+                .startsWith("delete grant");
+
+        String other = "[{\"uri\": \"realm1\"}]";
+        assertThat(new RealmFixture(other, joinedStore()).editRealms(other).orElseThrow().steps())
+                .noneMatch(step -> step.action() == FilePlan.Action.DELETE);
     }
 
     @Test

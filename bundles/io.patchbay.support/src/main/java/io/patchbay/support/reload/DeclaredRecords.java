@@ -42,6 +42,14 @@ public interface DeclaredRecords {
         return Optional.empty();
     }
 
+    /**
+     * Returns whether the file is expected to declare a record that the files of other nodes have
+     * declared. An empty file is not, because it is the default.
+     */
+    default boolean covers(String key) {
+        return !declarations().isEmpty();
+    }
+
     /** Returns the keys of the stored records that are deleted together with a record. */
     default List<String> children(String key) {
         return List.of();

@@ -204,6 +204,11 @@ public final class FileOwnership implements AutoCloseable {
         }
     }
 
+    /** Returns whether the last commit has failed, so that {@link #poll} should be called again. */
+    public synchronized boolean isRetryDue() {
+        return source != null && comparedRevision.isEmpty();
+    }
+
     private void reconcile(Source current) {
         comparedRevision = "";
         String revision = revision();
@@ -324,6 +329,12 @@ public final class FileOwnership implements AutoCloseable {
             Set<String> corrupt = records.corruptKeys();
             var keys = new TreeSet<>(loaded.keySet());
             keys.addAll(source.versions.keySet());
+            if (isInherited) {
+                // Otherwise, a removal that arrives only with new nodes would go unnoticed.
+                applied.keySet().stream()
+                        .filter(key -> records.covers(key) && records.stored(key) != null)
+                        .forEach(keys::add);
+            }
             for (String key : keys) {
                 compare(
                         key,

@@ -5,21 +5,31 @@ import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.spi.store.Store;
 import io.patchbay.support.reload.FileOwnership;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Stores the specifications that a component's {@code .cfg} file declares, by the rule of {@link
  * FileOwnership}. Thread-safe; blocks on the store.
  */
 public final class SpecConfiguration implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SpecConfiguration.class);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
+    private final AtomicBoolean isRetryScheduled = new AtomicBoolean();
     private final Store store;
     private final SpecRepository<?> repository;
     private final String file;
     private final FileOwnership ownership;
     private final ListenerRegistration storeRegistration;
+    private boolean hasDeclarations;
 
     /**
      * Starts to watch the store. The caller must close the result.
@@ -30,10 +40,26 @@ public final class SpecConfiguration implements AutoCloseable {
         this.store = store;
         this.repository = repository;
         this.file = file;
-        var owner = new FileOwnership(store, repository.map());
-        this.ownership = owner;
+        this.ownership = new FileOwnership(store, repository.map());
         this.storeRegistration =
-                repository.listen(store, () -> Thread.startVirtualThread(owner::poll));
+                repository.listen(store, () -> Thread.startVirtualThread(this::poll));
+    }
+
+    private void poll() {
+        ownership.poll();
+        retryIfFailed();
+    }
+
+    /** The store does not announce that it accepts commits again. */
+    private void retryIfFailed() {
+        if (ownership.isRetryDue() && isRetryScheduled.compareAndSet(false, true)) {
+            Thread.startVirtualThread(
+                    () -> {
+                        LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+                        isRetryScheduled.set(false);
+                        poll();
+                    });
+        }
     }
 
     /** Returns whether a component's properties lack a file, as opposed to having an empty one. */
@@ -55,7 +81,14 @@ public final class SpecConfiguration implements AutoCloseable {
             var declarations = new HashMap<String, Object>();
             documents.forEach((name, json) -> declarations.put(repository.key(name), json));
             ownership.submit(file, new DeclaredSpecs(store, List.of(repository), declarations));
+            retryIfFailed();
+        } else if (hasDeclarations) {
+            LOG.warn(
+                    "{} no longer exists; what it declared stays in force until it is removed"
+                            + " through the management API",
+                    file);
         }
+        hasDeclarations = !documents.isEmpty();
     }
 
     @Override

@@ -136,6 +136,20 @@ class FileOwnershipTest {
     }
 
     @Test
+    void joiningNodeReportsRemovalUnlessItsFileIsEmpty() {
+        a.edit(Map.of("x", "1", "revoked", "1"));
+        var c = new TestNode(cluster.addNode("c"), Map.of("x", "1"));
+        var d = new TestNode(cluster.addNode("d"), Map.of());
+        assertThat(d.isPending()).isFalse();
+        assertThat(c.isPending()).isTrue();
+        assertThat(a.stored()).containsOnlyKeys("x", "revoked");
+
+        c.ownership.apply(c.plan().id());
+
+        assertThat(a.stored()).containsOnlyKeys("x");
+    }
+
+    @Test
     void editOfChangedRecordWaitsAsAWholeUntilItIsConfirmed() {
         items.put(a.store, "x", json("managed"));
         a.restart();
