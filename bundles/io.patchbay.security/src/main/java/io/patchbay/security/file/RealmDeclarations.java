@@ -201,7 +201,10 @@ final class RealmDeclarations implements DeclaredRecords {
     }
 
     private Map<String, Object> withoutGeneratedKeys(RealmRecord stored) {
-        RealmRecord.Keys declared = realms.getOrDefault(stored.uri(), stored).keys();
+        RealmRecord definition = realms.get(stored.uri());
+        // The keys of a removed realm count as generated, so they do not look like an API change.
+        RealmRecord.Keys declared =
+                definition == null ? new RealmRecord.Keys(List.of(), List.of()) : definition.keys();
         var keys =
                 new RealmRecord.Keys(
                         declared.signing().isEmpty() ? List.of() : stored.keys().signing(),

@@ -129,6 +129,17 @@ class RealmDeclarationsTest {
     }
 
     @Test
+    void generatedKeysOfRemovedRealmAreNotReportedAsApiChange() {
+        var keys = new RealmRecord.Keys(List.of(SigningKey.generate()), List.of());
+        RealmRecord realm = fixture.repository().realm(REALM).orElseThrow();
+        store(RecordId.realm(REALM), realm.withKeys(keys).toJson());
+
+        assertThat(fixture.editRealms("[]").orElseThrow().steps())
+                .map(Object::toString)
+                .contains("delete realm com.realm (this ends its sessions and cannot be undone)");
+    }
+
+    @Test
     void mistypedRealmChangesNothingEvenAtRestart() {
         store(RecordId.group(REALM, "more"), new GroupRecord("more", List.of(), Map.of()).toJson());
         String mistyped = REALMS.replace("com.realm", "com.relm");
