@@ -252,6 +252,6 @@ class ConsoleIT {
             user.await("driver.find('button', 'Forget second')").checkAccessibility();
         }
 
-        user.visit("Overview").sees("Node second is unreachable.");
+        user.visit("Overview").sees("second (node unreachable)");
     }
 }
