@@ -1,6 +1,7 @@
 package io.patchbay.itests.distribution;
 
 import static io.patchbay.itests.distribution.ManagedRouter.assertRejected;
+import static io.patchbay.itests.distribution.RouterProcess.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -43,6 +44,8 @@ class ClusterManagementIT {
 
             admin.result("bondy.cluster.join", address);
 
+            // Discarding the records of n2 and starting SWIM can outlast the client's read timeout.
+            eventually().until(() -> Caller.list(admin.result("bondy.cluster.members")).size() > 1);
             assertThat(watcher.event().args()).containsExactly("n2");
             assertThat(admin.result("bondy.cluster.members")).isEqualTo(List.of("n1", "n2"));
             assertThat(Caller.list(admin.result("bondy.cluster.connections")))
