@@ -8,6 +8,7 @@ import org.bouncycastle.asn1.sec.SECObjectIdentifiers;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
 import org.bouncycastle.util.io.pem.PemObject;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -69,6 +70,23 @@ class PrivateKeysTest {
         assertThatThrownBy(() -> PrivateKeys.parse(text))
                 .isInstanceOf(InvalidKeySpecException.class)
                 .hasMessage(message);
+    }
+
+    @Test
+    void acceptsKeyAsEditorsAndTemplatesLeaveIt() throws Exception {
+        PrivateKey key = KeyPairGenerator.getInstance("EC").generateKeyPair().getPrivate();
+        String text = pem(new JcaPKCS8Generator(key, null));
+        String byteOrderMark = "\u00ef\u00bb\u00bf";
+        String unknownBlock = pem(new PemObject("DH PARAMETERS", new byte[8]));
+
+        for (String variant :
+                List.of(
+                        byteOrderMark + text,
+                        text.indent(2),
+                        text.replaceAll("\\R", " "),
+                        unknownBlock + text)) {
+            assertThat(PrivateKeys.parse(variant).getEncoded()).isEqualTo(key.getEncoded());
+        }
     }
 
     /** The JDK omits the curve from the inner SEC1 structure, where OpenSSL includes it. */
