@@ -116,7 +116,8 @@ class OpenIdIT {
         Path realms = etc.resolve("realms.json");
         String added = REALMS.formatted(issuer).strip();
         String existing = Files.readString(realms).strip();
-        Files.writeString(realms, added.substring(0, added.length() - 1) + "," + existing.substring(1));
+        Files.writeString(
+                realms, added.substring(0, added.length() - 1) + "," + existing.substring(1));
         Files.writeString(
                 etc.resolve("io.patchbay.identity.endpoints-shop.cfg"),
                 "realm = com.shop\ntype = oidc\nbase.path = /shop\n");
