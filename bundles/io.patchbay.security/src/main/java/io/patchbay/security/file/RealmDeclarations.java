@@ -280,7 +280,7 @@ final class RealmDeclarations implements DeclaredRecords {
                     }
                 };
         for (RealmRecord each : repository.findAll(RecordId.REALMS, "", RealmRecord::read)) {
-            if (realm.equals(each.uri()) || realm.equals(each.prototypeUri())) {
+            if (realm.equals(each.uri()) || Objects.equals(realm, each.prototypeUri())) {
                 repository.forEach(RecordId.USERS, RecordId.prefix(each.uri()), collector);
                 repository.forEach(RecordId.GROUPS, RecordId.prefix(each.uri()), collector);
             }
