@@ -36,7 +36,7 @@ public final class PluginGenerator {
     private static final Map<String, String> RESERVED_NAMES =
             Map.of(
                     "connector",
-                    "avro|bridge|http|kafka|mqtt|protobuf|webhook",
+                    "avro|bridge|http|kafka|mqtt|protobuf|schema|webhook",
                     "auth",
                     "anonymous|cookie|cryptosign|jwt|oauth2|password|scram|ticket|tls|trust"
                             + "|wamp-scram|wampcra",
