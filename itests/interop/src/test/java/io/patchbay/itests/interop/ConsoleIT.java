@@ -177,7 +177,7 @@ class ConsoleIT {
         Files.writeString(folder.resolve("first/deploy/broken.jar"), "not a jar");
 
         user.sees("deploy/broken.jar – Rejected").checkAccessibility();
-        user.visit("Overview").sees("Bundle broken.jar is in the state \"rejected\"");
+        user.visit("Overview").sees("broken.jar (bundle failed)");
     }
 
     @Test
