@@ -15,7 +15,7 @@ import java.util.OptionalInt;
  */
 public record ProtocolVersions(int oldest, int newest) {
     /** The versions of this release. They must include the newest one of the previous release. */
-    public static final ProtocolVersions SUPPORTED = new ProtocolVersions(4, 4);
+    public static final ProtocolVersions SUPPORTED = new ProtocolVersions(5, 5);
 
     /** Returns the highest version in both ranges, or empty if the nodes are incompatible. */
     public OptionalInt negotiate(ProtocolVersions other) {
