@@ -264,9 +264,17 @@ final class BuiltInOperators {
             @Nullable Object value, List<@Nullable Object> args, boolean keep) {
         // Lists and maps cannot be keys, and a hash set of them can take quadratic time.
         var names = new HashSet<@Nullable Object>();
-        asList(args.getFirst()).stream().filter(String.class::isInstance).forEach(names::add);
-        var map = new LinkedHashMap<@Nullable Object, @Nullable Object>(asMap(value));
-        map.keySet().removeIf(name -> names.contains(name) != keep);
+        for (Object name : asList(args.getFirst())) {
+            if (name instanceof String) {
+                names.add(name);
+            }
+        }
+        var map = new LinkedHashMap<@Nullable Object, @Nullable Object>();
+        for (Map.Entry<?, ?> entry : asMap(value).entrySet()) {
+            if (names.contains(entry.getKey()) == keep) {
+                map.put(entry.getKey(), entry.getValue());
+            }
+        }
         return map;
     }
 }

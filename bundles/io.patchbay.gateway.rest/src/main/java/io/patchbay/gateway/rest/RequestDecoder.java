@@ -42,8 +42,9 @@ record RequestDecoder(ApiOperation operation, HttpRequest http, BodyCodec bodyCo
     private @Nullable Object decodedBody() {
         String contentType = String.join(",", http.header("content-type"));
         String type = MediaType.baseType(contentType);
+        List<String> encodings = http.header("content-encoding");
         boolean isEncoded =
-                !http.header("content-encoding").stream().allMatch("identity"::equalsIgnoreCase);
+                !encodings.isEmpty() && !encodings.stream().allMatch("identity"::equalsIgnoreCase);
         boolean isOnlyForwarded =
                 operation.isStreamed() && operation.trafficPolicy().schema().isEmpty();
         if (isOnlyForwarded && (isEncoded || !isAcceptedStructuredType(type))) {

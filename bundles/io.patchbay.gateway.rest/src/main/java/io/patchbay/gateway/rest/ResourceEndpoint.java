@@ -80,7 +80,7 @@ final class ResourceEndpoint implements PathEndpoint {
             return respondImmediately(invalidData(403, message).toResponse(), policy, head);
         }
         String type = MediaType.baseType(String.join(",", head.header("content-type")));
-        if (!type.isEmpty() && hasBody(head) && !accepts(policy, type)) {
+        if (!type.isEmpty() && ForwardAction.hasBody(head) && !accepts(policy, type)) {
             String message = "unsupported content type, expected one of " + policy.accepts();
             return respondImmediately(invalidData(415, message).toResponse(), policy, head);
         }
@@ -165,11 +165,6 @@ final class ResourceEndpoint implements PathEndpoint {
         return resource.cors()
                 .map(cors -> cors.allows(origin) && (isPublic || cors.allowCredentials()))
                 .orElse(isPublic);
-    }
-
-    private static boolean hasBody(HttpRequest head) {
-        return head.headers().containsKey("transfer-encoding")
-                || !head.header("content-length").stream().allMatch("0"::equals);
     }
 
     private static boolean mayHaveLargeBody(HttpRequest head) {

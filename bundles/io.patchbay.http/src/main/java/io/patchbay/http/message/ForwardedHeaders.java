@@ -1,6 +1,7 @@
 package io.patchbay.http.message;
 
 import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.util.AsciiString;
 import io.netty.util.NetUtil;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.net.TrustedProxies;
@@ -15,7 +16,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Resolves the original client from the forwarding headers of trusted proxies. Only one header
@@ -46,14 +47,18 @@ public record ForwardedHeaders(TrustedProxies proxies, boolean useRfc7239) {
                     "x-envoy-external-address",
                     "x-real-ip");
 
-    /** Headers that reveal a proxy, in addition to {@link #HEADERS}. */
-    private static final List<String> OTHER_PROXY_HEADERS =
-            List.of(
-                    "via",
-                    "x-forwarded-server",
-                    "x-client-ip",
-                    "true-client-ip",
-                    "cf-connecting-ip");
+    /** The headers that reveal a proxy. Unlike a string, an AsciiString caches Netty's hash. */
+    private static final List<AsciiString> PROXY_HEADERS =
+            Stream.concat(
+                            HEADERS.stream(),
+                            Stream.of(
+                                    "via",
+                                    "x-forwarded-server",
+                                    "x-client-ip",
+                                    "true-client-ip",
+                                    "cf-connecting-ip"))
+                    .map(AsciiString::cached)
+                    .toList();
 
     private static final List<String> CLIENT_HEADERS =
             List.of("forwarded", "x-forwarded-for", "x-real-ip");
@@ -89,8 +94,7 @@ public record ForwardedHeaders(TrustedProxies proxies, boolean useRfc7239) {
     /** Resolves an untrusted peer, which does not count as local if it forwarded the request. */
     static Client resolveUntrusted(
             ConnectionInfo peer, UriAuthority authority, HttpHeaders headers) {
-        if (!isLocal(peer.remote())
-                || !(containsAny(headers, HEADERS) || containsAny(headers, OTHER_PROXY_HEADERS))) {
+        if (!isLocal(peer.remote()) || !containsAny(headers, PROXY_HEADERS)) {
             return new Client(peer, authority);
         }
         var client =
@@ -103,8 +107,8 @@ public record ForwardedHeaders(TrustedProxies proxies, boolean useRfc7239) {
         return new Client(client, authority);
     }
 
-    private static boolean containsAny(HttpHeaders headers, Collection<String> names) {
-        for (String name : names) {
+    private static boolean containsAny(HttpHeaders headers, List<? extends CharSequence> names) {
+        for (CharSequence name : names) {
             if (headers.contains(name)) {
                 return true;
             }

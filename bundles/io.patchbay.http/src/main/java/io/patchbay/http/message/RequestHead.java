@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * A parsed request line and headers, with their validation.
@@ -186,11 +185,17 @@ public record RequestHead(
                         || (isBoundToLoopback
                                 && isLoopback(peer)
                                 && !forwardedHeaders.isTrusted(peer));
-        return isLocal
-                ? Stream.of(authority.orElseThrow().host(), client.authority().host())
-                        .filter(host -> !allowedHosts.allows(host))
-                        .findFirst()
-                : Optional.empty();
+        if (!isLocal) {
+            return Optional.empty();
+        }
+        String host = authority.orElseThrow().host();
+        String forwardedHost = client.authority().host();
+        if (!allowedHosts.allows(host)) {
+            return Optional.of(host);
+        }
+        return forwardedHost.equals(host) || allowedHosts.allows(forwardedHost)
+                ? Optional.empty()
+                : Optional.of(forwardedHost);
     }
 
     private static boolean isLoopback(ConnectionInfo connection) {

@@ -36,10 +36,17 @@ public record RequestTarget(
 
     /** Parses a target. Returns empty if it is malformed or its path is ambiguous. */
     static Optional<RequestTarget> parse(String uri) {
+        if (uri.startsWith("/")) {
+            return parse("", uri);
+        }
         Matcher absolute = ABSOLUTE_FORM.matcher(uri);
-        String authority = absolute.lookingAt() ? absolute.group(1) : "";
-        String originForm = authority.isEmpty() ? uri : "/" + uri.substring(absolute.end());
-        if (!originForm.startsWith("/") || !isPrintable(originForm)) {
+        return absolute.lookingAt()
+                ? parse(absolute.group(1), "/" + uri.substring(absolute.end()))
+                : Optional.empty();
+    }
+
+    private static Optional<RequestTarget> parse(String authority, String originForm) {
+        if (!isPrintable(originForm)) {
             return Optional.empty();
         }
         int end = originForm.indexOf('?');
@@ -48,8 +55,10 @@ public record RequestTarget(
         try {
             String path = new QueryStringDecoder(rawPath).path();
             Map<String, List<String>> query = rawQuery.isEmpty() ? Map.of() : decodeQuery(rawQuery);
-            return isUnambiguous(path)
-                            && query.entrySet().stream().allMatch(RequestTarget::isValidUtf8)
+            boolean isValidQuery =
+                    rawQuery.indexOf('%') < 0
+                            || query.entrySet().stream().allMatch(RequestTarget::isValidUtf8);
+            return isUnambiguous(path) && isValidQuery
                     ? Optional.of(
                             new RequestTarget(authority, rawPath, rawQuery, end >= 0, path, query))
                     : Optional.empty();
@@ -60,7 +69,13 @@ public record RequestTarget(
 
     /** Checks for printable ASCII without spaces or a fragment (RFC 9112 section 3.2). */
     private static boolean isPrintable(String text) {
-        return text.chars().allMatch(c -> c > ' ' && c < 0x7f && c != '#');
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c <= ' ' || c >= 0x7f || c == '#') {
+                return false;
+            }
+        }
+        return true;
     }
 
     /**

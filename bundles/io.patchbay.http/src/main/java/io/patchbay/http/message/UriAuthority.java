@@ -2,8 +2,6 @@ package io.patchbay.http.message;
 
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * A host and optional port, as in the {@code Host} header (RFC 9110 section 7.2).
@@ -16,21 +14,47 @@ record UriAuthority(String host, int port) {
 
     private static final int MAX_PORT = 65_535;
     private static final int MAX_HOST = 255;
-    private static final Pattern SYNTAX =
-            Pattern.compile("(?<host>[\\w.-]+|\\[[A-Za-z0-9:.]+])(:(?<port>\\d{1,5})?)?");
+    private static final int MAX_PORT_DIGITS = 5;
 
     /**
      * Parses an authority, returning empty if it is invalid. Accepts only host names and IP
      * literals, because parsers disagree on user info and percent-encoding.
      */
     static Optional<UriAuthority> parse(String text) {
-        Matcher parts = SYNTAX.matcher(text);
-        if (!parts.matches()) {
-            return Optional.empty();
+        int colon = text.indexOf(':', text.lastIndexOf(']') + 1);
+        String host = colon < 0 ? text : text.substring(0, colon);
+        int port = colon < 0 ? 0 : port(text.substring(colon + 1));
+        return host.length() <= MAX_HOST && isHost(host) && port >= 0
+                ? Optional.of(new UriAuthority(host.toLowerCase(Locale.ROOT), port))
+                : Optional.empty();
+    }
+
+    private static boolean isHost(String text) {
+        return text.startsWith("[") && text.endsWith("]")
+                ? isAlphanumeric(text.substring(1, text.length() - 1), ":.")
+                : isAlphanumeric(text, "_.-");
+    }
+
+    private static boolean isAlphanumeric(String text, String punctuation) {
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c >= 0x80 || !(Character.isLetterOrDigit(c) || punctuation.indexOf(c) >= 0)) {
+                return false;
+            }
         }
-        String host = parts.group("host").toLowerCase(Locale.ROOT);
-        int port = parts.group("port") == null ? 0 : Integer.parseInt(parts.group("port"));
-        boolean isValid = host.length() <= MAX_HOST && port <= MAX_PORT;
-        return isValid ? Optional.of(new UriAuthority(host, port)) : Optional.empty();
+        return !text.isEmpty();
+    }
+
+    /** Returns 0 for no digits, and -1 for an invalid port. */
+    private static int port(String digits) {
+        int port = 0;
+        for (int i = 0; i < digits.length(); i++) {
+            char c = digits.charAt(i);
+            if (i == MAX_PORT_DIGITS || c < '0' || c > '9') {
+                return -1;
+            }
+            port = 10 * port + (c - '0');
+        }
+        return port <= MAX_PORT ? port : -1;
     }
 }

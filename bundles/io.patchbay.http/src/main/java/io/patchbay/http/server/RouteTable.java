@@ -5,7 +5,6 @@ import io.patchbay.api.http.HttpRoute;
 import io.patchbay.http.spi.HttpUpgrade;
 import io.patchbay.support.plugin.Providers;
 
-import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -62,14 +61,17 @@ final class RouteTable {
     /** Finds the route with the exact path, or else the one with the longest matching prefix. */
     Optional<HttpRoute> route(String path) {
         Map<String, HttpRoute> byPath = routes.asMap();
-        return Optional.ofNullable(byPath.get(path))
-                .or(
-                        () ->
-                                byPath.keySet().stream()
-                                        .filter(pattern -> matchesPrefix(path, pattern))
-                                        .max(Comparator.comparingInt(String::length))
-                                        .map(byPath::get))
-                .or(() -> Optional.ofNullable(byPath.get(HttpRoute.FALLBACK)));
+        HttpRoute exact = byPath.get(path);
+        if (exact != null) {
+            return Optional.of(exact);
+        }
+        String longest = "";
+        for (String pattern : byPath.keySet()) {
+            if (pattern.length() > longest.length() && matchesPrefix(path, pattern)) {
+                longest = pattern;
+            }
+        }
+        return Optional.ofNullable(byPath.get(longest.isEmpty() ? HttpRoute.FALLBACK : longest));
     }
 
     /** Returns the fallback route if the matched route declines the request, else that route. */
@@ -83,7 +85,6 @@ final class RouteTable {
     }
 
     private static boolean matchesPrefix(String path, String pattern) {
-        return pattern.endsWith(SUBTREE)
-                && path.startsWith(pattern.substring(0, pattern.length() - 1));
+        return pattern.endsWith(SUBTREE) && path.regionMatches(0, pattern, 0, pattern.length() - 1);
     }
 }

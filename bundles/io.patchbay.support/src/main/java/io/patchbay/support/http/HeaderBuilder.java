@@ -62,7 +62,9 @@ public final class HeaderBuilder {
     public HeaderBuilder set(String name, List<String> values) {
         var lines = new ArrayList<String>(values.size());
         String key = canonicalName(requireValidName(name));
-        values.forEach(value -> lines.add(fieldValue(name, value)));
+        for (int i = 0; i < values.size(); i++) {
+            lines.add(fieldValue(name, values.get(i)));
+        }
         byCanonicalName.put(key, new Header(LetterCase.lower(name), lines));
         return this;
     }
@@ -91,7 +93,13 @@ public final class HeaderBuilder {
      * not distinguish {@code x_user} or {@code x.user} from {@code x-user}.
      */
     public static String canonicalName(String name) {
-        return LetterCase.lower(name).replace('_', '-').replace('.', '-');
+        for (int i = 0; i < name.length(); i++) {
+            char c = name.charAt(i);
+            if ((c < 'a' || c > 'z') && c != '-') {
+                return LetterCase.lower(name).replace('_', '-').replace('.', '-');
+            }
+        }
+        return name;
     }
 
     /** Returns whether a header or its alias concerns only one connection. */
@@ -102,8 +110,12 @@ public final class HeaderBuilder {
 
     /** Returns the lower-case names that the {@code connection} header of a message lists. */
     public static Set<String> connectionOptions(Map<String, List<String>> headers) {
+        List<String> lines = headers.get("connection");
+        if (lines == null) {
+            return Set.of();
+        }
         var names = new HashSet<String>();
-        for (String line : headers.getOrDefault("connection", List.of())) {
+        for (String line : lines) {
             for (String name : line.split(",", -1)) {
                 names.add(LetterCase.lower(name.strip()));
             }

@@ -92,14 +92,17 @@ public record PathPattern(List<String> segments) {
     }
 
     /** Splits a path into segments, ignoring empty ones such as that after a trailing slash. */
-    static String[] split(String path) {
+    public static String[] split(String path) {
         var segments = new ArrayList<String>();
-        for (String segment : path.split("/")) {
-            if (!segment.isEmpty()) {
-                segments.add(segment);
+        for (int start = 0; start < path.length(); ) {
+            int slash = path.indexOf('/', start);
+            int end = slash < 0 ? path.length() : slash;
+            if (end > start) {
+                segments.add(path.substring(start, end));
             }
+            start = end + 1;
         }
-        return segments.toArray(String[]::new);
+        return segments.toArray(new String[0]);
     }
 
     @Override

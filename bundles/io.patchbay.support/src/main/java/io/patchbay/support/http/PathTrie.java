@@ -3,6 +3,7 @@ package io.patchbay.support.http;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * A trie of path segments, so that lookup cost depends on the path length rather than the number of
@@ -80,8 +80,8 @@ public final class PathTrie<T> {
      */
     public Optional<Match<T>> find(String path) {
         String[] rawSegments = PathPattern.split(path);
-        String[] segments =
-                Stream.of(rawSegments).map(PercentEncoding::decode).toArray(String[]::new);
+        var segments = new String[rawSegments.length];
+        Arrays.setAll(segments, i -> PercentEncoding.decode(rawSegments[i]));
         var values = new ArrayList<String>(2);
         Leaf<T> found = find(segments, rawSegments, 0, values);
         if (found == null) {
@@ -92,6 +92,12 @@ public final class PathTrie<T> {
             bindings.put(found.names.get(i), values.get(i));
         }
         return Optional.of(new Match<>(found.endpoint, bindings));
+    }
+
+    /** Returns the endpoint of the most specific route for decoded segments, none of them empty. */
+    public Optional<T> find(String[] segments) {
+        Leaf<T> found = find(segments, segments, 0, new ArrayList<>(2));
+        return found == null ? Optional.empty() : Optional.of(found.endpoint);
     }
 
     /**
@@ -132,7 +138,7 @@ public final class PathTrie<T> {
     }
 
     private @Nullable Leaf<T> matchCatchAll(String[] rawSegments, int index, List<String> values) {
-        values.add(String.join("/", List.of(rawSegments).subList(index, rawSegments.length)));
+        values.add(String.join("/", Arrays.copyOfRange(rawSegments, index, rawSegments.length)));
         return catchAll;
     }
 

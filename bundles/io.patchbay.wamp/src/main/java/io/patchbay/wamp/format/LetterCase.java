@@ -15,6 +15,9 @@ public final class LetterCase {
 
     /** Converts to lower case, independently of the locale. */
     public static String lower(String text) {
+        if (isLowerCaseAscii(text)) {
+            return text;
+        }
         String withoutSigma =
                 text.indexOf('Σ') < 0
                         ? text
@@ -24,6 +27,9 @@ public final class LetterCase {
 
     /** Converts to upper case, independently of the locale. */
     public static String upper(String text) {
+        if (text.length() <= CHUNK_LENGTH) {
+            return text.toUpperCase(Locale.ROOT);
+        }
         var result = new StringBuilder(text.length());
         for (int start = 0; start < text.length(); ) {
             int end = Math.min(start + CHUNK_LENGTH, text.length());
@@ -34,5 +40,15 @@ public final class LetterCase {
             start = end;
         }
         return result.toString();
+    }
+
+    private static boolean isLowerCaseAscii(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c >= 0x80 || (c >= 'A' && c <= 'Z')) {
+                return false;
+            }
+        }
+        return true;
     }
 }

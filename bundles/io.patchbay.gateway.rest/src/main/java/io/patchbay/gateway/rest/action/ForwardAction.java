@@ -32,6 +32,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -172,10 +173,17 @@ public final class ForwardAction implements GatewayActionHandler {
 
     /** Returns whether a request is a WebSocket opening handshake (RFC 6455 section 4.2.1). */
     public static boolean isWebSocketUpgrade(HttpRequest request) {
-        return request.header("upgrade").stream().anyMatch(WEBSOCKET::equalsIgnoreCase)
+        return request.headers().containsKey("sec-websocket-key")
+                && request.header("upgrade").stream().anyMatch(WEBSOCKET::equalsIgnoreCase)
                 && request.method().equals("GET")
-                && !request.exchange().isHead()
-                && request.headers().containsKey("sec-websocket-key");
+                && !request.exchange().isHead();
+    }
+
+    /** Returns whether the head of a request announces a body. */
+    public static boolean hasBody(HttpRequest head) {
+        List<String> length = head.header("content-length"); // the listener allows only one
+        return head.headers().containsKey("transfer-encoding")
+                || !(length.isEmpty() || length.getFirst().equals("0"));
     }
 
     private static ActionResult.Failed failed(int status, String uri, String message) {
@@ -255,10 +263,7 @@ public final class ForwardAction implements GatewayActionHandler {
         /** Returns whether the request body is streamed, in which case it can be sent only once. */
         private boolean isBodyStreamed() {
             HttpRequest inbound = request.http();
-            return !action.containsKey("body")
-                    && inbound.body().length == 0
-                    && (inbound.headers().containsKey("transfer-encoding")
-                            || !inbound.header("content-length").stream().allMatch("0"::equals));
+            return !action.containsKey("body") && inbound.body().length == 0 && hasBody(inbound);
         }
 
         private long contentLength() {
@@ -371,7 +376,7 @@ public final class ForwardAction implements GatewayActionHandler {
         }
 
         private HttpResponse withPublicUrls(HttpResponse response, ClientRequest sent) {
-            if (RedirectRewriter.HEADERS.stream().noneMatch(response.headers()::containsKey)) {
+            if (Collections.disjoint(response.headers().keySet(), RedirectRewriter.HEADERS)) {
                 return response;
             }
             String host = String.join("", headers.getOrDefault("host", List.of()));

@@ -7,6 +7,7 @@ import io.patchbay.api.outbound.ConnectionSettings;
 import io.patchbay.expression.EvaluationException;
 import io.patchbay.expression.Template;
 import io.patchbay.support.http.HeaderBuilder;
+import io.patchbay.support.http.PathPattern;
 import io.patchbay.support.http.PercentEncoding;
 import io.patchbay.support.http.UrlBuilder;
 import io.patchbay.support.secret.SecretReferences;
@@ -252,9 +253,7 @@ public final class ForwardTemplates {
             return matched;
         }
         int start = rawPath.length();
-        for (long segments = matched.chars().filter(c -> c == '/').count() + 1;
-                segments > 0;
-                segments--) {
+        for (int segments = PathPattern.split(matched).length; segments > 0; segments--) {
             while (rawPath.charAt(start - 1) == '/') {
                 start--;
             }

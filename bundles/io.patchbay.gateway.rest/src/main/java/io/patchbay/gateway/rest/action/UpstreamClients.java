@@ -8,10 +8,10 @@ import io.patchbay.api.outbound.Outbound;
 import io.patchbay.api.outbound.OutboundClient;
 
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The HTTP clients of the deployed {@code forward} actions. The actions of an API that have the
@@ -19,7 +19,11 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class UpstreamClients implements AutoCloseable {
     private final Outbound outbound;
-    private final Map<Key, OutboundClient> clients = new ConcurrentHashMap<>();
+    private final Map<Key, OutboundClient> clients = new HashMap<>();
+
+    /** The clients by the identity of their actions' keys, which are costly to compare. */
+    private volatile IdentityHashMap<Key, OutboundClient> deployed = new IdentityHashMap<>();
+
     private boolean isClosed;
 
     /** Identifies a client. */
@@ -41,17 +45,19 @@ public final class UpstreamClients implements AutoCloseable {
     /** Opens the clients of these actions, and closes all others. */
     public synchronized void retain(List<ForwardTemplates> actions) {
         var unused = new HashMap<>(clients);
+        var opened = new IdentityHashMap<Key, OutboundClient>();
         for (ForwardTemplates action : actions) {
-            open(action.client());
+            opened.put(action.client(), open(action.client()));
             unused.remove(action.client());
         }
+        deployed = opened;
         clients.keySet().removeAll(unused.keySet());
         unused.values().forEach(OutboundClient::close);
     }
 
     /** Sends a request; see {@link OutboundClient#stream}. */
     public CompletableFuture<HttpResponse> stream(Key key, ClientRequest request) {
-        OutboundClient client = clients.get(key);
+        OutboundClient client = deployed.get(key);
         // A request can outlast the revision of its API.
         return (client == null ? open(key) : client).stream(request);
     }

@@ -7,10 +7,10 @@ import io.patchbay.support.http.PathTrie;
 import io.patchbay.support.http.PathTrie.Match;
 import io.patchbay.support.http.PercentEncoding;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -104,9 +104,9 @@ public final class ApiRouteTable {
         return find(host, routes -> routes.exact.find(path));
     }
 
-    private <T> Optional<Match<T>> find(String host, Function<Routes, Optional<Match<T>>> lookup) {
+    private <T> Optional<T> find(String host, Function<Routes, Optional<T>> lookup) {
         Routes hostRoutes = exactHosts.get(withoutOuterDots(host));
-        Optional<Match<T>> found = hostRoutes == null ? Optional.empty() : lookup.apply(hostRoutes);
+        Optional<T> found = hostRoutes == null ? Optional.empty() : lookup.apply(hostRoutes);
         for (HostPattern pattern : hostPatterns.values()) {
             if (found.isEmpty() && pattern.regex.matcher(host).matches()) {
                 found = lookup.apply(pattern.routes);
@@ -123,27 +123,37 @@ public final class ApiRouteTable {
      * @param matched the endpoint that {@link #find} returned for it
      */
     public boolean isAmbiguous(String host, String path, PathEndpoint matched) {
-        return PathVariants.of(path)
-                .map(
-                        variants ->
-                                variants.stream()
-                                        .anyMatch(variant -> leavesRoute(host, variant, matched)))
-                .orElse(true);
+        Optional<Set<String>> variants = PathVariants.of(path);
+        if (variants.isEmpty()) {
+            return true;
+        }
+        for (String variant : variants.get()) {
+            if (foldsToOtherRoute(host, variant, matched)
+                    || (!variant.equals(path) && matchesOtherRoute(host, variant, matched))) {
+                return true;
+            }
+        }
+        return false;
     }
 
-    private boolean leavesRoute(String host, String path, PathEndpoint matched) {
-        List<String> segments =
-                Stream.of(path.split("/"))
-                        .map(PercentEncoding::decode)
-                        .map(PathVariants::fold)
-                        .toList();
-        String folded =
-                segments.stream().map(PercentEncoding::encode).collect(Collectors.joining("/"));
-        return segments.contains(".")
-                || segments.contains("..")
-                || find(host, path).filter(match -> !match.endpoint().equals(matched)).isPresent()
-                || find(host, routes -> routes.folded.find(folded))
-                        .filter(match -> !match.endpoint().contains(matched))
-                        .isPresent();
+    private boolean matchesOtherRoute(String host, String path, PathEndpoint matched) {
+        return find(host, path).filter(match -> !match.endpoint().equals(matched)).isPresent();
+    }
+
+    private boolean foldsToOtherRoute(String host, String path, PathEndpoint matched) {
+        var folded = new ArrayList<String>();
+        for (String encoded : PathPattern.split(path)) {
+            String segment = PathVariants.fold(PercentEncoding.decode(encoded));
+            if (segment.equals(".") || segment.equals("..")) {
+                return true;
+            }
+            if (!segment.isEmpty()) {
+                folded.add(segment);
+            }
+        }
+        String[] segments = folded.toArray(new String[0]);
+        return find(host, routes -> routes.folded.find(segments))
+                .filter(endpoints -> !endpoints.contains(matched))
+                .isPresent();
     }
 }

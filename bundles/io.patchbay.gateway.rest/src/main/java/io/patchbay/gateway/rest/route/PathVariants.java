@@ -55,10 +55,10 @@ final class PathVariants {
 
     /** Returns a percent-encoded path and its variants, or empty if there are too many. */
     static Optional<Set<String>> of(String path) {
-        var variants = new HashSet<>(Set.of(path));
-        if (path.chars().noneMatch(c -> c == '%' || c == ';' || c == '\\')) {
-            return Optional.of(variants);
+        if (path.indexOf('%') < 0 && path.indexOf(';') < 0 && path.indexOf('\\') < 0) {
+            return Optional.of(Set.of(path));
         }
+        var variants = new HashSet<>(Set.of(path));
         for (Rewrite rewrite : REWRITES) {
             for (String variant : List.copyOf(variants)) {
                 variants.add(rewrite.pattern.matcher(variant).replaceAll(rewrite.replacement));
@@ -89,7 +89,12 @@ final class PathVariants {
     }
 
     private static boolean isAscii(String text) {
-        return text.chars().allMatch(c -> c < 0x80);
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) >= 0x80) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /**
