@@ -30,7 +30,8 @@ record UriAuthority(String host, int port) {
     }
 
     private static boolean isHost(String text) {
-        return text.startsWith("[") && text.endsWith("]")
+        boolean isIpLiteral = text.startsWith("[") && text.endsWith("]");
+        return isIpLiteral
                 ? isAlphanumeric(text.substring(1, text.length() - 1), ":.")
                 : isAlphanumeric(text, "_.-");
     }
