@@ -76,7 +76,7 @@ final class AuthorizerRegistry {
         List<RequiredAuthorizer> after = required.stream().filter(this::isMissing).toList();
         var authorizers = new ArrayList<>(bundles.keySet());
         if (!after.isEmpty()) {
-            authorizers.addFirst(AuthorizerRegistry::allowOnlyRepair);
+            authorizers.addFirst(new Placeholder());
             available = before.isEmpty() ? new CompletableFuture<>() : available;
         }
         active = List.copyOf(authorizers);
@@ -115,8 +115,7 @@ final class AuthorizerRegistry {
      * Allows the router's own management traffic, and the bundle procedures if they are granted.
      * Also allows the calls of dynamic authenticators, whose refusal would count as a wrong secret.
      */
-    private static Decision allowOnlyRepair(
-            Session session, Action action, Uri uri, MatchPolicy match) {
+    private static Decision allowOnlyRepair(Session session, Uri uri) {
         boolean isInternal =
                 uri.isReserved() && Identity.TRUSTED.equals(session.identity().authrole());
         boolean callsAuthenticator = session.identity().equals(Identity.AUTH_CALLER);
@@ -125,6 +124,19 @@ final class AuthorizerRegistry {
         return isInternal || callsAuthenticator || managesBundles
                 ? Decision.ALLOW
                 : Decision.FAILED;
+    }
+
+    /** Stands in for the missing authorizers. */
+    private static final class Placeholder implements Authorizer {
+        @Override
+        public Decision authorize(Session session, Action action, Uri uri, MatchPolicy match) {
+            return allowOnlyRepair(session, uri);
+        }
+
+        @Override
+        public String explain(Session session, Action action, Uri uri, MatchPolicy match) {
+            return "a required authorizer is missing; see the problems of the node";
+        }
     }
 
     private static String describe(RequiredAuthorizer requirement) {

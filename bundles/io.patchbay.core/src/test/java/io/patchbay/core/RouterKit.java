@@ -40,6 +40,7 @@ import io.patchbay.security.repository.SecurityRepository;
 import io.patchbay.serializer.json.JsonSerializer;
 import io.patchbay.serializer.msgpack.MsgPackSerializer;
 import io.patchbay.spi.cluster.Node;
+import io.patchbay.spi.cluster.NodeQueries;
 import io.patchbay.spi.store.Store;
 import io.patchbay.support.concurrent.HybridLogicalClock;
 import io.patchbay.support.memory.MemoryPolicy;
@@ -108,6 +109,7 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
             new RealmRegistry(memory, historyStore, peerNodes, MetaEvents::new, MetaApi::new);
     private final HandshakeService handshakeService = new HandshakeService(realms, "Patchbay-test");
     private final RouterCounters counters = new RouterCounters();
+    private final Map<Uri, NodeQueries.Handler> queryHandlers = new ConcurrentHashMap<>();
     private final HybridLogicalClock clock = HybridLogicalClock.ofMicros(this::now);
     private final List<Authorizer> authorizers = new ArrayList<>();
     private final List<ManualLoop> loops;
@@ -552,6 +554,11 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
     @Override
     public List<Authorizer> authorizers() {
         return authorizers;
+    }
+
+    @Override
+    public Map<Uri, NodeQueries.Handler> queryHandlers() {
+        return queryHandlers;
     }
 
     @Override

@@ -55,6 +55,7 @@ final class EpollDeadPeerDetector implements Runnable {
         if (silentMs >= timeoutMs
                 && Math.max(info.retransmits(), info.probes()) >= MIN_UNANSWERED) {
             LOG.debug("Closing {}: the peer has acknowledged nothing for {} ms", socket, silentMs);
+            NettyChannels.setCloseCause(socket, "the client's host has become unreachable");
             NettyChannels.closeNow(socket);
         } else {
             timer = schedule(silentMs < timeoutMs ? timeoutMs - silentMs : timeoutMs / 16);

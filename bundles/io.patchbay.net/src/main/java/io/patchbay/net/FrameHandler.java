@@ -170,6 +170,8 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
         if (growth < 0) {
             inboundAccount.shrinkTo(bytes);
         } else if (growth > 0 && !inboundAccount.reserve(growth)) {
+            NettyChannels.setCloseCause(
+                    connection.channel(), "the memory budget for input is exhausted");
             connection.abort();
         }
     }

@@ -86,6 +86,8 @@ public final class Heartbeat {
             if (pingDelayed && connection.mayExtendTimeouts()) {
                 timer = connection.loop().schedule(this::check, timeout);
             } else {
+                NettyChannels.setCloseCause(
+                        connection.channel(), "the client did not answer a ping");
                 onTimeout.run();
             }
             return;

@@ -4,20 +4,30 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.AttributeKey;
+import io.patchbay.support.log.ClientFailure;
 import io.patchbay.support.plugin.PluginGuard;
+import io.patchbay.wamp.format.LetterCase;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.net.SocketAddress;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+
+import javax.net.ssl.SSLException;
 
 /** Helpers for Netty channels. Thread-safe. */
 public final class NettyChannels {
     private static final Logger LOG = LoggerFactory.getLogger(NettyChannels.class);
+
+    private static final AttributeKey<String> CLOSE_CAUSE =
+            AttributeKey.valueOf("patchbay.closeCause");
 
     private NettyChannels() {}
 
@@ -74,6 +84,36 @@ public final class NettyChannels {
     public static void logPeerFailure(String protocol, Channel channel, Throwable cause) {
         SocketAddress peer = ProxyProtocolHandler.clientAddress(channel);
         LOG.debug("Closing failed {} connection with {}: {}", protocol, peer, cause.toString());
+        Throwable origin =
+                cause instanceof DecoderException && cause.getCause() != null
+                        ? cause.getCause()
+                        : cause;
+        if (origin instanceof NotSslRecordException) {
+            // Its message is a dump of the client's data, which may include credentials.
+            reportRefusal("TLS", channel, "the client does not use TLS");
+        } else if (origin instanceof SSLException) {
+            reportRefusal("TLS", channel, systemErrorMessage(origin));
+        } else if (origin instanceof IOException) {
+            setCloseCause(channel, systemErrorMessage(origin));
+        }
+    }
+
+    /** Tells operators why a connection is refused before it has reached the router. */
+    public static void reportRefusal(String protocol, Channel channel, String reason) {
+        ClientFailure.ofConnection(
+                        ProxyProtocolHandler.clientAddress(channel),
+                        LetterCase.lower(protocol),
+                        reason)
+                .report();
+    }
+
+    /** Records why a channel is being closed, unless it already has a cause. */
+    public static void setCloseCause(Channel channel, String cause) {
+        channel.attr(CLOSE_CAUSE).setIfAbsent(cause);
+    }
+
+    static String closeCause(Channel channel) {
+        return Objects.requireNonNullElse(channel.attr(CLOSE_CAUSE).get(), "");
     }
 
     /** Closes a channel immediately, bypassing its outbound handlers. */

@@ -284,7 +284,13 @@ public abstract class NettyConnection implements Connection {
     public final long pendingBytes() {
         ChannelOutboundBuffer outbound = channel.unsafe().outboundBuffer();
         long channelBytes = outbound == null ? 0 : outbound.totalPendingWriteBytes();
-        return batch == null ? channelBytes : channelBytes + batch.readableBytes();
+        ByteBuf unwritten = batch; // read once, because other threads sample the queue
+        return unwritten == null ? channelBytes : channelBytes + unwritten.readableBytes();
+    }
+
+    @Override
+    public final String closeCause() {
+        return NettyChannels.closeCause(channel);
     }
 
     @Override

@@ -336,6 +336,10 @@ public final class SocketListener implements AutoCloseable {
         int excess = settings.limits().total() == 0 ? 0 : count - settings.limits().total();
         if (excess > MAX_PENDING_REJECTIONS || !admitByAddress(channel, settings)) {
             overLimit.increment();
+            NettyChannels.reportRefusal(
+                    "TCP",
+                    channel,
+                    "a connection limit of listener " + settings.name() + " is reached");
             NettyChannels.closeNow(channel);
             return;
         }
@@ -344,6 +348,10 @@ public final class SocketListener implements AutoCloseable {
         if (settings.proxyProtocol()) {
             if (!settings.proxies().contains(loops.clientAddress(channel))) {
                 untrusted.increment();
+                NettyChannels.reportRefusal(
+                        "TCP",
+                        channel,
+                        "the address is not a trusted proxy of listener " + settings.name());
                 NettyChannels.closeNow(channel);
                 return;
             }

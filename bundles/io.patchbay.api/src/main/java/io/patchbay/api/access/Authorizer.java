@@ -18,11 +18,21 @@ import org.osgi.annotation.versioning.ConsumerType;
 public interface Authorizer {
     /**
      * Decides whether a session may perform an action. Called for every message on the session's
-     * event loop; must not block.
+     * event loop, and on any thread for an operator's permission check, whose session has the ID 0;
+     * must not block.
      *
      * @param uri the procedure, topic or pattern
      * @param match the match policy; unless it is exact, the action applies to every URI that the
      *     pattern matches
      */
     Decision authorize(Session session, Action action, Uri uri, MatchPolicy match);
+
+    /**
+     * Returns why {@link #authorize} has just refused an action, or an empty string. The text is
+     * shown to operators and to the administrators of the session's realm, but not to the client.
+     * Must not block.
+     */
+    default String explain(Session session, Action action, Uri uri, MatchPolicy match) {
+        return "";
+    }
 }

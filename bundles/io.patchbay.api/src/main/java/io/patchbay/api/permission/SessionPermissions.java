@@ -29,6 +29,15 @@ public interface SessionPermissions {
     }
 
     /**
+     * Returns a sentence for operators that names the grant which decides {@link #isGranted}, or
+     * the nearest one that does not match, and any dynamic authorizers. It considers all grants of
+     * the realm, so do not call it on an event loop or show it to the client.
+     */
+    default String explain(Action action, Uri uri, MatchPolicy match) {
+        return isGranted(action, uri, match) ? "the grants allow it" : "no grant allows it";
+    }
+
+    /**
      * Returns the groups that the given roles name, ignoring case, and all groups that those belong
      * to. The names are in lower case. Roles that are not groups of the realm are omitted.
      */

@@ -67,5 +67,10 @@ public interface EventTaps {
          * @param details the event details, plus {@code retain} if the publisher set it
          */
         CompletionStage<Void> onPublish(long publication, Dict details, Payload payload);
+
+        /** Returns the name of the sink in traces, such as {@code mapping orders}. */
+        default String name() {
+            return "a sink";
+        }
     }
 }

@@ -37,7 +37,10 @@ public interface Connection {
      */
     void send(byte[] head, int headLength, byte[] tail, int tailOffset, int tailLength);
 
-    /** Returns the number of outbound bytes not yet handed to the operating system. */
+    /**
+     * Returns the number of outbound bytes not yet handed to the operating system. Other threads
+     * sample this for operators; they may get a stale value, but no exception.
+     */
     long pendingBytes();
 
     /**
@@ -106,6 +109,14 @@ public interface Connection {
      */
     default void close(CloseReason reason, String description) {
         close(reason);
+    }
+
+    /**
+     * Returns why the transport or the peer has closed the connection, as text for operators, or an
+     * empty string if that is unknown.
+     */
+    default String closeCause() {
+        return "";
     }
 
     /** Closes the connection and discards pending output, to free its memory. */

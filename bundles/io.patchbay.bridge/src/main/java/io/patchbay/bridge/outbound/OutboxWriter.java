@@ -104,6 +104,11 @@ public final class OutboxWriter implements EventTaps.TapHandler {
         return add(event, event.memoryBytes(), isInbound);
     }
 
+    @Override
+    public String name() {
+        return "mapping " + name;
+    }
+
     /** Buffers an event. The stage completes when the event is stored. */
     CompletionStage<Void> add(QueuedEvent event) {
         return add(event, event.memoryBytes(), false);

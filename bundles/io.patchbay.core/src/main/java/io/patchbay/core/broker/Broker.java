@@ -12,12 +12,14 @@ import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RealmPolicy;
 import io.patchbay.core.session.RequestSpans;
+import io.patchbay.core.session.RequestTrace;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionMemory;
 import io.patchbay.spi.realm.DisclosurePolicy;
 import io.patchbay.spi.realm.Feature;
 import io.patchbay.spi.realm.HistoryRule;
+import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.support.concurrent.HybridLogicalClock;
 import io.patchbay.support.trace.Span;
 import io.patchbay.wamp.Dict;
@@ -198,6 +200,7 @@ public final class Broker {
             setShardKey(subscriber, key);
         }
         session.send(new Subscribed(message.request(), subscriber.subscription.id()));
+        validator.trace().step(TraceStep.Kind.ANSWERED, "subscribed");
         if (getsRetained && policy.isEnabled(Feature.EVENT_RETENTION)) {
             replayRetained(subscriber);
         }
@@ -332,12 +335,15 @@ public final class Broker {
 
     public void publish(RouterSession session, Publish message) {
         boolean isSilent = !PublishOptions.isAcknowledged(message.options());
-        var validator = new RequestValidator(session, Message.PUBLISH, message.request(), isSilent);
+        var validator =
+                new RequestValidator(
+                        session, Message.PUBLISH, message.request(), message.topic(), isSilent);
         PublishOptions options = authorizeAndParse(validator, message);
         if (options == null) {
             return;
         }
         policy.counters().publications.increment();
+        policy.monitor().onPublished(message.topic(), message.payload().length());
         Span span =
                 RequestSpans.start(
                         session, Span.Kind.PRODUCER, "publish", message.topic(), options.custom());
@@ -355,6 +361,7 @@ public final class Broker {
         SubscriberFilter filter =
                 options.excludesMe() ? options.filter().excluding(session.id()) : options.filter();
         var publication = new Publication(Ids.random(), session, filter, details, message);
+        publication.trace = validator.trace().withPublication(publication.id);
         publication.resourceKey = options.resourceKey();
         if (options.retain()
                 && session.isTrusted()
@@ -380,6 +387,7 @@ public final class Broker {
         missedEvents.onPublished(session, publication);
         CompletableFuture<Void> stored =
                 taps.isEmpty() ? historyWrite : taps.dispatch(publication, session, historyWrite);
+        publication.traceIfUnmatched("no subscription on any node matches the topic");
         if (options.acknowledge()) {
             acknowledge(validator, new Published(message.request(), publication.id), stored);
         }
@@ -456,6 +464,7 @@ public final class Broker {
         RouterSession session = validator.session();
         if (stored.isDone() && !stored.isCompletedExceptionally()) {
             session.send(published);
+            validator.trace().step(TraceStep.Kind.ANSWERED, "published");
             return;
         }
         Runnable respond =
@@ -464,6 +473,7 @@ public final class Broker {
                         validator.reject(WampError.UNAVAILABLE, NOT_STORED);
                     } else {
                         session.send(published);
+                        validator.trace().step(TraceStep.Kind.ANSWERED, "published");
                     }
                 };
         stored.whenComplete((done, failure) -> session.loop().execute(respond));
@@ -520,6 +530,7 @@ public final class Broker {
         var publication =
                 new Publication(message.request(), publisher, options.filter(), details, message);
         publication.isQueued = isQueued;
+        publication.trace = RequestTrace.ofForwarded(policy, message);
         publication.resourceKey = options.resourceKey();
         if (options.retain()) {
             long publishedMicros = message.options().integer(PublishOptions.PUBLISHED, 0);
@@ -527,6 +538,7 @@ public final class Broker {
         }
         if (!message.options().bool(PublishOptions.RETAIN_ONLY, false)) {
             publication.fanOut(subscriptions);
+            publication.traceIfUnmatched("no subscription on this node matches the topic");
         }
     }
 

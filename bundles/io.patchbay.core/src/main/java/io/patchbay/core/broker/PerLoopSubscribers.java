@@ -2,6 +2,8 @@ package io.patchbay.core.broker;
 
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.session.EncodedEvent;
+import io.patchbay.spi.traffic.TraceStep;
+import io.patchbay.wamp.Payload;
 
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +12,9 @@ import java.util.function.LongConsumer;
 
 /** The subscribers of one subscription that share an event loop. Confined to that event loop. */
 final class PerLoopSubscribers {
+    private static final String EXCLUDED =
+            "the options of the publication exclude the subscriber (exclude_me, exclude, eligible or rkey)";
+
     final LoopState loopState;
     private @Nullable Subscriber[] subscribers = new Subscriber[1];
     private int size;
@@ -55,10 +60,18 @@ final class PerLoopSubscribers {
     void deliver(EncodedEvent event, Publication publication) {
         for (int i = size - 1; i >= 0; i--) {
             Subscriber subscriber = subscribers[i];
-            if (subscriber != null
-                    && event.matchesShard(subscriber.shardKey)
+            if (subscriber == null) {
+                continue;
+            }
+            if (event.matchesShard(subscriber.shardKey)
                     && publication.isEligible(subscriber.session)) {
-                subscriber.session.queue().deliver(event, publication.publisher());
+                subscriber
+                        .session
+                        .queue()
+                        .deliver(event, publication.publisher(), publication.trace);
+            } else {
+                publication.trace.step(
+                        TraceStep.Kind.DROPPED, subscriber.session, EXCLUDED, Payload.EMPTY);
             }
         }
     }

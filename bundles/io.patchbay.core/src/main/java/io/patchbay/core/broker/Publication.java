@@ -5,7 +5,9 @@ import io.patchbay.core.registry.UriRegistry;
 import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.session.EncodedEvent;
+import io.patchbay.core.session.RequestTrace;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message.Event;
@@ -44,6 +46,11 @@ final class Publication implements Consumer<Subscription> {
     /** The {@code rkey} that selects the shard, or {@code null}. */
     @Nullable String resourceKey;
 
+    RequestTrace trace = RequestTrace.NONE;
+
+    /** Whether a local subscriber or a tap has matched. */
+    boolean hasLocalReceivers;
+
     /**
      * @param publisher the target of back-pressure from slow subscribers
      * @param details the {@code EVENT.Details} common to all subscribers
@@ -78,6 +85,7 @@ final class Publication implements Consumer<Subscription> {
         if (targets.length == 0) {
             return;
         }
+        hasLocalReceivers = true;
         boolean isSameLoop =
                 !isQueued && targets.length == 1 && targets[0].loopState == publisher.loopState();
         Payload eventPayload = isSameLoop ? payload : detachedPayload();
@@ -127,10 +135,18 @@ final class Publication implements Consumer<Subscription> {
      */
     void forward(RouterSession session, Dict options) {
         if (hasRemoteRealms()) {
-            var message = new Publish(id, options, topic, detachedPayload());
+            var message = new Publish(id, trace.addTo(options), topic, detachedPayload());
             for (RemoteRealm remoteRealm : remoteRealms) {
+                trace.nodeStep(TraceStep.Kind.ROUTED, remoteRealm.node(), "");
                 remoteRealm.publish(session, message, isQueued);
             }
+        }
+    }
+
+    /** Ends the trace of an event that nothing has matched. */
+    void traceIfUnmatched(String cause) {
+        if (!hasLocalReceivers && !hasRemoteRealms()) {
+            trace.step(TraceStep.Kind.DROPPED, cause);
         }
     }
 

@@ -2,7 +2,9 @@ package io.patchbay.core.broker;
 
 import io.patchbay.api.session.EventTaps.TapHandler;
 import io.patchbay.api.session.Identity;
+import io.patchbay.core.session.RequestTrace;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
@@ -12,6 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -39,6 +42,10 @@ public final class PublishTap {
     /** Passes the publication to the handler. Runs on the publisher's event loop. */
     CompletableFuture<Void> dispatch(Publication publication, RouterSession publisher) {
         CompletableFuture<Void> stored = invokeHandler(publication);
+        publication.hasLocalReceivers = true;
+        if (publication.trace.isActive()) {
+            traceOutcome(publication.trace, stored);
+        }
         if (!stored.isDone()) {
             long bytes = EVENT_OVERHEAD_BYTES + publication.detachedPayload().length();
             boolean isOverLimit = pendingBytes.addAndGet(bytes) > MAX_PENDING_BYTES;
@@ -52,6 +59,18 @@ public final class PublishTap {
                     });
         }
         return stored;
+    }
+
+    private void traceOutcome(RequestTrace trace, CompletionStage<Void> stored) {
+        String sink = handler.name();
+        stored.whenComplete(
+                (done, failure) -> {
+                    if (failure == null) {
+                        trace.step(TraceStep.Kind.BRIDGED, sink + " has accepted the event");
+                    } else {
+                        trace.step(TraceStep.Kind.DROPPED, sink + " could not store the event");
+                    }
+                });
     }
 
     private CompletableFuture<Void> invokeHandler(Publication publication) {

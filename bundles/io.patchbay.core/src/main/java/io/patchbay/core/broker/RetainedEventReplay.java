@@ -1,6 +1,7 @@
 package io.patchbay.core.broker;
 
 import io.patchbay.core.session.EncodedEvent;
+import io.patchbay.core.session.RequestTrace;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Uri;
 
@@ -64,7 +65,8 @@ final class RetainedEventReplay {
             session.queue()
                     .deliver(
                             new EncodedEvent(latest.toEvent(subscriber.subscription), null),
-                            session);
+                            session,
+                            RequestTrace.NONE);
         }
     }
 }

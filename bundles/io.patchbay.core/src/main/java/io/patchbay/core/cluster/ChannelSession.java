@@ -60,4 +60,9 @@ abstract class ChannelSession implements SessionOutput {
     public SessionMemory sharedQueueMemory() {
         return channel.queueMemory;
     }
+
+    @Override
+    public String peerNode() {
+        return channel.peerNode.node().name();
+    }
 }

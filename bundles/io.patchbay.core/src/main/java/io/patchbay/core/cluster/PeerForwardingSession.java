@@ -10,8 +10,10 @@ import io.patchbay.core.session.ClientFeatures;
 import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.OutboundQueue.Kind;
+import io.patchbay.core.session.RequestTrace;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.realm.Feature;
+import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message.Call;
 import io.patchbay.wamp.Message.Cancel;
@@ -76,6 +78,12 @@ final class PeerForwardingSession extends ChannelSession implements RemoteDealer
                 || !channel.writer.send(
                         FrameType.EVENT, realm.clusterName(), publisher.id(), event)) {
             channel.peerNode.onEventDropped(channel.counters(), realm);
+            realm.policy().monitor().onDropped();
+            RequestTrace.ofForwarded(realm.policy(), event)
+                    .nodeStep(
+                            TraceStep.Kind.DROPPED,
+                            peerNode(),
+                            "the channel is closed or overloaded, or the event is too large");
         } else {
             session.queue().onQueued(event.payload());
         }

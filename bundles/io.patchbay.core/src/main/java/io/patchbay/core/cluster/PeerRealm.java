@@ -4,7 +4,9 @@ import io.patchbay.core.dealer.RemoteDealer;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.remote.RouteDigest;
+import io.patchbay.core.session.RequestTrace;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.Call;
 import io.patchbay.wamp.Message.Publish;
@@ -131,6 +133,9 @@ final class PeerRealm implements RemoteDealer {
                 peerNode.isReady() ? proxyAt(ordered ? 0 : peerNode.channelOf(publisher)) : null;
         if (proxy == null) {
             peerNode.onEventDropped(publisher.counters(), realm);
+            realm.policy().monitor().onDropped();
+            RequestTrace.ofForwarded(realm.policy(), message)
+                    .nodeStep(TraceStep.Kind.DROPPED, node(), "the node is not connected");
             return;
         }
         int size = message.payload().length();

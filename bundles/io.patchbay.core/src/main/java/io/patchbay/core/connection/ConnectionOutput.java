@@ -4,6 +4,7 @@ import io.patchbay.api.transport.Connection;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.session.EncodedEvent;
 import io.patchbay.core.session.SessionOutput;
+import io.patchbay.spi.traffic.SessionCounters;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.ToClient;
@@ -12,12 +13,15 @@ import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.codec.MessageCodec;
 import io.patchbay.wamp.codec.ProtocolViolationException;
 
+import org.jspecify.annotations.Nullable;
+
 /** The session output for a client connected through a transport. */
 final class ConnectionOutput implements SessionOutput {
     private final WampConnectionHandler handler;
     private final Connection connection;
     private final MessageCodec codec;
     private final LoopState loopState;
+    private @Nullable SessionCounters traffic;
     private int pauseCount;
     private boolean hasFailed;
 
@@ -39,7 +43,7 @@ final class ConnectionOutput implements SessionOutput {
                 return false;
             }
             Payload tail = codec.tail();
-            loopState.sent(message.type());
+            count(message.type(), codec.headLength() + tail.length());
             connection.send(
                     codec.head(), codec.headLength(), tail.bytes(), tail.offset(), tail.length());
             return true;
@@ -55,11 +59,23 @@ final class ConnectionOutput implements SessionOutput {
             if (bytes == null || bytes.length > connection.maxMessageBytes()) {
                 return false;
             }
-            loopState.sent(Message.EVENT);
+            count(Message.EVENT, bytes.length);
             connection.send(bytes, bytes.length, bytes, 0, 0);
             return true;
         } catch (RuntimeException | Error e) {
             return closeAfterFailure(e);
+        }
+    }
+
+    /** Counts further messages for the session that has joined. */
+    void countIn(SessionCounters counters) {
+        traffic = counters;
+    }
+
+    private void count(int type, int bytes) {
+        loopState.sent(type);
+        if (traffic != null) {
+            traffic.sent(bytes);
         }
     }
 

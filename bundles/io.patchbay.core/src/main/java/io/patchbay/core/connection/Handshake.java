@@ -21,6 +21,7 @@ import io.patchbay.spi.realm.LoginAttempt;
 import io.patchbay.spi.realm.LoginRejectedException;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.realm.RealmSecurity;
+import io.patchbay.support.log.ClientFailure;
 import io.patchbay.support.metrics.LatencyHistogramFamily;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
@@ -457,11 +458,28 @@ public final class Handshake {
     private void reportFailure(String reason) {
         recordDuration("failure");
         service.securityLog.loginFailed(
-                realm == null ? null : realm.uri(),
-                hello.details().string("authid"),
-                method.isEmpty() ? String.join(",", offeredMethods) : method,
-                client.info(),
-                reason);
+                existingRealm(), claimedAuthid(), triedMethods(), client.info(), reason);
+    }
+
+    /** Tells operators that the connection has ended before the login was decided. */
+    void reportUnfinished(String reason) {
+        ClientFailure.ofLogin(
+                        existingRealm(), claimedAuthid(), triedMethods(), client.info(), reason)
+                .report();
+    }
+
+    private @Nullable Uri existingRealm() {
+        return realm == null
+                ? service.realms.find(requestedRealm).map(Realm::uri).orElse(null)
+                : realm.uri();
+    }
+
+    private @Nullable String claimedAuthid() {
+        return hello.details().get("authid") instanceof String authid ? authid : null;
+    }
+
+    private String triedMethods() {
+        return method.isEmpty() ? String.join(",", offeredMethods) : method;
     }
 
     /** Uses only existing realms and installed methods as labels, which a client cannot extend. */

@@ -13,9 +13,12 @@ import io.patchbay.core.runtime.ErrorTextLimit;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.session.ClientInfo;
+import io.patchbay.core.session.RequestTrace;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionContext;
 import io.patchbay.core.session.SessionMemory;
+import io.patchbay.spi.traffic.TraceStep;
+import io.patchbay.support.log.ClientFailure;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
@@ -130,7 +133,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
     /** Closes the connection after message handling threw an exception. */
     void failed(Throwable e) {
         if (e instanceof ProtocolViolationException) {
-            abort(WampError.PROTOCOL_VIOLATION, String.valueOf(e.getMessage()));
+            reportAndAbort(WampError.PROTOCOL_VIOLATION, String.valueOf(e.getMessage()));
         } else {
             onInternalError(e);
         }
@@ -145,6 +148,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
             Message message = codec.decode(data, offset, length);
             loopState.received(message.type());
             if (member != null) {
+                member.session().traffic().received(length);
                 member.throttle(message, length);
             }
             handle(message);
@@ -157,7 +161,8 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
         RealmSession established = member;
         if (established != null && state == State.ESTABLISHED) {
             handle(established, message);
-        } else if (message instanceof Abort) {
+        } else if (message instanceof Abort abort) {
+            reportEnd("the client sent ABORT with " + abort.reason());
             finish(CloseReason.NORMAL);
         } else {
             switch (state) {
@@ -171,8 +176,11 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
 
     private void handle(RealmSession established, Message message) {
         switch (message) {
-            case Goodbye m -> established.whenHandled(this::onGoodbye);
-            case Abort m -> finish(CloseReason.NORMAL);
+            case Goodbye m -> established.whenHandled(() -> onGoodbye(m.reason()));
+            case Abort m -> {
+                reportEnd("the client sent ABORT with " + m.reason());
+                finish(CloseReason.NORMAL);
+            }
             default -> {
                 established.handle(message);
                 established.session().queue().pauseInputIfCongested();
@@ -225,7 +233,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
     private boolean reserveMemory(Dict decoded) {
         boolean reserved = connection.reserveMemory(DecodeBudget.sizeOf(decoded.asMap()));
         if (!reserved) {
-            abort(
+            reportAndAbort(
                     WampError.UNAVAILABLE,
                     "the memory budget for unauthenticated clients is exhausted");
         }
@@ -244,7 +252,8 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
     }
 
     /** Replies to the client's GOODBYE and leaves the connection open for another session. */
-    private void onGoodbye() {
+    private void onGoodbye(Uri reason) {
+        reportEnd(ClientFailure.Kind.GOODBYE, "the client sent GOODBYE with " + reason);
         output.send(new Goodbye(Dict.EMPTY, WampError.GOODBYE_AND_OUT));
         endSession();
         state = State.CLOSED;
@@ -262,6 +271,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
     public void admit(Realm realm, ClientInfo client, SessionQuota quota) {
         var joined = new RouterSession(client, realm.policy(), context, loopState, output);
         joined.setQuota(quota);
+        output.countIn(joined.traffic());
         member = new RealmSession(realm, joined);
         member.join();
         quota.throttleJoin(joined);
@@ -285,7 +295,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
             handshake = null;
             state = State.ESTABLISHED;
         } else {
-            abort(
+            reportAndAbort(
                     WampError.PAYLOAD_SIZE_EXCEEDED,
                     "WELCOME exceeds the client's maximum message size");
         }
@@ -306,14 +316,38 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
 
     private void onHandshakeTimeout() {
         if (handshake != null && handshake.waitsForRealms()) {
-            abort(WampError.UNAVAILABLE, "this node has not loaded its realms yet");
+            reportAndAbort(WampError.UNAVAILABLE, "this node has not loaded its realms yet");
             return;
         }
         boolean isRouterLate = handshake != null && !handshake.isClientLate();
         long millis = context.limits().helloTimeout().toMillis();
-        abort(
+        reportAndAbort(
                 isRouterLate ? WampError.UNAVAILABLE : WampError.PROTOCOL_VIOLATION,
                 "no session was established within " + millis + " ms");
+    }
+
+    /** Aborts for a reason that the handshake has not reported itself. */
+    private void reportAndAbort(Uri reason, String text) {
+        if (state == State.CLOSED) {
+            ClientFailure.ofConnection(info().remote(), info().transport(), reason + ": " + text)
+                    .report();
+        }
+        reportEnd(reason + ": " + text);
+        abort(reason, text);
+    }
+
+    private void reportEnd(String reason) {
+        reportEnd(ClientFailure.Kind.DISCONNECT, reason);
+    }
+
+    /** Tells operators why the session or login is about to end, if there is one. */
+    private void reportEnd(ClientFailure.Kind kind, String reason) {
+        if (member != null) {
+            ClientFailure.ofEnd(kind, member.session(), reason).report();
+            RequestTrace.of(member.session(), 0, 0, null).step(TraceStep.Kind.LEFT, reason);
+        } else if (handshake != null) {
+            handshake.reportUnfinished(reason);
+        }
     }
 
     /** Closes the connection, after an ABORT unless the reason is temporary. */
@@ -374,6 +408,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
                                 connection.info().remote()),
                 null,
                 cause);
+        reportEnd("an internal error occurred; see the log");
         finish(CloseReason.INTERNAL_ERROR);
     }
 
@@ -382,18 +417,24 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
         if (connection.pendingBytes() == 0) {
             shutDown(WampError.UNAVAILABLE, Dict.of("message", SessionMemory.EXHAUSTED));
         } else {
+            reportEnd(slowConsumer() + ", and " + SessionMemory.EXHAUSTED);
             finish(CloseReason.TOO_SLOW);
             connection.abort();
         }
     }
 
     void closeSlowConsumer() {
+        reportEnd(slowConsumer());
         finish(CloseReason.TOO_SLOW);
+    }
+
+    private String slowConsumer() {
+        return "slow consumer: the client had not read " + connection.pendingBytes() + " bytes";
     }
 
     @Override
     public void onProtocolViolation(String description) {
-        abort(WampError.PROTOCOL_VIOLATION, description);
+        reportAndAbort(WampError.PROTOCOL_VIOLATION, description);
     }
 
     @Override
@@ -416,7 +457,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
     void shutDown(Uri reason, Dict details) {
         switch (state) {
             case ESTABLISHED -> {
-                beginShutdown();
+                beginShutdown(reason, details);
                 if (!closeIfTemporary(reason, details.string("message", ""))) {
                     output.send(new Goodbye(details, reason));
                 }
@@ -430,7 +471,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
     /** Sends GOODBYE whatever the reason is, because an administrator has chosen it. */
     void kill(Uri reason, Dict details) {
         if (state == State.ESTABLISHED) {
-            beginShutdown();
+            beginShutdown(reason, details);
             output.send(new Goodbye(details, reason));
         } else {
             shutDown(reason, details);
@@ -438,7 +479,12 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
     }
 
     /** Ends the session and gives the client time to read its remaining messages. */
-    private void beginShutdown() {
+    private void beginShutdown(Uri reason, Dict details) {
+        String message = details.string("message", "");
+        reportEnd(
+                "the router closed the session with "
+                        + reason
+                        + (message.isEmpty() ? "" : ": " + message));
         endSession();
         state = State.SHUTTING_DOWN;
         setDeadline(context.limits().goodbyeTimeout(), () -> finish(CloseReason.GOING_AWAY));
@@ -446,6 +492,10 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
 
     @Override
     public void closed() {
+        String cause = connection.closeCause();
+        reportEnd(
+                "the connection was closed without GOODBYE"
+                        + (cause.isEmpty() ? "" : ": " + cause));
         finish(CloseReason.NORMAL);
     }
 

@@ -7,6 +7,7 @@ import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionMemory;
 import io.patchbay.spi.realm.Feature;
+import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.wamp.Dict;
@@ -44,10 +45,12 @@ final class CalleeSide {
                     call, callee, payload, WampError.NO_SUCH_PROCEDURE, CallerSide.CALLEE_LEFT);
         } else if (!offer(call, session, payload) || !invocations.admitAnother()) {
             session.counters().invocationsRejected.increment();
+            session.countDrop();
             returnForRerouting(call, callee, payload, WampError.UNAVAILABLE, OVERLOADED);
         } else if (send(call, callee, invocations.nextId(), call.options.progress(), payload)) {
             call.invocation = invocations.nextId();
             invocations.add(call);
+            call.trace.step(TraceStep.Kind.ROUTED, session, "", payload);
         } else {
             callee.onCallEnded();
             fail(call, callee, WampError.PAYLOAD_SIZE_EXCEEDED, TOO_LARGE);
@@ -69,6 +72,7 @@ final class CalleeSide {
             PendingCall call, Callee failedCallee, Payload payload, Uri error, String text) {
         failedCallee.onCallEnded();
         failedCallee.onCallRejected();
+        call.trace.step(TraceStep.Kind.DROPPED, failedCallee.session(), text, Payload.EMPTY);
         call.caller.handOff(
                 failedCallee.session(),
                 payload.length(),

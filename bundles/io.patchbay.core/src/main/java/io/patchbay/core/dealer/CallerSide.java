@@ -6,6 +6,7 @@ import io.patchbay.core.session.OutboundQueue.Kind;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionMemory;
 import io.patchbay.spi.realm.Feature;
+import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.Result;
 import io.patchbay.wamp.Message.ToClient;
@@ -141,6 +142,11 @@ final class CallerSide {
             reject(call, payload, WampError.UNAVAILABLE, QUEUE_FULL);
         } else {
             call.callerState.calls().markQueued(call, busy.queue());
+            call.trace.step(
+                    TraceStep.Kind.ROUTED,
+                    busy.session(),
+                    "queued, because the callee has reached its concurrency limit",
+                    Payload.EMPTY);
             CallTimeout.start(call, call.timeoutMillis());
             Registration registration = busy.registration();
             registration.dispatchQueuedCalls(); // a permit may have been released concurrently
@@ -233,26 +239,50 @@ final class CallerSide {
             return;
         }
         switch (caller.queue().offer(Kind.RESULT, payload.length(), call.callee)) {
-            case ACCEPTED, SENDER_PAUSED -> complete(call, response.create(payload));
+            case ACCEPTED, SENDER_PAUSED -> complete(call, response.create(payload), "");
             case QUEUE_FULL -> fail(call, WampError.UNAVAILABLE, SLOW);
             case NO_MEMORY -> fail(call, WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
         }
     }
 
-    /** Sends the final response unless the call is already closed. */
-    private static void complete(PendingCall call, ToClient response) {
+    /**
+     * Sends the final response unless the call is already closed.
+     *
+     * @param cause why the router fails the call, or an empty string for the callee's response
+     */
+    private static void complete(PendingCall call, ToClient response, String cause) {
         RouterSession caller = call.caller;
         if (!call.callerState.calls().close(call)) {
             return;
         }
         cleanUp(call, response instanceof Message.Error failure ? failure.error() : null);
+        if (call.trace.isActive()) {
+            traceResponse(call, response, cause);
+        }
         if (!caller.send(response)) {
+            call.trace.step(TraceStep.Kind.DROPPED, TOO_LARGE);
             caller.send(error(call.request, WampError.PAYLOAD_SIZE_EXCEEDED, TOO_LARGE));
         }
     }
 
+    private static void traceResponse(PendingCall call, ToClient response, String cause) {
+        String outcome =
+                response instanceof Message.Error failure ? failure.error().toString() : "result";
+        Payload payload = response instanceof Message.WithPayload m ? m.payload() : Payload.EMPTY;
+        call.trace.step(
+                TraceStep.Kind.ANSWERED,
+                call.callee.session(),
+                cause.isEmpty() ? outcome : outcome + ": " + cause,
+                payload);
+    }
+
     /** Cancels a call whose caller's session has ended. */
     static void onCallerEnded(PendingCall call) {
+        call.trace.step(
+                TraceStep.Kind.DROPPED,
+                call.callee.session(),
+                "the caller has left",
+                Payload.EMPTY);
         cleanUp(call, WampError.CANCELED);
         cancelInvocation(call, CancelMode.KILL_NO_WAIT, WampError.CANCELED);
     }
@@ -268,10 +298,10 @@ final class CallerSide {
         call.endSpan(error);
         caller.counters().callsClosed.increment();
         if (!caller.isRemote()) {
+            long nanos = caller.loop().nanoTime() - call.startNanos;
             List<String> labels = caller.policy().counters().callLabels(error == null);
-            caller.counters()
-                    .callDurations
-                    .record(labels, caller.loop().nanoTime() - call.startNanos);
+            caller.counters().callDurations.record(labels, nanos);
+            caller.policy().monitor().onCallEnded(call.procedure, call.payloadBytes, nanos, error);
         }
         if (call.timeout != null) {
             call.timeout.stop();
@@ -280,13 +310,14 @@ final class CallerSide {
 
     /** Completes the call with a cancellation error. */
     private static void completeCanceled(PendingCall call) {
-        complete(call, error(call.request, WampError.CANCELED, "the call was canceled"));
+        String text = "the call was canceled";
+        complete(call, error(call.request, WampError.CANCELED, text), text);
     }
 
     /** Fails the call with a router error. */
     static void fail(PendingCall call, Uri error, String text) {
         call.caller.counters().rejected(error);
-        complete(call, error(call.request, error, text));
+        complete(call, error(call.request, error, text), text);
     }
 
     /**

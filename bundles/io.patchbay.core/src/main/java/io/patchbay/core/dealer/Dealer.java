@@ -13,10 +13,12 @@ import io.patchbay.core.session.OutboundQueue.Kind;
 import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RealmPolicy;
 import io.patchbay.core.session.RequestSpans;
+import io.patchbay.core.session.RequestTrace;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionMemory;
 import io.patchbay.spi.realm.Feature;
+import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.support.trace.Span;
 import io.patchbay.wamp.Dict;
@@ -288,11 +290,12 @@ public final class Dealer {
         if (call == null) {
             return; // the call has already completed
         }
+        var trace = RequestTrace.of(caller, Message.CANCEL, call.request, call.procedure);
+        trace.step(TraceStep.Kind.RECEIVED, "");
         Decision decision =
-                caller.authorization().authorize(Action.CANCEL, call.procedure, MatchPolicy.EXACT);
+                caller.authorization()
+                        .authorize(Action.CANCEL, call.procedure, MatchPolicy.EXACT, trace);
         if (decision != Decision.ALLOW) {
-            caller.authorization()
-                    .reportDenial(Action.CANCEL, call.procedure, MatchPolicy.EXACT, decision);
             caller.counters().rejected(WampError.NOT_AUTHORIZED); // CANCEL has no error response
             return;
         }

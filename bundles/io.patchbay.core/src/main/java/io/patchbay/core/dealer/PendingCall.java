@@ -1,5 +1,6 @@
 package io.patchbay.core.dealer;
 
+import io.patchbay.core.session.RequestTrace;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.support.trace.Span;
@@ -30,6 +31,8 @@ public final class PendingCall {
     final Uri procedure;
     final long request;
     final CallOptions options;
+    final int payloadBytes;
+    final RequestTrace trace;
 
     /** The time at which the call was routed, on the clock of the caller's event loop. */
     final long startNanos;
@@ -88,6 +91,8 @@ public final class PendingCall {
         this.procedure = message.procedure();
         this.request = message.request();
         this.options = options;
+        this.payloadBytes = message.payload().length();
+        this.trace = RequestTrace.of(caller, Message.CALL, request, procedure);
         this.startNanos = caller.isRemote() ? 0 : caller.loop().nanoTime();
         this.callee = callee;
         this.expectsMore = options.progress();

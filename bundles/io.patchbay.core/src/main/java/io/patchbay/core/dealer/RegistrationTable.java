@@ -1,6 +1,5 @@
 package io.patchbay.core.dealer;
 
-import io.patchbay.api.access.Decision;
 import io.patchbay.api.permission.Action;
 import io.patchbay.core.balance.InvocationPolicy;
 import io.patchbay.core.registry.UriRegistry;
@@ -12,6 +11,7 @@ import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionMemory;
 import io.patchbay.spi.realm.Feature;
+import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message.Register;
@@ -88,10 +88,8 @@ public final class RegistrationTable {
         // Without the permission, force_reregister is an error only if it would replace a callee.
         boolean isForceDenied =
                 options.isForced()
-                        && session.authorization()
-                                        .authorize(
-                                                Action.FORCE_REREGISTER, procedure, options.match())
-                                != Decision.ALLOW;
+                        && !session.authorization()
+                                .allows(Action.FORCE_REREGISTER, procedure, options.match());
         var operation =
                 new RegisterOperation(
                         state, procedure, isForceDenied ? options.unforced() : options);
@@ -113,6 +111,7 @@ public final class RegistrationTable {
         } else {
             state.registrations().put(callee.registration().id(), callee);
             session.send(new Registered(message.request(), callee.registration().id()));
+            validator.trace().step(TraceStep.Kind.ANSWERED, "registered");
             operation.superseded.forEach(replaced -> revokeSuperseded(replaced, true));
         }
     }

@@ -11,6 +11,7 @@ import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.RouterHost;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionOutput;
+import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
 
 /** The base of the sessions whose client is a bundle in this process. */
@@ -33,6 +34,13 @@ abstract class InProcessSession implements Session, SessionOutput {
      */
     void releaseLoop() {
         host.releaseLoop(session.loop());
+    }
+
+    /**
+     * Returns the size that counts for a message, which is not encoded: that of an encoded payload.
+     */
+    static int countedBytes(Message message) {
+        return message instanceof Message.WithPayload m ? m.payload().length() : 0;
     }
 
     @Override

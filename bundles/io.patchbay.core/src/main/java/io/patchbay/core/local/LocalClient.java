@@ -341,6 +341,7 @@ final class LocalClient extends InProcessSession implements LocalSession {
 
     private boolean sendToRouter(Message.ToRouter message) {
         if (session.isOpen()) {
+            session.traffic().received(countedBytes(message));
             member.handle(message);
         }
         return true;
@@ -373,6 +374,7 @@ final class LocalClient extends InProcessSession implements LocalSession {
 
     @Override
     public boolean send(ToClient message) {
+        session.traffic().sent(countedBytes(message));
         client.receive(message);
         return true;
     }

@@ -36,6 +36,7 @@ final class LocalRawSession extends InProcessSession implements RawSession {
     @Override
     public void send(Message.ToRouter message) {
         if (!isClosed) {
+            session.traffic().received(countedBytes(message));
             member.handle(message);
             session.queue().pauseInputIfCongested();
         }
@@ -47,6 +48,7 @@ final class LocalRawSession extends InProcessSession implements RawSession {
      */
     @Override
     public boolean send(ToClient message) {
+        session.traffic().sent(countedBytes(message));
         try {
             client.receive(message);
         } catch (RuntimeException e) {

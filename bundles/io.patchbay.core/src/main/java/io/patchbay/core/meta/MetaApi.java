@@ -7,6 +7,7 @@ import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.cluster.Node;
+import io.patchbay.spi.cluster.NodeQueries;
 import io.patchbay.spi.realm.Feature;
 import io.patchbay.support.memory.SizeEstimator;
 import io.patchbay.wamp.Message;
@@ -122,8 +123,11 @@ public final class MetaApi implements RealmMetaApi {
 
     @Override
     public boolean handleNodeQuery(RouterSession surrogate, Message.Call message) {
+        NodeQueries.Handler ofBundle = surrogate.context().queryHandlers().get(message.procedure());
         MetaProcedure procedure =
-                nodeQueries.getOrDefault(message.procedure(), find(message.procedure()));
+                ofBundle == null
+                        ? nodeQueries.getOrDefault(message.procedure(), find(message.procedure()))
+                        : BundleQueries.procedureOf(realm, ofBundle);
         if (procedure == null) {
             RequestValidator.of(surrogate, message)
                     .reject(

@@ -155,6 +155,12 @@ public final class EventTapBinder implements EventTaps {
         }
 
         @Override
+        public String name() {
+            TapHandler current = sink;
+            return current == null ? "the stopped " + owner.authid() : current.name();
+        }
+
+        @Override
         public Optional<String> error() {
             return Optional.ofNullable(error);
         }

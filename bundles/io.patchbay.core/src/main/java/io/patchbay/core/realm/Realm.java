@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** A WAMP realm with its rules, broker, dealer and local sessions. Thread-safe. */
 public final class Realm implements RealmPeers {
@@ -291,6 +292,11 @@ public final class Realm implements RealmPeers {
      */
     public Iterator<RouterSession> sessionsFrom(long id) {
         return sessions.tailMap(id, true).values().stream().map(RealmSession::session).iterator();
+    }
+
+    /** Returns a weakly consistent stream of the local sessions. */
+    Stream<RealmSession> members() {
+        return sessions.values().stream();
     }
 
     /** Returns the number of local sessions, excluding trusted ones. */

@@ -12,13 +12,17 @@ import io.patchbay.core.dealer.PendingCall;
 import io.patchbay.core.registry.LongMap;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.session.ClientRole;
+import io.patchbay.core.session.RequestTrace;
+import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.realm.Feature;
+import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.codec.ProtocolViolationException;
@@ -77,6 +81,7 @@ public final class RealmSession {
         if (!session.isTrusted()) {
             session.counters().sessionsOpened.increment();
         }
+        RequestTrace.of(session, 0, 0, null).step(TraceStep.Kind.JOINED, "");
         realm.listener().joined(session);
     }
 
@@ -301,6 +306,13 @@ public final class RealmSession {
     }
 
     private void process(Message message) {
+        if (session.policy().monitor().isTracing() && message instanceof Message.Request request) {
+            Payload payload =
+                    message instanceof Message.WithPayload m ? m.payload() : Payload.EMPTY;
+            RequestValidator.of(session, request)
+                    .trace()
+                    .step(TraceStep.Kind.RECEIVED, "", payload);
+        }
         try {
             dispatch(message);
         } catch (InvalidOptionException e) {
@@ -386,22 +398,22 @@ public final class RealmSession {
     }
 
     private void reject(Message message, Uri error, RuntimeException e) {
-        long request =
-                switch (message) {
-                    case Message.Request m -> m.request();
-                    case Message.Cancel m -> m.request();
-                    default -> throw new ProtocolViolationException(String.valueOf(e.getMessage()));
-                };
-        session.counters().rejected(error);
-        if (message instanceof Message.Publish m && !mayBeAcknowledged(m)) {
-            session.counters().publishesRejected.increment();
-            return;
+        String text = String.valueOf(e.getMessage());
+        switch (message) {
+            case Message.Request m ->
+                    RequestValidator.of(session, m)
+                            .silentIf(
+                                    m instanceof Message.Publish publish
+                                            && !mayBeAcknowledged(publish))
+                            .reject(error, text);
+            // Clients cannot handle an ERROR for CANCEL; the call continues.
+            case Message.Cancel m when e instanceof FeatureDisabledException ->
+                    session.counters().rejected(error);
+            case Message.Cancel m ->
+                    new RequestValidator(session, m.type(), m.request(), null, false)
+                            .reject(error, text);
+            default -> throw new ProtocolViolationException(text);
         }
-        if (message instanceof Message.Cancel && e instanceof FeatureDisabledException) {
-            return; // clients cannot handle an ERROR for CANCEL; the call continues
-        }
-        session.send(
-                Message.Error.of(message.type(), request, error, String.valueOf(e.getMessage())));
     }
 
     /**

@@ -2,6 +2,7 @@ package io.patchbay.core.session;
 
 import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.runtime.Sender;
+import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.wamp.Message.ToClient;
 import io.patchbay.wamp.Payload;
@@ -68,6 +69,15 @@ public final class OutboundQueue {
 
         public boolean isRefused() {
             return this == QUEUE_FULL || this == NO_MEMORY;
+        }
+
+        /** Returns why a message with this answer was not sent. */
+        String dropCause() {
+            return switch (this) {
+                case QUEUE_FULL -> "the receiver reads too slowly, and its queue is full";
+                case NO_MEMORY -> SessionMemory.EXHAUSTED;
+                case ACCEPTED, SENDER_PAUSED -> "the message exceeds the receiver's maximum size";
+            };
         }
     }
 
@@ -152,14 +162,21 @@ public final class OutboundQueue {
     }
 
     /** Offers and sends an event, or drops and counts it. */
-    public void deliver(EncodedEvent event, FlowControlled publisher) {
+    public void deliver(EncodedEvent event, FlowControlled publisher, RequestTrace trace) {
         if (!session.isOpen()) {
             return;
         }
-        int bytes = event.event().payload().length();
-        if (offer(Kind.EVENT, bytes, publisher).isRefused() || !output.send(event)) {
+        Payload payload = event.event().payload();
+        int bytes = payload.length();
+        Admission admission = offer(Kind.EVENT, bytes, publisher);
+        if (admission.isRefused() || !output.send(event)) {
             session.counters().eventsDropped.increment();
-        } else if (isCongested(chargeQueued())) {
+            session.countDrop();
+            trace.step(TraceStep.Kind.DROPPED, session, admission.dropCause(), Payload.EMPTY);
+            return;
+        }
+        trace.step(TraceStep.Kind.ROUTED, session, "", payload);
+        if (isCongested(chargeQueued())) {
             slowConsumer().queued(bytes, publisher == session);
         }
     }

@@ -8,6 +8,7 @@ import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.spi.realm.RealmRules;
 import io.patchbay.spi.realm.RealmSecurity;
 import io.patchbay.spi.realm.RetentionLimits;
+import io.patchbay.spi.traffic.TrafficMonitor;
 import io.patchbay.support.memory.RealmMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
@@ -25,6 +26,7 @@ public final class RealmPolicy {
     private final RealmCounters counters;
     private volatile RealmSecurity security;
     private volatile RealmRules rules;
+    private volatile TrafficMonitor monitor = TrafficMonitor.NONE;
     private volatile Set<Feature> disabledFeatures;
     private volatile Map<String, Object> announcedRoles;
 
@@ -41,6 +43,14 @@ public final class RealmPolicy {
 
     public RealmCounters counters() {
         return counters;
+    }
+
+    public TrafficMonitor monitor() {
+        return monitor;
+    }
+
+    public void setMonitor(TrafficMonitor monitor) {
+        this.monitor = monitor;
     }
 
     /** Applies a security policy and its current rules. Must not be called concurrently. */

@@ -1,11 +1,13 @@
 package io.patchbay.core.session;
 
-import io.patchbay.api.access.Decision;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.WampException;
 import io.patchbay.core.quota.SessionQuota;
 import io.patchbay.core.runtime.ErrorTextLimit;
 import io.patchbay.spi.realm.DisclosurePolicy;
+import io.patchbay.spi.traffic.TraceStep;
+import io.patchbay.spi.traffic.TrafficMonitor;
+import io.patchbay.spi.traffic.TrafficMonitor.UriKind;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
@@ -19,17 +21,39 @@ import org.jspecify.annotations.Nullable;
  * {@code false}.
  *
  * @param type the message type of the request
+ * @param target the procedure, topic or pattern of the request, if it has one
  * @param isSilent whether a rejection is only counted, without ERROR
  */
-public record RequestValidator(RouterSession session, int type, long id, boolean isSilent) {
+public record RequestValidator(
+        RouterSession session, int type, long id, @Nullable Uri target, boolean isSilent) {
 
     public static RequestValidator of(RouterSession session, Message.Request message) {
-        return new RequestValidator(session, message.type(), message.request(), false);
+        return new RequestValidator(
+                session, message.type(), message.request(), targetOf(message), false);
     }
 
     /** Creates a validator for a YIELD, which receives a response only if it is rejected. */
     public static RequestValidator of(RouterSession session, Message.Yield message) {
-        return new RequestValidator(session, message.type(), message.request(), false);
+        return new RequestValidator(session, message.type(), message.request(), null, false);
+    }
+
+    private static @Nullable Uri targetOf(Message.Request message) {
+        return switch (message) {
+            case Message.Call m -> m.procedure();
+            case Message.Publish m -> m.topic();
+            case Message.Subscribe m -> m.topic();
+            case Message.Register m -> m.procedure();
+            default -> null;
+        };
+    }
+
+    /** Returns a validator whose rejections are only counted if the argument is true. */
+    public RequestValidator silentIf(boolean isUnacknowledged) {
+        return new RequestValidator(session, type, id, target, isUnacknowledged);
+    }
+
+    public RequestTrace trace() {
+        return RequestTrace.of(session, type, id, target);
     }
 
     /** Checks that the URI or pattern is valid for the match policy. */
@@ -73,11 +97,7 @@ public record RequestValidator(RouterSession session, int type, long id, boolean
      * @param deniedError the error URI to send on denial
      */
     public boolean authorizeOrReject(Action action, Uri uri, MatchPolicy match, Uri deniedError) {
-        Decision decision = session.authorization().authorize(action, uri, match);
-        if (decision != Decision.ALLOW) {
-            session.authorization().reportDenial(action, uri, match, decision);
-        }
-        return switch (decision) {
+        return switch (session.authorization().authorize(action, uri, match, trace())) {
             case ALLOW -> true;
             case DENY ->
                     reject(deniedError, action.permission() + " on '" + uri + "' is not granted");
@@ -117,11 +137,26 @@ public record RequestValidator(RouterSession session, int type, long id, boolean
     /** Rejects the request with ERROR, unless it is silent. Always returns {@code false}. */
     public boolean reject(Uri error, String text) {
         session.counters().rejected(error);
+        reportRejection(error, text);
         if (isSilent) {
             session.counters().publishesRejected.increment();
         } else {
             session.send(Message.Error.of(type, id, error, ErrorTextLimit.truncate(text)));
         }
         return false;
+    }
+
+    private void reportRejection(Uri error, String text) {
+        TrafficMonitor monitor = session.policy().monitor();
+        if (target != null && type == Message.PUBLISH) {
+            monitor.onRejected(UriKind.TOPIC, target, error);
+        } else if (target != null && type == Message.CALL && !session.isRemote()) {
+            monitor.onRejected(UriKind.PROCEDURE, target, error);
+        }
+        if (monitor.isTracing()) {
+            trace().step(
+                            isSilent ? TraceStep.Kind.DROPPED : TraceStep.Kind.ANSWERED,
+                            error + ": " + text);
+        }
     }
 }

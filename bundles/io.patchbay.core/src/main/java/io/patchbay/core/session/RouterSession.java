@@ -11,6 +11,7 @@ import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.spi.realm.Feature;
+import io.patchbay.spi.traffic.SessionCounters;
 import io.patchbay.support.log.LogFields;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget;
@@ -51,6 +52,7 @@ public final class RouterSession implements Session, FlowControlled {
     private final boolean sharesQueue;
     private final SessionMemory memory;
     private final OutboundQueue queue;
+    private final SessionCounters traffic = new SessionCounters();
     private final SessionAuthorization authorization = new SessionAuthorization(this);
 
     private volatile Dict attributes;
@@ -99,6 +101,17 @@ public final class RouterSession implements Session, FlowControlled {
 
     public OutboundQueue queue() {
         return queue;
+    }
+
+    /** Returns the counters of the session's messages. Thread-safe. */
+    public SessionCounters traffic() {
+        return traffic;
+    }
+
+    /** Counts an event or invocation that the session did not get. */
+    public void countDrop() {
+        traffic.countDrop();
+        policy.monitor().onDropped();
     }
 
     /** Returns the session's access control. Thread-safe. */
@@ -307,7 +320,7 @@ public final class RouterSession implements Session, FlowControlled {
     }
 
     /** Returns whether this session is paused by back-pressure from a receiver. */
-    boolean isPaused() {
+    public boolean isPaused() {
         return pauses > 0;
     }
 

@@ -6,17 +6,17 @@ import io.patchbay.api.permission.Action;
 import io.patchbay.api.permission.AuthorizationRequest;
 import io.patchbay.api.permission.AuthorizerDecision;
 import io.patchbay.api.permission.SessionPermissions;
-import io.patchbay.support.plugin.PluginGuard;
+import io.patchbay.spi.realm.AuthorizerPlugins.Veto;
+import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Authorizes the requests of one session with its grants, the realm's dynamic authorizers and the
@@ -24,8 +24,6 @@ import java.util.function.Consumer;
  * loop unless noted otherwise.
  */
 public final class SessionAuthorization {
-    private static final Logger LOG = LoggerFactory.getLogger(SessionAuthorization.class);
-
     private final RouterSession session;
     private volatile @Nullable SessionPermissions permissions;
 
@@ -78,46 +76,84 @@ public final class SessionAuthorization {
                 && decided.request().isFor(action, uri, MatchPolicy.EXACT);
     }
 
-    /** Authorizes the action for every URI that the pattern matches. */
-    public Decision authorize(Action action, Uri uri, MatchPolicy match) {
-        if (decided == null || !decided.request().isFor(action, uri, match)) {
-            if (!permissions().isAllowed(action, uri, match)) {
-                return Decision.DENY;
-            }
-        } else if (decided.decision() == AuthorizerDecision.FAILED) {
-            return Decision.FAILED;
-        } else if (!decided.decision().isAllowed()
-                || !permissions().isGranted(action, uri, match)) {
-            return Decision.DENY;
+    /**
+     * Authorizes the action for every URI that the pattern matches. A refusal is counted, logged
+     * and explained to operators.
+     */
+    public Decision authorize(Action action, Uri uri, MatchPolicy match, RequestTrace trace) {
+        SessionPermissions current = permissions();
+        Decision decision = decideInRealm(current, action, uri, match);
+        if (decision != Decision.ALLOW) {
+            String reason = denialReason(decision, current.isGranted(action, uri, match));
+            Supplier<String> explanation = () -> explainDenial(current, action, uri, match, reason);
+            reportDenial(action, uri, reason, explanation, trace);
+            return decision;
         }
-        for (Authorizer authorizer : session.context().authorizers()) {
-            Decision decision;
-            try {
-                decision = authorizer.authorize(session, action, uri, match);
-            } catch (RuntimeException e) {
-                PluginGuard.logFailure(
-                        LOG, "Authorizer failed; denying the request", authorizer, e);
-                decision = Decision.FAILED;
-            }
-            if (decision != Decision.ALLOW) {
-                return decision;
-            }
+        Veto veto = findVeto(action, uri, match);
+        if (veto != null) {
+            reportDenial(
+                    action, uri, denialReason(veto.decision(), true), veto::explanation, trace);
+            return veto.decision();
+        }
+        if (trace.isActive()) {
+            trace.decision(TraceStep.Kind.ALLOWED, () -> current.explain(action, uri, match));
         }
         return Decision.ALLOW;
     }
 
-    /** Counts and logs a request that is rejected because of the result of {@link #authorize}. */
-    public void reportDenial(Action action, Uri uri, MatchPolicy match, Decision decision) {
-        session.policy().counters().denials.increment();
-        String reason;
-        if (decision == Decision.FAILED) {
-            reason = "an authorizer failed or timed out";
-        } else if (permissions().isGranted(action, uri, match)) {
-            reason = "an authorizer denied the request";
-        } else {
-            reason = "no grant allows the request, or a deny rule matches";
+    /** Like {@link #authorize}, for an action whose refusal is not a failure of the request. */
+    public boolean allows(Action action, Uri uri, MatchPolicy match) {
+        return decideInRealm(permissions(), action, uri, match) == Decision.ALLOW
+                && findVeto(action, uri, match) == null;
+    }
+
+    private @Nullable Veto findVeto(Action action, Uri uri, MatchPolicy match) {
+        return PluginVetoes.find(session.context().authorizers(), session, action, uri, match);
+    }
+
+    /** Returns the decision of the grants and the dynamic authorizers. */
+    private Decision decideInRealm(
+            SessionPermissions current, Action action, Uri uri, MatchPolicy match) {
+        if (decided == null || !decided.request().isFor(action, uri, match)) {
+            return current.isAllowed(action, uri, match) ? Decision.ALLOW : Decision.DENY;
         }
-        session.counters().securityLog.denied(session, action.permission(), uri, reason);
+        if (decided.decision() == AuthorizerDecision.FAILED) {
+            return Decision.FAILED;
+        }
+        boolean isAllowed = decided.decision().isAllowed() && current.isGranted(action, uri, match);
+        return isAllowed ? Decision.ALLOW : Decision.DENY;
+    }
+
+    private static String denialReason(Decision decision, boolean isGranted) {
+        if (decision == Decision.FAILED) {
+            return "an authorizer failed or timed out";
+        }
+        return isGranted
+                ? "an authorizer denied the request"
+                : "no grant allows the request, or a deny rule matches";
+    }
+
+    private static String explainDenial(
+            SessionPermissions permissions,
+            Action action,
+            Uri uri,
+            MatchPolicy match,
+            String reason) {
+        String rules = permissions.explain(action, uri, match);
+        return permissions.isGranted(action, uri, match) ? reason + ": " + rules : rules;
+    }
+
+    private void reportDenial(
+            Action action,
+            Uri uri,
+            String reason,
+            Supplier<String> explanation,
+            RequestTrace trace) {
+        session.policy().counters().denials.increment();
+        session.counters()
+                .securityLog
+                .denied(session, action.permission(), uri, reason, explanation);
+        trace.decision(TraceStep.Kind.DENIED, explanation);
     }
 
     /** Returns the current permissions. Thread-safe. */

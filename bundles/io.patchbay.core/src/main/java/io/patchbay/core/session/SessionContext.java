@@ -3,11 +3,14 @@ package io.patchbay.core.session;
 import io.patchbay.api.access.Authorizer;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.runtime.SessionLimits;
+import io.patchbay.spi.cluster.NodeQueries;
 import io.patchbay.support.concurrent.HybridLogicalClock;
 import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.support.memory.NodeMemory;
+import io.patchbay.wamp.Uri;
 
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** The configuration and services shared by all sessions. Thread-safe. */
@@ -25,6 +28,11 @@ public interface SessionContext {
     HybridLogicalClock clock();
 
     List<Authorizer> authorizers();
+
+    /** Returns the handlers that other bundles have registered for the queries of other nodes. */
+    default Map<Uri, NodeQueries.Handler> queryHandlers() {
+        return Map.of();
+    }
 
     /** Returns a future that is complete while no required authorizer is missing. */
     default CompletableFuture<Void> authorizersAvailable() {

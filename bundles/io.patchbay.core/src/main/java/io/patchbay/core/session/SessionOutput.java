@@ -28,7 +28,7 @@ public interface SessionOutput {
         return send(event.event());
     }
 
-    /** Returns the number of bytes queued for the peer. */
+    /** Returns the number of bytes queued for the peer. Other threads may read an estimate. */
     long pendingBytes();
 
     /** Returns a counter of the bytes written to the peer, to measure its progress. */
@@ -94,5 +94,10 @@ public interface SessionOutput {
     /** Returns whether the client is connected to another node. The result never changes. */
     default boolean isRemote() {
         return false;
+    }
+
+    /** Returns the node to which this output leads, or {@code null} for a client. Thread-safe. */
+    default @Nullable String peerNode() {
+        return null;
     }
 }

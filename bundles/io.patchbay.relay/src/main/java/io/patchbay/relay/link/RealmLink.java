@@ -256,7 +256,8 @@ public final class RealmLink {
 
         @Override
         public long pendingBytes() {
-            return remoteSession == null ? 0 : remoteSession.pendingBytes();
+            RemoteSession remote = remoteSession; // other threads sample the queue
+            return remote == null ? 0 : remote.pendingBytes();
         }
 
         @Override

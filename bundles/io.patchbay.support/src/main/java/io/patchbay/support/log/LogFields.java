@@ -5,7 +5,8 @@ import io.patchbay.api.transport.ConnectionInfo;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.spi.LoggingEventBuilder;
 
-import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.regex.Pattern;
 
 /** Adds values that a peer controls to a log line as key-value pairs. */
@@ -37,10 +38,13 @@ public final class LogFields {
 
     /** Returns the peer's IP address without its port, or the name of a local socket. */
     public static String address(ConnectionInfo connection) {
-        return connection
-                .address()
-                .map(InetAddress::getHostAddress)
-                .orElseGet(() -> connection.remote().toString());
+        return address(connection.remote());
+    }
+
+    static String address(SocketAddress peer) {
+        return peer instanceof InetSocketAddress inet && inet.getAddress() != null
+                ? inet.getAddress().getHostAddress()
+                : String.valueOf(peer);
     }
 
     private static Object sanitize(Object value) {

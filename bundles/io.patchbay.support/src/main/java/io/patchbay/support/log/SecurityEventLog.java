@@ -11,10 +11,12 @@ import org.slf4j.LoggerFactory;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Logs failed logins, denied requests and failed management calls to the logger {@code
- * io.patchbay.security.events}, rate-limited per realm and client address. Thread-safe.
+ * io.patchbay.security.events}, rate-limited per realm and client address. Logins and denials are
+ * also reported as a {@link ClientFailure}. Thread-safe.
  */
 public final class SecurityEventLog {
     private static final Logger LOG = LoggerFactory.getLogger("io.patchbay.security.events");
@@ -34,6 +36,7 @@ public final class SecurityEventLog {
             String method,
             ConnectionInfo connection,
             String reason) {
+        ClientFailure.ofLogin(realm, authid, method, connection, reason).report();
         String address = LogFields.address(connection);
         log.warn(
                 realm + " " + address,
@@ -91,6 +94,17 @@ public final class SecurityEventLog {
 
     /** Logs that a session was denied a permission, such as {@code wamp.call}, on a URI. */
     public void denied(Session session, String permission, Uri uri, String reason) {
+        denied(session, permission, uri, reason, null);
+    }
+
+    /** Logs a denial that has a {@linkplain ClientFailure#explanation detailed explanation}. */
+    public void denied(
+            Session session,
+            String permission,
+            Uri uri,
+            String reason,
+            @Nullable Supplier<String> explanation) {
+        ClientFailure.ofDenial(session, permission, uri, reason, explanation).report();
         String address = LogFields.address(session.connection());
         Identity identity = session.identity();
         log.warn(

@@ -18,6 +18,7 @@ import io.patchbay.json.Json;
 import io.patchbay.net.EventLoops;
 import io.patchbay.net.TransportCounters;
 import io.patchbay.support.crypto.RandomSecrets;
+import io.patchbay.support.log.ClientFailure;
 
 import org.jspecify.annotations.Nullable;
 
@@ -116,7 +117,8 @@ final class HttpWampEndpoint implements HttpRoute {
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
         List<String> origins = request.header("origin");
         if (!origins.stream().allMatch(deliveryMode.endpoint().origins()::allows)) {
-            return reject("forbidden_origin", TransportResponses.error(403, "forbidden_origin"));
+            return reject(
+                    request, "forbidden_origin", TransportResponses.error(403, "forbidden_origin"));
         }
         return dispatch(request, parseOperation(request))
                 .thenApply(response -> withHeaders(response, origins));
@@ -169,7 +171,7 @@ final class HttpWampEndpoint implements HttpRoute {
                 return completedStage(TransportResponses.error(401, "unauthorized"));
             }
             if (!operation.is("receive") && tickets.failsCsrfCheck()) {
-                return rejectCsrf();
+                return rejectCsrf(request);
             }
         }
         var response = new CompletableFuture<HttpResponse>();
@@ -187,21 +189,21 @@ final class HttpWampEndpoint implements HttpRoute {
         return response;
     }
 
-    private CompletionStage<HttpResponse> rejectCsrf() {
-        return reject("csrf", TransportResponses.error(403, "csrf_validation_failed"));
+    private CompletionStage<HttpResponse> rejectCsrf(HttpRequest request) {
+        return reject(request, "csrf", TransportResponses.error(403, "csrf_validation_failed"));
     }
 
     private CompletionStage<HttpResponse> open(HttpRequest request) {
         DeliveryStrategy mode = deliveryMode;
         var tickets = new TicketCookies(request);
         if (tickets.failsCsrfCheck()) {
-            return rejectCsrf();
+            return rejectCsrf(request);
         }
         List<String> names;
         try {
             names = protocols(Json.readUntrusted(request.body()));
         } catch (InvalidJsonException | IllegalArgumentException e) {
-            return reject("invalid_json", TransportResponses.error(400, "invalid_json"));
+            return reject(request, "invalid_json", TransportResponses.error(400, "invalid_json"));
         }
         String suffix = mode.subprotocolSuffix();
         for (String name : names) {
@@ -223,7 +225,10 @@ final class HttpWampEndpoint implements HttpRoute {
                         .map(subprotocol -> subprotocol.name() + suffix)
                         .sorted()
                         .toList();
-        return reject("unsupported_subprotocol", TransportResponses.noSupportedProtocol(supported));
+        return reject(
+                request,
+                "unsupported_subprotocol",
+                TransportResponses.noSupportedProtocol(supported));
     }
 
     /**
@@ -262,7 +267,7 @@ final class HttpWampEndpoint implements HttpRoute {
                         ? Optional.empty()
                         : acceptor.open(connection, subprotocol.serializer());
         if (peer.isEmpty()) {
-            counters.rejected("router_full");
+            countRejection(connection.info(), "router_full");
             return TransportResponses.error(503, "too_many_connections");
         }
         counters.accepted();
@@ -298,9 +303,17 @@ final class HttpWampEndpoint implements HttpRoute {
                 RequestHeaders.of(request.headers()));
     }
 
-    private CompletionStage<HttpResponse> reject(String reason, HttpResponse response) {
-        counters.rejected(reason);
+    private CompletionStage<HttpResponse> reject(
+            HttpRequest request, String reason, HttpResponse response) {
+        countRejection(request.connection(), reason);
         return completedStage(response);
+    }
+
+    private void countRejection(ConnectionInfo client, String reason) {
+        counters.rejected(reason);
+        ClientFailure.ofConnection(
+                        client.remote(), deliveryMode.name(), "the request was refused: " + reason)
+                .report();
     }
 
     void collect(Sink sink) {

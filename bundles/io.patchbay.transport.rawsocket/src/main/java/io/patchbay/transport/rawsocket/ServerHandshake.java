@@ -14,6 +14,7 @@ import io.patchbay.net.TransportCounters;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Locale;
 import java.util.Optional;
 
 /** The server side of the handshake, which negotiates the serializer and message size limits. */
@@ -77,7 +78,7 @@ final class ServerHandshake extends RawSocketHandshake {
         if (error == null) {
             connection.writeHandshakeReply(encode(settings.lengthNibble(), serializerId()));
         } else {
-            counters.rejected(error.name());
+            countRejection(channel, error);
             connection.writeHandshakeReply(encode(error.code(), 0));
             connection.close(CloseReason.REFUSED);
         }
@@ -104,7 +105,13 @@ final class ServerHandshake extends RawSocketHandshake {
 
     private void drop(ChannelHandlerContext context, HandshakeError reason) {
         isDone = true;
-        counters.rejected(reason.name());
+        countRejection(context.channel(), reason);
         context.close();
+    }
+
+    private void countRejection(Channel channel, HandshakeError error) {
+        counters.rejected(error.name());
+        String reason = error.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        NettyChannels.reportRefusal("RawSocket", channel, "the handshake failed: " + reason);
     }
 }

@@ -6,6 +6,7 @@ import io.patchbay.api.serializer.BatchWriter;
 import io.patchbay.api.serializer.Subprotocol;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.net.NettyChannels;
 import io.patchbay.net.NettyConnection;
 import io.patchbay.net.NettyLoop;
 import io.patchbay.net.TrafficCounters;
@@ -181,6 +182,7 @@ final class WebSocketConnection extends NettyConnection {
         if (isClosing()) {
             closeOutputIfDrained();
         } else {
+            NettyChannels.setCloseCause(channel(), "the client sent WebSocket status " + code);
             closeCode = code;
             close(CloseReason.NORMAL);
         }

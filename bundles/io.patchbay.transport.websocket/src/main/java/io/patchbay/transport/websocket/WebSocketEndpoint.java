@@ -16,6 +16,7 @@ import io.patchbay.net.EventLoops;
 import io.patchbay.net.NettyChannels;
 import io.patchbay.net.NettyLoop;
 import io.patchbay.net.TransportCounters;
+import io.patchbay.support.log.ClientFailure;
 import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.format.DecodeBudget;
 
@@ -65,6 +66,7 @@ final class WebSocketEndpoint implements HttpUpgrade, AutoCloseable {
         return switch (handshake.negotiate()) {
             case OpeningHandshake.Rejected rejected -> {
                 counters.rejected(rejected.reason().name());
+                reportRefusal(request.connection(), describe(rejected.reason(), request));
                 yield new Rejected(rejected.response());
             }
             case OpeningHandshake.Negotiated negotiated -> {
@@ -114,9 +116,25 @@ final class WebSocketEndpoint implements HttpUpgrade, AutoCloseable {
             connection.attach(handler.get());
         } else {
             counters.rejected(UpgradeError.ROUTER_FULL.name());
+            reportRefusal(info, "the router has reached its connection limit or is stopping");
             connection.close(CloseReason.TRY_AGAIN_LATER);
         }
         channel.pipeline().addLast(connection.reader());
+    }
+
+    private static String describe(UpgradeError error, HttpRequest request) {
+        return switch (error) {
+            case FORBIDDEN_ORIGIN ->
+                    "the setting origins does not allow " + request.header("origin");
+            case UNSUPPORTED_SUBPROTOCOL ->
+                    "no serializer supports the subprotocols "
+                            + request.header("sec-websocket-protocol");
+            default -> "the request is not a handshake of WebSocket version 13";
+        };
+    }
+
+    private static void reportRefusal(ConnectionInfo client, String reason) {
+        ClientFailure.ofConnection(client.remote(), "websocket", reason).report();
     }
 
     private static ConnectionInfo connectionInfo(HttpRequest request, String listenerAlias) {

@@ -1,0 +1,27 @@
+package io.patchbay.spi.realm;
+
+import io.patchbay.api.access.Decision;
+import io.patchbay.api.permission.Action;
+import io.patchbay.api.session.Session;
+import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.annotation.versioning.ProviderType;
+
+/**
+ * An OSGi service of the core that asks the {@link io.patchbay.api.access.Authorizer} plug-ins as
+ * for a message. Thread-safe and non-blocking.
+ */
+@ProviderType
+public interface AuthorizerPlugins {
+    /** Returns the first refusal, or {@code null} if all plug-ins allow the action. */
+    @Nullable Veto findVeto(Session session, Action action, Uri uri, MatchPolicy match);
+
+    /**
+     * A plug-in's refusal.
+     *
+     * @param explanation names the plug-in and gives its reason, for an operator
+     */
+    record Veto(Decision decision, String explanation) {}
+}
