@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -356,6 +357,39 @@ class LaggingNodeIT {
         cluster.heal();
 
         assertThat(tickets).allMatch(ticket -> issuer.tickets.verify(REALM, ticket).isEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keepsRecreatedSourceThatAnotherNodeWritesWithoutKnowingItsDeletion(boolean isRepeated) {
+        Map<String, Object> source = Map.of("usernames", "alice", "cidr", "10.0.0.0/8");
+        give(issuer, Access.SOURCE);
+        if (isRepeated) { // leaves a marker from the clock that is ahead
+            issuer.await(issuer.sources.remove(REALM, List.of("alice"), "10.0.0.0/8"));
+            give(issuer, Access.SOURCE);
+        }
+        cluster.heal();
+        cluster.isolate(lagging);
+
+        call("source.delete", source);
+        give(lagging, Access.SOURCE);
+        cluster.now += 1000;
+        issuer.await(addSource(issuer, "password"));
+        issuer.await(
+                issuer.sources.add(
+                        REALM,
+                        Map.of(
+                                "usernames", "alice",
+                                "authmethod", "trust",
+                                "cidr", "10.0.0.0/8",
+                                "meta", Map.of("edited", true))));
+        cluster.heal();
+
+        for (SimulatedNode node : cluster.nodes()) {
+            assertThat(node.sources.list(REALM))
+                    .extracting(found -> found.get("authmethod"))
+                    .containsExactly("trust");
+        }
     }
 
     @Test

@@ -40,8 +40,8 @@ public record RecordEnvelope(
      *
      * @param realm the generation of the containing realm
      * @param owner the generation of the user or group that owns the record, or {@link #NO_OWNER}
-     * @param generation the record's own generation if it is a realm, user or group, or the epoch
-     *     of a revocation marker
+     * @param generation the record's own generation if it is a realm, user or group, the epoch of a
+     *     revocation marker, or for a source the time of the marker that its writer knew
      * @param predecessors for a user, the generation below which its creator knew all namesakes to
      *     be deleted
      */

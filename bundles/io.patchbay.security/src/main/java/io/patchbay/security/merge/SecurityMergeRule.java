@@ -15,6 +15,7 @@ import org.slf4j.LoggerFactory;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -76,16 +77,21 @@ public final class SecurityMergeRule implements MergeRule {
         }
     }
 
-    /** Yields an epoch that none of the writers knew, so that each revocation takes effect. */
+    /**
+     * Yields an epoch that none of the writers knew, so that each revocation takes effect, and a
+     * time after each of theirs.
+     */
     private static RecordEnvelope mergeRevocations(List<RecordEnvelope> markers) {
-        long epoch =
+        LongSummaryStatistics epochs =
                 markers.stream()
                         .mapToLong(marker -> marker.lineage().generation())
                         .distinct()
-                        .sum();
+                        .summaryStatistics();
         long latest = markers.stream().mapToLong(RecordEnvelope::deletedAt).max().orElseThrow();
         long realm = markers.getFirst().lineage().realm();
-        return RecordEnvelope.deletionMarker(new Lineage(realm, Lineage.NO_OWNER, epoch), latest);
+        return RecordEnvelope.deletionMarker(
+                new Lineage(realm, Lineage.NO_OWNER, epochs.getSum()),
+                latest + epochs.getCount() - 1);
     }
 
     /** Returns whether a version belongs to an account that the newest one did not succeed. */

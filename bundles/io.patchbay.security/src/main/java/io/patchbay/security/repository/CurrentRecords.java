@@ -117,10 +117,16 @@ final class CurrentRecords implements RecordView {
 
     /** Returns the epoch of a revocation marker, or 0 if there is none or it has expired. */
     long epoch(RecordId marker) {
-        return stored.envelope(marker)
-                .filter(record -> checkParents(marker, record) == Reference.CURRENT)
-                .map(record -> record.lineage().generation())
-                .orElse(0L);
+        return marker(marker).map(record -> record.lineage().generation()).orElse(0L);
+    }
+
+    /** Returns the time of a revocation marker in epoch milliseconds, or 0 if there is none. */
+    long revokedAt(RecordId marker) {
+        return marker(marker).map(RecordEnvelope::deletedAt).orElse(0L);
+    }
+
+    private Optional<RecordEnvelope> marker(RecordId id) {
+        return stored.envelope(id).filter(record -> checkParents(id, record) == Reference.CURRENT);
     }
 
     /** Returns the state of a realm, user or group. A group may be that of the prototype. */

@@ -188,7 +188,16 @@ record RecordWriter(
                                                 : found.generation() > 0)
                         .map(Incarnation::generation)
                         .orElse(Lineage.NO_OWNER);
-        return new Lineage(realmGeneration(current, id), owner, 0);
+        long generation = id.map().equals(RecordId.SOURCES) ? lastDeletion(current, id) : 0;
+        return new Lineage(realmGeneration(current, id), owner, generation);
+    }
+
+    /** A source that follows a deletion must win over a concurrent one that the deletion voids. */
+    private static long lastDeletion(CurrentRecords current, RecordId source) {
+        return source.revocationScopes(new byte[0]).stream()
+                .mapToLong(scope -> current.revokedAt(source.revocation(scope)))
+                .max()
+                .orElse(0);
     }
 
     private Lineage newLineage(CurrentRecords current, RecordId id) {
@@ -199,11 +208,13 @@ record RecordWriter(
                 id.map().equals(RecordId.USERS) ? current.incarnation(id).generation() : 0);
     }
 
-    /** Returns a marker of {@link RecordId#REVOCATIONS} with a new epoch. */
+    /** Returns a marker of {@link RecordId#REVOCATIONS} with a new epoch and a later time. */
     byte[] revocationMarker(RecordId id) {
-        long realm = realmGeneration(new CurrentRecords(stored), id);
+        var current = new CurrentRecords(stored);
+        long realm = realmGeneration(current, id);
         var lineage = new Lineage(realm, Lineage.NO_OWNER, random.nextLong(1, MAX_EPOCH));
-        return RecordEnvelope.deletionMarker(lineage, clock.millis()).encode();
+        long millis = Math.max(clock.millis(), current.revokedAt(id) + 1);
+        return RecordEnvelope.deletionMarker(lineage, millis).encode();
     }
 
     /**
