@@ -262,6 +262,21 @@ class LaggingNodeIT {
                         Map.of("username", "alice", "data", Map.of("authorized_keys", List.of())),
                         false,
                         Access.KEY),
+                new Removal(
+                        "user.update",
+                        Map.of("username", "alice", "data", Map.of("groups", List.of())),
+                        false,
+                        Access.MEMBERSHIP),
+                new Removal(
+                        "user.update",
+                        Map.of("username", "alice", "data", Map.of("aliases", List.of())),
+                        false,
+                        Access.ALIAS),
+                new Removal(
+                        "group.update",
+                        Map.of("name", "dev", "data", Map.of("groups", List.of())),
+                        false,
+                        Access.PARENT_GROUP),
                 new Removal("group.delete", newGroup, true, Access.GROUP),
                 new Removal(
                         "group.delete",

@@ -208,13 +208,12 @@ class PartitionMergeIT {
 
     @Test
     void mergesIndependentFactsOfUser() {
+        a.await(a.users.removeGroups(REALM, "alice", List.of("ops")));
         updateAlice(
                 a,
                 Map.of(
                         "password",
                         "new-secret",
-                        "groups",
-                        List.of(),
                         "authorized_keys",
                         List.of(key(2)),
                         "meta",

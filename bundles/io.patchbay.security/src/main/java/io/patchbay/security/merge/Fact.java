@@ -22,7 +22,7 @@ import java.util.Set;
  */
 public record Fact(String field, @Nullable String member, @Nullable Object value, long target) {
 
-    static final String GROUPS = "groups";
+    public static final String GROUPS = "groups";
     public static final String ALIASES = "aliases";
     public static final String KEYS = "authorized_keys";
     public static final String PASSWORD = UserRecord.PASSWORD_FIELD;
@@ -33,7 +33,9 @@ public record Fact(String field, @Nullable String member, @Nullable Object value
     public static final String SSO = "sso_realm_uri";
     public static final Set<String> REALM_KEYS = Set.of("private_keys", "encryption_keys");
 
-    static final Set<String> KEY_FIELDS = Set.of(KEYS, "private_keys");
+    /** The sets that an update can declare complete; see {@link #limitOf}. */
+    static final Set<String> LIMITED_FIELDS = Set.of(GROUPS, ALIASES, KEYS, "private_keys");
+
     static final Set<String> SET_FIELDS =
             Set.of(GROUPS, ALIASES, KEYS, "private_keys", "encryption_keys", "disabled_features");
     static final Set<String> OBJECT_FIELDS =

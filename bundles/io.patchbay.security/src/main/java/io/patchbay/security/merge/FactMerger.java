@@ -74,9 +74,9 @@ final class FactMerger {
         return winner != null && isAllowList ? intersect(winner, concurrent) : winner;
     }
 
-    /** Returns whether a key was added without knowledge of a complete list that lacks it. */
+    /** Returns whether an element was added without knowledge of a complete list that lacks it. */
     private static boolean isExcluded(Fact fact, List<Version> versions) {
-        if (fact.member() == null || !Fact.KEY_FIELDS.contains(fact.field())) {
+        if (fact.member() == null || !Fact.LIMITED_FIELDS.contains(fact.field())) {
             return false;
         }
         String limit = Fact.limitOf(fact.field());

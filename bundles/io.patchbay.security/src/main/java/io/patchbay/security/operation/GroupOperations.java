@@ -4,6 +4,7 @@ import static io.patchbay.security.operation.OperationExecutor.requireRealm;
 
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.security.definition.RealmReader;
+import io.patchbay.security.merge.Fact;
 import io.patchbay.security.operation.OperationExecutor.Operation;
 import io.patchbay.security.record.GroupRecord;
 import io.patchbay.security.record.PrincipalNames;
@@ -46,7 +47,21 @@ public record GroupOperations(OperationExecutor executor) {
     /** Updates the given fields and leaves the others unchanged. */
     public CompletionStage<Map<String, Object>> update(
             Uri realm, String name, Map<String, Object> data) {
-        return executor.submit(updateOperation(realm, name, current -> data, List.of()));
+        Operation<Map<String, Object>> update =
+                updateOperation(realm, name, current -> data, List.of());
+        return executor.submit(
+                (transaction, events) -> {
+                    GroupRecord previous = find(transaction, realm, name);
+                    Map<String, Object> view = update.run(transaction, events);
+                    if (data.containsKey(Fact.GROUPS)) {
+                        transaction.limitList(
+                                RecordId.group(realm, previous.name()),
+                                Fact.GROUPS,
+                                previous.groups(),
+                                find(transaction, realm, name).groups());
+                    }
+                    return view;
+                });
     }
 
     public CompletionStage<Map<String, Object>> addGroups(

@@ -135,7 +135,7 @@ public record RealmOperations(OperationExecutor executor, AsyncPasswordHasher ha
                                     .orElse(List.of());
                     transaction.put(RecordId.realm(uri), realm.toJson());
                     if (data.containsKey(SIGNING_KEYS)) {
-                        transaction.limitKeys(
+                        transaction.limitList(
                                 RecordId.realm(uri),
                                 SIGNING_KEYS,
                                 previousKeys,

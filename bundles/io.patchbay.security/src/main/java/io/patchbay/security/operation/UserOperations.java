@@ -170,6 +170,16 @@ public record UserOperations(
             if (Boolean.FALSE.equals(data.get("enabled"))) {
                 transaction.reassert(RecordId.user(realm, name), "enabled");
             }
+            UserRecord updated = find(transaction, realm, name);
+            for (String field : List.of(Fact.GROUPS, Fact.ALIASES)) {
+                if (data.containsKey(field)) {
+                    transaction.limitList(
+                            RecordId.user(realm, name),
+                            field,
+                            listField(previous, field),
+                            listField(updated, field));
+                }
+            }
             if (data.get(Fact.KEYS) instanceof List<?> keys) {
                 limitKeys(transaction, realm, previous, previousKeys, upperCase(keys));
             }
@@ -190,7 +200,7 @@ public record UserOperations(
         Uri sso = user.ssoRealmUri();
         if (sso == null || !isProtected(transaction, realm, sso, user.username())) {
             RecordId owner = RecordId.user(Objects.requireNonNullElse(sso, realm), user.username());
-            transaction.limitKeys(owner, Fact.KEYS, previous, requested);
+            transaction.limitList(owner, Fact.KEYS, previous, requested);
         }
     }
 

@@ -181,10 +181,10 @@ public final class RecordTransaction implements RecordView {
     }
 
     /**
-     * Treats a list of keys that adds none as complete, so that it also removes the keys that this
-     * node has not received. There is no other way to remove a key.
+     * Treats a list that adds no element as complete, so that it also removes the elements that
+     * this node has not received.
      */
-    public void limitKeys(RecordId id, String field, List<?> previous, List<?> requested) {
+    public void limitList(RecordId id, String field, List<?> previous, List<?> requested) {
         if (previous.containsAll(requested)) {
             reassertFacts(id, Set.of(Fact.limitOf(field)));
         }
