@@ -1,5 +1,6 @@
 package io.patchbay.core.broker;
 
+import io.patchbay.support.memory.SizeEstimator;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message.Event;
@@ -48,7 +49,9 @@ record RetainedEvent(
 
     /** Returns the entry that is never delivered, but still replaces what this event replaces. */
     RetainedEvent toTombstone() {
-        long size = EventSizeEstimator.EVENT_OVERHEAD_BYTES + topic.toString().length();
+        long filterBytes = isFiltered() ? SizeEstimator.encodedSizeOf(filter.options()) : 0;
+        long size =
+                EventSizeEstimator.EVENT_OVERHEAD_BYTES + topic.toString().length() + filterBytes;
         return new RetainedEvent(
                 topic,
                 publication,

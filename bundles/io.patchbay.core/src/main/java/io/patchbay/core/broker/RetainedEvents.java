@@ -21,8 +21,9 @@ import java.util.function.BooleanSupplier;
  * events. Thread-safe; reads are lock-free.
  *
  * <p>An event that is cleared, expires or exceeds a limit leaves a tombstone, so that a node that
- * has missed it cannot bring an older event back. Tombstones do not count towards the limits of
- * events; the oldest are dropped when there are too many or an event needs their memory.
+ * has missed it cannot bring an older event back. The limits of the realm apply to tombstones and
+ * events separately. The oldest tombstones are dropped at a limit, or if an event needs their
+ * memory.
  *
  * <p>Specification: Advanced Profile, "Event Retention".
  */
@@ -35,6 +36,7 @@ final class RetainedEvents {
     private final ConcurrentSkipListSet<RetainedEvent> tombstones =
             new ConcurrentSkipListSet<>(RetainedEvents::compareAges);
     private final AtomicInteger tombstoneCount = new AtomicInteger();
+    private final AtomicLong tombstoneBytes = new AtomicLong();
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
     private final StorageAccount memory;
@@ -89,21 +91,30 @@ final class RetainedEvents {
                     if (isRetained[0]) {
                         after.add(event);
                     } else {
-                        addTombstone(after, event);
+                        addTombstone(after, event, limits);
                     }
                     after.sort((first, other) -> first.isLaterThan(other) ? -1 : 1);
                     return after.isEmpty() ? null : List.copyOf(after);
                 });
-        dropTombstonesWhile(() -> tombstoneCount.get() > limits.events());
+        dropTombstonesWhile(
+                () ->
+                        tombstoneCount.get() > limits.events()
+                                || tombstoneBytes.get() > limits.bytes());
         return isRetained[0] || event.isTombstone();
     }
 
-    private void addTombstone(List<RetainedEvent> entries, RetainedEvent event) {
+    private void addTombstone(
+            List<RetainedEvent> entries, RetainedEvent event, RetentionLimits limits) {
         RetainedEvent tombstone = event.toTombstone();
-        if (memory.hasRoomFor(tombstone.heapSize()) && memory.tryReserve(tombstone.heapSize())) {
+        // An event with the topic and filter of an oversized tombstone is too large on every node.
+        boolean fits = tombstone.bytes() <= Math.min(limits.eventBytes(), limits.bytes());
+        if (fits
+                && memory.hasRoomFor(tombstone.heapSize())
+                && memory.tryReserve(tombstone.heapSize())) {
             entries.add(tombstone);
             tombstones.add(tombstone);
             tombstoneCount.incrementAndGet();
+            tombstoneBytes.addAndGet(tombstone.bytes());
         }
     }
 
@@ -185,6 +196,7 @@ final class RetainedEvents {
         if (event.isTombstone()) {
             tombstones.remove(event);
             tombstoneCount.decrementAndGet();
+            tombstoneBytes.addAndGet(-event.bytes());
             return;
         }
         count.decrementAndGet();

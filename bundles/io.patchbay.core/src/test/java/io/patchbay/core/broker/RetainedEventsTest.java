@@ -93,6 +93,36 @@ class RetainedEventsTest {
         assertThat(events.count()).isZero();
     }
 
+    private static RetainedEvent tombstone(long time, int filterBytes) {
+        var filter =
+                SubscriberFilter.of(Dict.of("eligible_authid", List.of("x".repeat(filterBytes))));
+        return new RetainedEvent(
+                        Uri.of("topic" + time),
+                        time,
+                        time,
+                        Dict.EMPTY,
+                        Payload.EMPTY,
+                        filter,
+                        0,
+                        RetainMode.CLEAR,
+                        1)
+                .toTombstone();
+    }
+
+    @Test
+    void appliesByteLimitsToFiltersOfTombstones() {
+        var limits = new RetentionLimits(100, 5000, 3000);
+
+        for (int i = 1; i <= 5; i++) {
+            events.retain(tombstone(i, 2000), limits);
+        }
+        events.retain(tombstone(6, 3000), limits);
+
+        assertThat(events.topics())
+                .toIterable()
+                .containsExactlyInAnyOrder(Uri.of("topic4"), Uri.of("topic5"));
+    }
+
     @Test
     void eventWinsAgainstItsOwnTombstoneInAnyOrder() {
         RetainedEvent event = event(TOPIC.toString(), 1);
