@@ -178,6 +178,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
         switch (message) {
             case Goodbye m -> established.whenHandled(() -> onGoodbye(m.reason()));
             case Abort m -> {
+                established.flush();
                 reportEnd("the client sent ABORT with " + m.reason());
                 finish(CloseReason.NORMAL);
             }
@@ -492,6 +493,9 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
 
     @Override
     public void closed() {
+        if (member != null) {
+            member.flush();
+        }
         String cause = connection.closeCause();
         reportEnd(
                 "the connection was closed without GOODBYE"

@@ -513,7 +513,12 @@ final class LocalClient extends InProcessSession implements LocalSession {
 
     @Override
     public void close() {
-        session.loop().execute(this::end);
+        session.loop()
+                .execute(
+                        () -> {
+                            member.flush();
+                            end();
+                        });
     }
 
     private void end() {

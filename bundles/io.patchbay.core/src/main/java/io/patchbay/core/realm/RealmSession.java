@@ -50,6 +50,9 @@ public final class RealmSession {
     /** Whether the session has subscribed or registered since its last call. */
     private boolean hasNewRoutes;
 
+    /** Whether the request queue waits for other nodes to apply the session's routes. */
+    private boolean awaitsRoutes;
+
     /** Created by the first progressive call. */
     private @Nullable ProgressiveCallTracker progressiveCalls;
 
@@ -153,8 +156,25 @@ public final class RealmSession {
             return false;
         }
         Message detached = call.detach();
-        requestQueue.await(applied, sizeOf(call), () -> handle(detached));
+        awaitsRoutes = true;
+        requestQueue.await(
+                applied,
+                sizeOf(call),
+                () -> {
+                    awaitsRoutes = false;
+                    handle(detached);
+                });
         return true;
+    }
+
+    /**
+     * Handles the messages that wait for other nodes, as a single node would already have done.
+     * Called just before {@link #end} if the client leaves, because its routes no longer matter.
+     */
+    public void flush() {
+        while (awaitsRoutes && session.isOpen()) {
+            requestQueue.drain();
+        }
     }
 
     /**

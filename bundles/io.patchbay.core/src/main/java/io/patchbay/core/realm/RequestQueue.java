@@ -15,6 +15,12 @@ final class RequestQueue {
     /** The number of queued messages at which reading is paused. */
     private static final int PAUSE_THRESHOLD = 1000;
 
+    /**
+     * Pausing does not stop input that was already read or comes from an in-process client, and
+     * most messages are not calls, so a low limit of pending calls must not apply.
+     */
+    private static final int MIN_CAPACITY = 100_000;
+
     private final RouterSession session;
     private final SessionOutput output;
     private final Deque<Runnable> tasks = new ArrayDeque<>();
@@ -51,7 +57,7 @@ final class RequestQueue {
      * @param size the size of its message in bytes
      */
     void add(long size, Runnable task) {
-        if (tasks.size() >= session.limits().maxPendingCalls()) {
+        if (tasks.size() >= Math.max(MIN_CAPACITY, session.limits().maxPendingCalls())) {
             session.closeSlowConsumer(
                     "too many requests are waiting for authorization or other nodes");
             return;
@@ -73,7 +79,8 @@ final class RequestQueue {
         };
     }
 
-    private void drain() {
+    /** Ends the wait, and runs the tasks until one of them waits again. */
+    void drain() {
         isWaiting = false;
         while (!isWaiting && session.isOpen() && !tasks.isEmpty()) {
             try {

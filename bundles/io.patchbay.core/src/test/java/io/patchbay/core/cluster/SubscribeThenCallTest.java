@@ -2,9 +2,14 @@ package io.patchbay.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.api.session.LocalSession;
+import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.testsupport.InMemoryChannel;
+import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -15,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests calls from the first node while its routes to the third node are delayed. */
 class SubscribeThenCallTest {
     private static final String TOPIC = "com.example.progress";
+    private static final String OTHER_TOPIC = "com.example.news";
     private static final String PROCEDURE = "com.example.start";
 
     private final InMemoryCluster nodes = new InMemoryCluster(3);
@@ -79,6 +85,62 @@ class SubscribeThenCallTest {
         client.call(PROCEDURE);
 
         assertThat(callee.received()).isEmpty();
+    }
+
+    @Test
+    void queuesMoreMessagesThanTheLimitOfPendingCalls() {
+        SessionLimits limits = nodes.get(0).limits();
+        nodes.get(0)
+                .limits(
+                        new SessionLimits(
+                                limits.helloTimeout(),
+                                limits.goodbyeTimeout(),
+                                limits.outboundBytes(),
+                                limits.slowConsumerTimeout(),
+                                1,
+                                limits.callTimeout(),
+                                limits.maxCallTimeout(),
+                                limits.maxSubscriptions(),
+                                limits.maxRegistrations(),
+                                limits.maxConnections(),
+                                limits.requestIds()));
+        TestClient callee = callee(1);
+        callee.subscribe(OTHER_TOPIC);
+        client.subscribe(TOPIC);
+
+        client.call(PROCEDURE);
+        for (int i = 0; i < 5; i++) {
+            client.publish(OTHER_TOPIC);
+        }
+        nodes.settle();
+        routes.other().unfreeze();
+
+        callee.next(Message.Invocation.class);
+        assertThat(callee.received(Message.Event.class)).hasSize(5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void handlesWaitingMessagesOfClientThatLeaves(boolean isInProcess) {
+        TestClient callee = callee(1);
+        callee.subscribe(OTHER_TOPIC);
+
+        if (isInProcess) {
+            LocalSession local = nodes.get(0).local("anonymous");
+            local.subscribe(Uri.of(TOPIC), Dict.EMPTY, (id, details, payload) -> {});
+            local.call(Uri.of(PROCEDURE), Dict.EMPTY, Payload.EMPTY);
+            local.publish(Uri.of(OTHER_TOPIC), Dict.EMPTY, Payload.EMPTY);
+            local.close();
+        } else {
+            client.subscribe(TOPIC);
+            client.call(PROCEDURE);
+            client.publish(OTHER_TOPIC);
+            nodes.settle();
+            client.disconnect();
+        }
+
+        callee.next(Message.Invocation.class);
+        callee.next(Message.Event.class);
     }
 
     @Test
