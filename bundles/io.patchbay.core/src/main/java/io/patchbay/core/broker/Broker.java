@@ -9,6 +9,7 @@ import io.patchbay.core.remote.RouteRegistry;
 import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.session.ClientRole;
+import io.patchbay.core.session.EncodedEvent;
 import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RealmPolicy;
 import io.patchbay.core.session.RequestSpans;
@@ -540,6 +541,29 @@ public final class Broker {
             publication.fanOut(subscriptions);
             publication.traceIfUnmatched("no subscription on this node matches the topic");
         }
+    }
+
+    /** Delivers an event to the matching subscriptions of one session, on its event loop. */
+    public void deliverTo(BrokerSession state, Publish message) {
+        RouterSession session = state.session();
+        var publication =
+                new Publication(
+                        message.request(), session, SubscriberFilter.ALL, Dict.EMPTY, message);
+        subscriptions.forEachMatch(
+                message.topic(),
+                subscription -> {
+                    if (state.subscriptions().get(subscription.id()) != null) {
+                        Dict details = publication.details(subscription.match());
+                        var event =
+                                new Message.Event(
+                                        subscription.id(),
+                                        publication.id,
+                                        details,
+                                        message.payload());
+                        session.queue()
+                                .deliver(new EncodedEvent(event, null), session, RequestTrace.NONE);
+                    }
+                });
     }
 
     /** Removes all retained events. Thread-safe. */

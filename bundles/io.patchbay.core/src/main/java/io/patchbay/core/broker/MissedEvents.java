@@ -6,12 +6,17 @@ import io.patchbay.core.session.RealmPolicy;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget.Use;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Ids;
+import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -22,6 +27,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * subscribers stay. Thread-safe.
  */
 public final class MissedEvents {
+    /** The topic of the meta event that tells subscribers that they may have missed events. */
+    public static final Uri GAP_TOPIC = Uri.of("bondy.cluster.gap");
+
     /** Bounds the counts of nodes that never return. */
     private static final int MAX_NODES = 1_000;
 
@@ -40,6 +48,18 @@ public final class MissedEvents {
 
     MissedEvents(RealmPolicy policy) {
         this.policy = policy;
+    }
+
+    /**
+     * Returns a gap event.
+     *
+     * @param node the node that lost the events or whose events may be missing
+     * @param discarded their number, or 0 if it is unknown
+     */
+    public static Message.Publish gapEvent(String node, long discarded) {
+        Map<String, Object> details = Map.of("node", node, "discarded", discarded);
+        return new Message.Publish(
+                Ids.random(), Dict.EMPTY, GAP_TOPIC, Payload.of(List.of(), details));
     }
 
     /** Records that the node has missed events, or may have if the number is 0. */

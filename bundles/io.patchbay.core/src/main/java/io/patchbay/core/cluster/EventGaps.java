@@ -1,11 +1,9 @@
 package io.patchbay.core.cluster;
 
 import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.core.broker.MissedEvents;
 import io.patchbay.core.realm.Realm;
-import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.Message;
-import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
@@ -13,8 +11,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -22,7 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * peer. Confined to the control channel's event loop unless noted otherwise.
  */
 final class EventGaps {
-    static final Uri TOPIC = Uri.of("bondy.cluster.gap");
+    static final Uri TOPIC = MissedEvents.GAP_TOPIC;
 
     private static final Logger LOG = LoggerFactory.getLogger(EventGaps.class);
 
@@ -74,7 +70,8 @@ final class EventGaps {
             if (missed != null || publishedAlone) {
                 long count = missed == null ? 0 : missed;
                 total += count;
-                channel.writer.send(realm.clusterName(), 0, event(peer.localNodeName(), count));
+                channel.writer.send(
+                        realm.clusterName(), 0, MissedEvents.gapEvent(peer.localNodeName(), count));
             }
         }
         if (isFirstReport && total > 0) {
@@ -92,7 +89,7 @@ final class EventGaps {
     void reportLocally() {
         for (Realm realm : channel.protocol.realms.all()) {
             var publisher = new RemoteFlowControl(channel, realm, 0);
-            Message.Publish event = event(channel.peerNode.node().name(), 0);
+            Message.Publish event = MissedEvents.gapEvent(channel.peerNode.node().name(), 0);
             realm.broker().receive(channel.counters(), publisher, event, true);
         }
     }
@@ -105,10 +102,5 @@ final class EventGaps {
         if (channel.peerNode.wasReady()) {
             reportLocally();
         }
-    }
-
-    private static Message.Publish event(String node, long discarded) {
-        Map<String, Object> details = Map.of("node", node, "discarded", discarded);
-        return new Message.Publish(Ids.random(), Dict.EMPTY, TOPIC, Payload.of(List.of(), details));
     }
 }

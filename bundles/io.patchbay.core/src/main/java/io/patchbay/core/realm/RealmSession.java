@@ -6,12 +6,14 @@ import io.patchbay.api.permission.AuthorizerDecision;
 import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.core.broker.Broker;
 import io.patchbay.core.broker.BrokerSession;
+import io.patchbay.core.broker.MissedEvents;
 import io.patchbay.core.dealer.Dealer;
 import io.patchbay.core.dealer.DealerSession;
 import io.patchbay.core.dealer.PendingCall;
 import io.patchbay.core.registry.LongMap;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.session.ClientRole;
+import io.patchbay.core.session.OutboundQueue;
 import io.patchbay.core.session.RequestTrace;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
@@ -36,7 +38,7 @@ import java.util.concurrent.CompletableFuture;
  * A session's membership in a realm. Checks the client's messages for request ID order and disabled
  * features, then dispatches them to the broker or dealer. Confined to the session's event loop.
  */
-public final class RealmSession {
+public final class RealmSession implements OutboundQueue.GapListener {
     /** Number of ended progressive calls whose late parts are recognized. */
     private static final int MAX_ENDED_PROGRESSIVE_CALLS = 10_000;
 
@@ -80,12 +82,19 @@ public final class RealmSession {
     /** Joins the realm. Must be called before any message is handled. */
     public void join() {
         session.chargeSession();
+        session.queue().setGapListener(this);
         realm.add(this);
         if (!session.isTrusted()) {
             session.counters().sessionsOpened.increment();
         }
         RequestTrace.of(session, 0, 0, null).step(TraceStep.Kind.JOINED, "");
         realm.listener().joined(session);
+    }
+
+    @Override
+    public void onEventsMissed(long count) {
+        Message.Publish gap = MissedEvents.gapEvent(realm.peers().localNodeName(), count);
+        realm.broker().deliverTo(brokerSession, gap);
     }
 
     /** Leaves the realm and releases all subscriptions, registrations and calls. Idempotent. */

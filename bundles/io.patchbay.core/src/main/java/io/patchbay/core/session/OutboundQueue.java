@@ -1,5 +1,6 @@
 package io.patchbay.core.session;
 
+import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.runtime.Sender;
 import io.patchbay.spi.traffic.TraceStep;
@@ -9,6 +10,7 @@ import io.patchbay.wamp.Payload;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -56,6 +58,11 @@ public final class OutboundQueue {
         }
     }
 
+    /** Is told how many events were dropped, once the client has caught up. */
+    public interface GapListener {
+        void onEventsMissed(long count);
+    }
+
     /** The answer to an {@link #offer}. */
     public enum Admission {
         /** The message may be sent. */
@@ -81,6 +88,9 @@ public final class OutboundQueue {
         }
     }
 
+    /** Combines the drops of a session into one gap event. */
+    private static final Duration GAP_REPORT_DELAY = Duration.ofSeconds(1);
+
     private final RouterSession session;
     private final SessionOutput output;
 
@@ -89,6 +99,11 @@ public final class OutboundQueue {
 
     private @Nullable SlowConsumerHandler slowConsumer;
     private volatile boolean overloaded;
+    private GapListener gapListener = missed -> {};
+    private EventLoopExecutor.@Nullable Timer gapTimer;
+
+    /** The events that were dropped since the last report. */
+    private long missedEvents;
 
     OutboundQueue(RouterSession session, SessionOutput output, SessionMemory sessionMemory) {
         SessionMemory shared = output.sharedQueueMemory();
@@ -170,7 +185,7 @@ public final class OutboundQueue {
         int bytes = payload.length();
         Admission admission = offer(Kind.EVENT, bytes, publisher);
         if (admission.isRefused() || !output.send(event)) {
-            session.counters().eventsDropped.increment();
+            onEventDropped();
             session.countDrop();
             trace.step(TraceStep.Kind.DROPPED, session, admission.dropCause(), Payload.EMPTY);
             return;
@@ -178,6 +193,26 @@ public final class OutboundQueue {
         trace.step(TraceStep.Kind.ROUTED, session, "", payload);
         if (isCongested(chargeQueued())) {
             slowConsumer().queued(bytes, publisher == session);
+        }
+    }
+
+    public void setGapListener(GapListener listener) {
+        gapListener = listener;
+    }
+
+    private void onEventDropped() {
+        session.counters().eventsDropped.increment();
+        if (missedEvents++ == 0 && session.isOpen()) {
+            gapTimer = session.loop().schedule(this::reportGap, GAP_REPORT_DELAY);
+        }
+    }
+
+    private void reportGap() {
+        gapTimer = null;
+        if (session.isOpen() && !deferIfCongested(() -> session.loop().execute(this::reportGap))) {
+            long missed = missedEvents;
+            missedEvents = 0;
+            gapListener.onEventsMissed(missed);
         }
     }
 
@@ -261,6 +296,9 @@ public final class OutboundQueue {
 
     /** Resumes the senders, because the session has ended. */
     void close() {
+        if (gapTimer != null) {
+            gapTimer.cancel();
+        }
         if (slowConsumer != null) {
             slowConsumer.reset();
         }

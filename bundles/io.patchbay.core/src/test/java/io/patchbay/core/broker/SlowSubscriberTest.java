@@ -90,6 +90,27 @@ class SlowSubscriberTest {
         assertThat(kit.loop(0).pendingTimers()).isEqualTo(timers);
     }
 
+    @Test
+    void reportsGapToSubscriberThatHasCaughtUp() {
+        slow.connection().drain();
+        slow.subscribe(MissedEvents.GAP_TOPIC.toString());
+        fast.subscribe(MissedEvents.GAP_TOPIC.toString());
+        slow.connection().stall();
+        kit.burstBytes(0);
+        publish(kit.join(0), 100);
+        kit.advance(PAST_THROTTLE_TIME);
+        kit.advance(Duration.ofSeconds(2));
+        long missed = 100 - slow.received().size();
+
+        slow.connection().drain();
+
+        assertThat(slow.next(Message.Event.class).payload().kwargs())
+                .containsEntry("discarded", missed);
+        kit.advance(Duration.ofSeconds(2));
+        assertThat(slow.received()).isEmpty();
+        assertThat(fast.received(Message.Event.class)).hasSize(100);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void throttlesThenDropsEventsThenDisconnects(int loop) {
