@@ -1,5 +1,6 @@
 package io.patchbay.cluster;
 
+import org.osgi.framework.ServiceReference;
 import io.netty.channel.Channel;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.health.ReadyCheck;
@@ -75,6 +76,10 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     private final CancellableEventLoop timerLoop;
     private final Path base;
     private final Node self;
+
+    /** The name in the settings at activation. */
+    private final String configuredName;
+
     private final MembershipListeners listeners;
     private final Providers<ClusterProtocol> protocols = new Providers<>(ClusterProtocol.class);
     private final SwimGossip gossip = new SwimGossip();
@@ -92,18 +97,43 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     @Activate
     public ClusterComponent(
             @Reference EventLoops loops, BundleContext bundle, Map<String, Object> properties) {
-        this(loops, LiveSettings.baseDirectory(bundle), properties, () -> stopFramework(bundle));
+        this(loops, LiveSettings.baseDirectory(bundle), properties, memberName(bundle), () -> stopFramework(bundle));
+    }
+
+    /** The name is needed before Declarative Services binds the identity. */
+    private static Optional<String> memberName(BundleContext bundle) {
+        ServiceReference<ClusterIdentity> reference =
+                bundle.getServiceReference(ClusterIdentity.class);
+        if (reference == null) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.ofNullable(bundle.getService(reference))
+                    .flatMap(ClusterIdentity::memberName);
+        } finally {
+            bundle.ungetService(reference);
+        }
     }
 
     /**
+     * @param memberName the name under which the store already replicates. It is kept, because the
+     *     other nodes would miss that member and evict it.
      * @param shutdownAction shuts down the router if this node cannot be a member of the cluster;
      *     may be called more than once
      */
     ClusterComponent(
-            EventLoops loops, Path base, Map<String, Object> properties, Runnable shutdownAction) {
+            EventLoops loops, Path base, Map<String, Object> properties, Optional<String> memberName, Runnable shutdownAction) {
         this.shutdownAction = shutdownAction;
         this.base = base;
-        this.self = new Node(nodeName(properties), new SecureRandom().nextLong(Long.MAX_VALUE));
+        this.configuredName = nodeName(properties);
+        long bootId = new SecureRandom().nextLong(Long.MAX_VALUE);
+        this.self = new Node(memberName.orElse(configuredName), bootId);
+        if (!self.name().equals(configuredName)) {
+            LOG.warn(
+                    "Cluster: continuing as node {}; the name {} takes effect after a restart",
+                    self.name(),
+                    configuredName);
+        }
         this.timerLoop = new CancellableEventLoop(loops.next());
         this.listeners = new MembershipListeners(timerLoop, new View(Set.of(self), true, true));
         Path nodesFile = base.resolve("data").resolve("cluster").resolve("nodes");
@@ -128,7 +158,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     private void apply(ClusterSettings next) {
         // The rest of such a file, for example its certificate, is meant for the new name.
         String name = next.nodeName().orElseGet(HostName::get);
-        if (!name.equals(self.name())) {
+        if (!name.equals(self.name()) && !name.equals(configuredName)) {
             String expected = self.name() + " (a new name requires a restart)";
             throw new ConfigException(PID + ".cfg", "node.name", name, expected);
         }

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -42,11 +43,20 @@ final class ClusterNodeFixture implements ClusterIdentity, AutoCloseable {
      * @param settings alternating keys and values
      */
     ClusterNodeFixture(Path base, String name, String... settings) {
+        this(base, name, Optional.empty(), settings);
+    }
+
+    /** Starts a node whose store may already replicate under another name. */
+    ClusterNodeFixture(Path base, String name, Optional<String> memberName, String... settings) {
         properties.putAll(Map.of("node.name", name, "port", "0"));
         put(settings);
         cluster =
                 new ClusterComponent(
-                        loops, base.resolve(name), properties, () -> shutdownRequested.set(true));
+                        loops,
+                        base.resolve(name),
+                        properties,
+                        memberName,
+                        () -> shutdownRequested.set(true));
         cluster.addIdentity(this);
     }
 
@@ -70,6 +80,11 @@ final class ClusterNodeFixture implements ClusterIdentity, AutoCloseable {
     @Override
     public Members members() {
         return members;
+    }
+
+    @Override
+    public Optional<String> memberName() {
+        return Optional.of(self().name());
     }
 
     /** Uses the member list of another node, as replication would. */

@@ -1,5 +1,6 @@
 package io.patchbay.cluster;
 
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -332,6 +333,17 @@ class MembershipIT {
 
         await().atMost(ClusterNodeFixture.TIMEOUT).until(() -> a.cluster().links().isEmpty());
         assertThat(a.members().removed()).containsExactly("b");
+    }
+
+    @Test
+    void keepsTheNameUnderWhichTheStoreReplicates() {
+        ClusterNodeFixture a = start("a");
+
+        var updated = new ClusterNodeFixture(base, "new", Optional.of("old"), "seeds", a.address());
+        nodes.add(updated);
+
+        a.awaitReachable(updated);
+        assertThat(a.reachableNames()).containsExactly("a", "old");
     }
 
     @Test

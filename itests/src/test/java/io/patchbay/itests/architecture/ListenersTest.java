@@ -142,7 +142,7 @@ class ListenersTest {
                 };
     }
 
-    /** Returns an object whose methods all return the given text. */
+    /** Returns an object that has no services, and whose other methods return the given text. */
     private static <T> T stub(Class<T> type, String text) {
         Class<?>[] types = {type};
         return type.cast(
@@ -150,7 +150,11 @@ class ListenersTest {
                         type.getClassLoader(),
                         types,
                         (self, method, arguments) ->
-                                method.getName().equals("hashCode") ? (Object) 0 : text));
+                                switch (method.getName()) {
+                                    case "hashCode" -> 0;
+                                    case "getServiceReference" -> null;
+                                    default -> text;
+                                }));
     }
 
     private TestCertificate certificate(String name, int startDay) {

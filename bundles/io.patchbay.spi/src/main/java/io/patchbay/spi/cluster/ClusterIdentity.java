@@ -2,6 +2,7 @@ package io.patchbay.spi.cluster;
 
 import org.osgi.annotation.versioning.ProviderType;
 
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
@@ -87,6 +88,9 @@ public interface ClusterIdentity {
      * @return a stage that completes when the change is durable on this node
      */
     CompletionStage<Void> expel(String node);
+
+    /** Returns the name under which this node is a member, or empty if it does not replicate. */
+    Optional<String> memberName();
 
     /** Returns this node's current claim. */
     Claim claim();

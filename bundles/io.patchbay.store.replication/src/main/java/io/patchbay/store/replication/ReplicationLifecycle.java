@@ -142,12 +142,12 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
     synchronized void setNodeName(String name) {
         if (replicator == null) {
             node = name;
-        } else if (!name.equals(node)) {
-            LOG.warn(
-                    "Store replication continues as node {}; the name {} takes effect after a restart",
-                    node,
-                    name);
         }
+    }
+
+    @Override
+    public Optional<String> memberName() {
+        return replicator == null || node.isEmpty() ? Optional.empty() : Optional.of(node);
     }
 
     private synchronized boolean needsReplica() {
