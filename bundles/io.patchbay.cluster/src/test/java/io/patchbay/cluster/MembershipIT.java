@@ -1,6 +1,5 @@
 package io.patchbay.cluster;
 
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -15,9 +14,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -336,10 +338,32 @@ class MembershipIT {
     }
 
     @Test
+    void remembersDepartureAndItsDurationAcrossRestart() throws IOException {
+        Path file = base.resolve("a/data/cluster/nodes");
+        ClusterNodeFixture a = start("a");
+        ClusterNodeFixture b = start("b", "seeds", a.address());
+        a.awaitReachable(b);
+        b.awaitReachable(a);
+        stop(b);
+        await().atMost(ClusterNodeFixture.TIMEOUT)
+                .until(() -> Files.exists(file) && Files.readString(file).contains(" left "));
+        stop(a);
+        Files.writeString(file, Files.readString(file).replaceAll("left \\d+", "left 90"));
+
+        ClusterNodeFixture restarted = start("a");
+        restarted.awaitReachable(start("c", "seeds", restarted.address()));
+
+        await().atMost(ClusterNodeFixture.TIMEOUT)
+                .until(() -> Files.readString(file).contains("\nc "));
+        assertThat(Files.readString(file)).containsPattern("left 9\\d");
+    }
+
+    @Test
     void keepsTheNameUnderWhichTheStoreReplicates() {
         ClusterNodeFixture a = start("a");
 
-        var updated = new ClusterNodeFixture(base, "new", Optional.of("old"), "seeds", a.address());
+        var updated =
+                new ClusterNodeFixture(directory, "new", Optional.of("old"), "seeds", a.address());
         nodes.add(updated);
 
         a.awaitReachable(updated);

@@ -257,9 +257,13 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
     }
 
     /** Adds a node that was known before this node started. */
-    public synchronized void addNode(String name, String address) {
+    public synchronized void addNode(String name, KnownNodesFile.Entry entry) {
         if (!name.equals(self.node().name())) {
-            markKnown(getOrCreateLink(name, address));
+            NodeLink link = getOrCreateLink(name, entry.address());
+            markKnown(link);
+            if (link.peer() == null) {
+                link.earlierAbsence = entry.absence().orElse(null);
+            }
         }
     }
 
@@ -299,6 +303,7 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
         if (members == null || closed) {
             return List.of();
         }
+        saveKnownNodes(); // the absence of departed nodes grows
         int listed = all().size();
         for (String name : members.active()) {
             if (!name.equals(self.node().name())) {
@@ -328,12 +333,12 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
     }
 
     private boolean isScaledAway(NodeLink link) {
-        return link.hasLeft && !bootstrap.seeds().includes(link.name(), link.address());
+        return link.isDeparted() && !bootstrap.seeds().includes(link.name(), link.address());
     }
 
     /** Returns the nodes that have been absent for the timeout, or none without a majority. */
     public synchronized List<String> evictionCandidates(Duration timeout) {
-        return hasMajority()
+        return hasMajority() && !isJoining()
                 ? all().stream()
                         .filter(link -> link.isAbsentFor(timeout))
                         .map(NodeLink::name)
@@ -469,6 +474,7 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
             dialer.close();
             reachability.stop(self.node());
         }
+        knownNodes.write();
         await(ProtocolChannels.closeGracefully(links.values(), protocol -> true));
         swim.close();
         // A node disconnects when it learns of the departure.
@@ -541,6 +547,7 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
     private void markKnown(NodeLink link) {
         link.isKnown = true;
         link.hasLeft = false;
+        link.earlierAbsence = null;
     }
 
     /**
@@ -716,9 +723,9 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
         if (persistenceDisabled) {
             return;
         }
-        var addresses = new TreeMap<String, String>();
-        all().forEach(link -> addresses.put(link.name(), link.address()));
-        addresses.values().removeIf(String::isEmpty);
-        knownNodes.save(addresses);
+        var entries = new TreeMap<String, KnownNodesFile.Entry>();
+        all().forEach(link -> entries.put(link.name(), link.toEntry()));
+        entries.values().removeIf(entry -> entry.address().isEmpty());
+        knownNodes.save(entries);
     }
 }

@@ -10,9 +10,13 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Persists the names and addresses of previously connected nodes, so that nodes find each other
@@ -21,23 +25,36 @@ import java.util.TreeMap;
 public final class KnownNodesFile {
     private static final Logger LOG = LoggerFactory.getLogger(KnownNodesFile.class);
 
+    private static final Pattern LINE = Pattern.compile("(\\S+) (\\S+)(?: left (\\d{1,8}))?");
+
+    /**
+     * What is kept of a node.
+     *
+     * @param absence for how many whole minutes this node has observed that it has left; empty if
+     *     it has not left
+     */
+    public record Entry(String address, Optional<Duration> absence) {}
+
     private final Path file;
-    private Map<String, String> written = Map.of();
-    private volatile Map<String, String> latest = Map.of();
+    private Map<String, Entry> written = Map.of();
+    private volatile Map<String, Entry> latest = Map.of();
 
     public KnownNodesFile(Path file) {
         this.file = file;
     }
 
-    /** Reads the file and returns the addresses by node name. */
-    public synchronized Map<String, String> read() {
-        var nodes = new TreeMap<String, String>();
+    /** Reads the file and returns the entries by node name. */
+    public synchronized Map<String, Entry> read() {
+        var nodes = new TreeMap<String, Entry>();
         try {
             List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
             for (String line : lines) {
-                int space = line.indexOf(' ');
-                if (space > 0 && HostPortFormat.isValid(line.substring(space + 1))) {
-                    nodes.put(line.substring(0, space), line.substring(space + 1));
+                Matcher fields = LINE.matcher(line);
+                if (fields.matches() && HostPortFormat.isValid(fields.group(2))) {
+                    Optional<Duration> absence =
+                            Optional.ofNullable(fields.group(3))
+                                    .map(minutes -> Duration.ofMinutes(Long.parseLong(minutes)));
+                    nodes.put(fields.group(1), new Entry(fields.group(2), absence));
                 }
             }
         } catch (IOException e) {
@@ -50,22 +67,27 @@ public final class KnownNodesFile {
     }
 
     /** Writes the nodes asynchronously if they have changed. */
-    void save(Map<String, String> nodes) {
+    void save(Map<String, Entry> nodes) {
         if (!nodes.equals(latest)) {
             latest = Map.copyOf(nodes);
             Thread.ofVirtual().name("patchbay-cluster-nodes").start(this::write);
         }
     }
 
-    private synchronized void write() {
-        Map<String, String> nodes = latest;
+    private static String format(String name, Entry entry) {
+        String left = entry.absence().map(time -> " left " + time.toMinutes()).orElse("");
+        return name + " " + entry.address() + left + "\n";
+    }
+
+    /** Writes the saved nodes now, unless that has been done. Blocks. */
+    synchronized void write() {
+        Map<String, Entry> nodes = latest;
         if (nodes.equals(written)) {
             return;
         }
         try {
             var lines = new StringBuilder();
-            new TreeMap<>(nodes)
-                    .forEach((name, address) -> lines.append(name + " " + address + "\n"));
+            new TreeMap<>(nodes).forEach((name, entry) -> lines.append(format(name, entry)));
             PrivateFiles.writeAtomically(file, lines.toString().getBytes(StandardCharsets.UTF_8));
             written = nodes;
         } catch (IOException e) {

@@ -13,6 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,9 @@ public final class NodeLink {
     /** Added to the resume timeout, for reconnecting after the network has recovered. */
     private static final Duration RECONNECT_ALLOWANCE = Duration.ofSeconds(3);
 
+    /** The time that a restarted node has to reach a node whose absence is about to expire. */
+    private static final Duration RESTART_ALLOWANCE = Duration.ofMinutes(1);
+
     final LinkPaths paths = new LinkPaths();
     final TrafficCounters traffic;
 
@@ -53,6 +57,12 @@ public final class NodeLink {
 
     /** Whether the node has announced its departure and has not returned. */
     volatile boolean hasLeft;
+
+    /**
+     * For how long the node had left when this node restarted, or {@code null} if it had not left
+     * or has returned. Such a node is dialed again, because it may have returned meanwhile.
+     */
+    @Nullable Duration earlierAbsence;
 
     boolean isReconcileScheduled;
 
@@ -280,6 +290,7 @@ public final class NodeLink {
     }
 
     void putMember(Member member) {
+        earlierAbsence = null;
         members.replaceAll(other -> other.id().equals(member.id()) ? member : other);
         if (!members.contains(member)) {
             members.add(member);
@@ -311,9 +322,26 @@ public final class NodeLink {
 
     /** Returns whether the node has had neither membership nor a path for the given duration. */
     boolean isAbsentFor(Duration duration) {
-        return members.isEmpty()
-                && paths.current() == null
-                && System.nanoTime() - lastMemberNanos > duration.toNanos();
+        return members.isEmpty() && paths.current() == null && absence().compareTo(duration) > 0;
+    }
+
+    private Duration absence() {
+        Duration observed = Duration.ofNanos(System.nanoTime() - lastMemberNanos);
+        return earlierAbsence != null && observed.compareTo(RESTART_ALLOWANCE) > 0
+                ? observed.plus(earlierAbsence)
+                : observed;
+    }
+
+    /** Returns whether the node has left, before or after a restart of this node. */
+    boolean isDeparted() {
+        return hasLeft || earlierAbsence != null;
+    }
+
+    KnownNodesFile.Entry toEntry() {
+        Duration minutes = absence().truncatedTo(ChronoUnit.MINUTES);
+        boolean keepsEarlier = earlierAbsence != null && earlierAbsence.compareTo(minutes) > 0;
+        Optional<Duration> absence = Optional.ofNullable(keepsEarlier ? earlierAbsence : minutes);
+        return new KnownNodesFile.Entry(address, absence.filter(time -> isDeparted()));
     }
 
     /** Removes and closes all channels. The reason completes "because" in the log. */

@@ -102,7 +102,7 @@ public final class MembershipRuntime {
 
     /** Starts discovery, once {@link #accept} receives the inbound connections. */
     public void start(boolean hasSeeds) {
-        Map<String, String> previousNodes = knownNodes.read();
+        Map<String, KnownNodesFile.Entry> previousNodes = knownNodes.read();
         boolean expectsPeers = !previousNodes.isEmpty() || hasSeeds;
         partitionMonitor.start(context.self(), expectsPeers);
         startDiscoveryTimeout();
