@@ -1,6 +1,5 @@
 package io.patchbay.cluster;
 
-import org.osgi.framework.ServiceReference;
 import io.netty.channel.Channel;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.health.ReadyCheck;
@@ -38,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
+import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -97,7 +97,12 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     @Activate
     public ClusterComponent(
             @Reference EventLoops loops, BundleContext bundle, Map<String, Object> properties) {
-        this(loops, LiveSettings.baseDirectory(bundle), properties, memberName(bundle), () -> stopFramework(bundle));
+        this(
+                loops,
+                LiveSettings.baseDirectory(bundle),
+                properties,
+                memberName(bundle),
+                () -> stopFramework(bundle));
     }
 
     /** The name is needed before Declarative Services binds the identity. */
@@ -122,7 +127,11 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
      *     may be called more than once
      */
     ClusterComponent(
-            EventLoops loops, Path base, Map<String, Object> properties, Optional<String> memberName, Runnable shutdownAction) {
+            EventLoops loops,
+            Path base,
+            Map<String, Object> properties,
+            Optional<String> memberName,
+            Runnable shutdownAction) {
         this.shutdownAction = shutdownAction;
         this.base = base;
         this.configuredName = nodeName(properties);
@@ -223,10 +232,23 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
                         gossip,
                         this::onNameConflict,
                         this::evict,
-                        this::removeNode);
+                        this::removeNode,
+                        this::onPaused);
         membership = runtime;
         isStandalone = false;
         runtime.start(!seeds.entries().isEmpty());
+    }
+
+    /** Closing the links blocks, so it needs a thread of its own. */
+    private void onPaused(MembershipRuntime runtime) {
+        Thread.ofPlatform().name("patchbay-cluster-rejoin").start(() -> rejoin(runtime));
+    }
+
+    private synchronized void rejoin(MembershipRuntime runtime) {
+        if (!runtime.isClosed()) {
+            closeLinks();
+            startMembership(settings.get());
+        }
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the result of closing is irrelevant

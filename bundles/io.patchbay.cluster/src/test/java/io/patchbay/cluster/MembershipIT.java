@@ -339,7 +339,7 @@ class MembershipIT {
 
     @Test
     void remembersDepartureAndItsDurationAcrossRestart() throws IOException {
-        Path file = base.resolve("a/data/cluster/nodes");
+        Path file = directory.resolve("a/data/cluster/nodes");
         ClusterNodeFixture a = start("a");
         ClusterNodeFixture b = start("b", "seeds", a.address());
         a.awaitReachable(b);

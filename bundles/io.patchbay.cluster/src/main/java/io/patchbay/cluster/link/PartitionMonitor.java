@@ -82,6 +82,9 @@ public final class PartitionMonitor {
     }
 
     private void update(Set<Node> reachable, int totalCount, boolean discovering) {
+        if (closed) {
+            return;
+        }
         knownCount = totalCount;
         boolean hadQuorum = hasQuorum;
         hasQuorum = reachable.size() >= quorum.nodes();
@@ -132,6 +135,25 @@ public final class PartitionMonitor {
     synchronized void stop(Node self) {
         closed = true;
         listeners.update(new View(Set.of(self), true, listeners.view().isolated()));
+    }
+
+    /**
+     * Stops in isolation if a pause of this process has lasted as long as a partition that isolates
+     * it. The links cannot tell, because they may reconnect before they report an outage.
+     *
+     * @param silence for how long the other nodes have missed this node
+     * @return whether the links must be replaced, which makes this node catch up
+     */
+    public synchronized boolean isolateAfterPause(Node self, Duration silence) {
+        if (closed || quorum.nodes() <= 1 || silence.compareTo(quorum.gracePeriod()) <= 0) {
+            return false;
+        }
+        LOG.warn(
+                "Cluster: this node was paused for longer than nodes.min.timeout; not serving"
+                        + " clients until it has caught up");
+        closed = true;
+        listeners.update(new View(Set.of(self), true, true));
+        return true;
     }
 
     public synchronized void collect(Sink sink) {

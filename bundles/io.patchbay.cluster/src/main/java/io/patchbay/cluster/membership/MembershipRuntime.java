@@ -50,6 +50,7 @@ public final class MembershipRuntime {
     private final RejectionReporter rejections = new RejectionReporter();
     private final Consumer<String> onEviction;
     private final Consumer<String> onRemoval;
+    private final Consumer<MembershipRuntime> onPaused;
     private final KnownNodesFile knownNodes;
     private final ClusterLinkManager links;
     private final NodeDiscovery discovery;
@@ -66,6 +67,7 @@ public final class MembershipRuntime {
      * @param onConflict called, possibly repeatedly, if another node has this node's name
      * @param onEviction called, possibly repeatedly, for a node that exceeds the eviction timeout
      * @param onRemoval called for a listed node that the cluster has removed
+     * @param onPaused called if this object must be replaced after a long pause of the process
      */
     public MembershipRuntime(
             NodeContext context,
@@ -76,7 +78,8 @@ public final class MembershipRuntime {
             SwimGossip gossip,
             Consumer<String> onConflict,
             Consumer<String> onEviction,
-            Consumer<String> onRemoval) {
+            Consumer<String> onRemoval,
+            Consumer<MembershipRuntime> onPaused) {
         this.context = context;
         this.timerLoop = context.timerLoop();
         this.settings = settings;
@@ -85,6 +88,7 @@ public final class MembershipRuntime {
         this.onConflict = onConflict;
         this.onEviction = onEviction;
         this.onRemoval = onRemoval;
+        this.onPaused = onPaused;
         this.knownNodes = new KnownNodesFile(context.nodesFile());
         this.links =
                 new ClusterLinkManager(
@@ -108,14 +112,30 @@ public final class MembershipRuntime {
         startDiscoveryTimeout();
         previousNodes.forEach(links::addNode);
         discovery.start();
-        timerLoop.execute(this::checkMembers);
+        scheduleCheck(Duration.ZERO);
     }
 
-    private void checkMembers() {
+    private void scheduleCheck(Duration delay) {
+        long dueNanos = timerLoop.nanoTime() + delay.toNanos();
+        timerLoop.schedule(() -> checkMembers(dueNanos), delay);
+    }
+
+    /** Returns the delay of a timer, less the time that other nodes need to notice an outage. */
+    private Duration silence(long dueNanos) {
+        return Duration.ofNanos(timerLoop.nanoTime() - dueNanos)
+                .minus(linkSettings.heartbeatInterval())
+                .minus(linkSettings.heartbeatTimeout());
+    }
+
+    private void checkMembers(long dueNanos) {
         if (closed) {
             return;
         }
-        timerLoop.schedule(this::checkMembers, GRACE);
+        if (partitionMonitor.isolateAfterPause(context.self(), silence(dueNanos))) {
+            onPaused.accept(this);
+            return;
+        }
+        scheduleCheck(GRACE);
         links.synchronizeMembers().forEach(onRemoval);
         Duration timeout = settings.evictionTimeout();
         if (timeout.isPositive()) {
@@ -140,6 +160,10 @@ public final class MembershipRuntime {
         closed = true;
         discovery.close();
         links.close();
+    }
+
+    public boolean isClosed() {
+        return closed;
     }
 
     public void collect(Sink sink) {

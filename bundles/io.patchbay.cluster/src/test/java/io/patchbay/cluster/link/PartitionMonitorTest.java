@@ -77,9 +77,32 @@ class PartitionMonitorTest {
 
         monitor.stop(A);
         assertThat(isIsolated()).isTrue();
-        monitor.start(A, true);
+        new PartitionMonitor(listeners, loop, new ClusterSettings.Quorum(2, Duration.ofSeconds(5)))
+                .start(A, true);
 
         assertThat(isIsolated()).isTrue();
+    }
+
+    @Test
+    void staysIsolatedAfterPauseBeyondGracePeriod() {
+        monitor.start(A, false);
+        monitor.onMembershipChanged(Set.of(A, B), 2, false);
+        assertThat(monitor.isolateAfterPause(A, Duration.ofSeconds(5))).isFalse();
+        assertThat(isIsolated()).isFalse();
+
+        assertThat(monitor.isolateAfterPause(A, Duration.ofSeconds(6))).isTrue();
+        monitor.onMembershipChanged(Set.of(A, B), 2, false);
+
+        assertThat(isIsolated()).isTrue();
+    }
+
+    @Test
+    void ignoresPauseWithoutMinimum() {
+        monitor.start(A, false);
+        monitor.setQuorum(new ClusterSettings.Quorum(1, Duration.ofSeconds(5)));
+
+        assertThat(monitor.isolateAfterPause(A, Duration.ofHours(1))).isFalse();
+        assertThat(isIsolated()).isFalse();
     }
 
     @Test
