@@ -78,10 +78,12 @@ function traffic(direction, node) {
 }
 
 function forget({ node }) {
-  confirmDialog('Forget node', `Forget ${node} only if it will never return.`, async () => {
-    await api.delete(path`/cluster/members/${node}`);
-    return `Removed node ${node} from the cluster.`;
-  });
+  confirmDialog('Forget node', `Forget ${node} only if it will never return.`,
+    async ({ force }) => {
+      await api.delete(path`/cluster/members/${node}`, { force });
+      return `Removed node ${node} from the cluster.`;
+    },
+    [{ name: 'force', label: 'Force, even without a majority of the nodes', type: 'switch' }]);
 }
 
 function join() {
