@@ -12,6 +12,7 @@ import io.patchbay.support.metrics.LatencyHistogramFamily;
 import io.patchbay.support.metrics.ScopedSink;
 import io.patchbay.wamp.Uri;
 
+import java.util.Arrays;
 import java.util.function.Predicate;
 
 /** Reports the metrics of the router and its realms. Thread-safe. */
@@ -75,7 +76,7 @@ record RouterMetrics(
                 realm.sessionCount());
         sink.gauge(
                 "patchbay_realm_subscriptions",
-                "Subscriptions in the realm",
+                "Subscriptions in the realm on this node",
                 broker.subscriptionCount());
         sink.gauge(
                 "patchbay_realm_retained_events",
@@ -96,7 +97,13 @@ record RouterMetrics(
                 broker.history().bytes());
         sink.gauge(
                 "patchbay_realm_registrations",
-                "Registrations in the realm, including those of the management API",
+                "Registrations in the realm on this node, including those of the management API",
                 realm.dealer().registrationCount());
+        sink.gauge(
+                "patchbay_realm_remote_routes",
+                "Subscriptions and registrations in the realm that other nodes have advertised",
+                Arrays.stream(realm.advertisingRealms())
+                        .mapToLong(peer -> peer.routes().size())
+                        .sum());
     }
 }

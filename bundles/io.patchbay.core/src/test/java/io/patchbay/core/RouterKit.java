@@ -616,6 +616,7 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
                                     0L));
             assertThat(realm.broker().subscriptionCount()).as("subscriptions").isZero();
             assertThat(realm.dealer().registrationCount()).as("registrations").isZero();
+            assertThat(realm.dealer().registry().size()).as("cached registrations").isZero();
         }
         assertThat(counters.timeoutsPending.sum()).as("call timeouts").isZero();
         loops.forEach(this::checkTimers);

@@ -1,10 +1,11 @@
 package io.patchbay.core.broker;
 
 import io.patchbay.api.permission.Action;
+import io.patchbay.core.registry.MatchCandidates;
+import io.patchbay.core.registry.UriPattern;
 import io.patchbay.core.registry.UriRegistry;
 import io.patchbay.core.remote.RealmPeers;
 import io.patchbay.core.remote.RemoteRealm;
-import io.patchbay.core.remote.RouteEntry;
 import io.patchbay.core.remote.RouteRegistry;
 import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.runtime.RouterCounters;
@@ -41,12 +42,14 @@ import io.patchbay.wamp.WampError;
 import org.jspecify.annotations.Nullable;
 
 import java.time.InstantSource;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The WAMP broker of one realm. It performs no I/O and owns no thread: each method runs on the
@@ -91,16 +94,15 @@ public final class Broker {
         this.policy = policy;
         this.peers = peers;
         this.listener = listener;
-        this.subscriptions = new RouteRegistry<>(realm, policy.memory());
+        this.subscriptions = new RouteRegistry<>(realm);
         this.retained = new RetainedEvents(policy.memory().openStorage("the retained events"));
-        this.missedEvents = new MissedEvents(policy);
+        this.missedEvents = new MissedEvents();
         this.taps = new PublishTapRegistry(realm);
         this.history = new EventHistory(realm, historyStore, policy.memory());
     }
 
     /** Stops charging the data that belongs to no session, because the realm is closing. */
     public void releaseMemory() {
-        subscriptions.releaseMemory();
         retained.releaseMemory();
         missedEvents.releaseMemory();
         history.releaseMemory();
@@ -179,7 +181,7 @@ public final class Broker {
             validator.reject(WampError.UNAVAILABLE, UriRegistry.PATTERN_LIMIT_MESSAGE);
             return;
         }
-        if (key != null && subscription != null && !subscription.acceptsShardKey(key)) {
+        if (key != null && !acceptsShardKey(key, UriPattern.of(match, topic), subscription)) {
             validator.reject(
                     WampError.UNAVAILABLE,
                     "subscription '%s' has reached the limit of %s shard keys"
@@ -207,6 +209,12 @@ public final class Broker {
         }
     }
 
+    private boolean acceptsShardKey(
+            String key, UriPattern pattern, @Nullable Subscription subscription) {
+        List<String> localKeys = subscription == null ? List.of() : subscription.localShardKeys();
+        return SubscriptionShardKeys.accepts(key, pattern, localKeys, peers);
+    }
+
     private static long sizeOf(Uri topic, @Nullable String shardKey) {
         return RouteRegistry.sizeOf(topic)
                 + (shardKey == null ? 0 : SHARD_KEY_BYTES + 2L * shardKey.length());
@@ -227,8 +235,9 @@ public final class Broker {
         subscriptions.update(
                 subscription,
                 () -> {
-                    boolean keyRemoved = subscription.adjustShardCount(subscriber.shardKey, -1);
-                    boolean keyAdded = subscription.adjustShardCount(key, 1);
+                    boolean keyRemoved =
+                            subscription.adjustShardCount(subscriber.shardKey, -1, peers);
+                    boolean keyAdded = subscription.adjustShardCount(key, 1, peers);
                     if (keyRemoved || keyAdded) {
                         peers.onRouteChanged(subscription, 0);
                     }
@@ -252,7 +261,7 @@ public final class Broker {
                         topic,
                         id -> new Subscription(id, match, topic),
                         entry -> {
-                            boolean isNew = entry.isOrphaned();
+                            boolean isNew = entry.isEmpty() && !hasRemoteSubscribers(entry);
                             if (entry.adjustSubscriberCount(1) == 1) {
                                 peers.onRouteChanged(entry, 1);
                             }
@@ -325,7 +334,8 @@ public final class Broker {
                     if (subscription.adjustSubscriberCount(-1) == 0) {
                         peers.onRouteChanged(subscription, -1);
                     }
-                    listener.unsubscribed(subscriber.session, subscription, subscription.isEmpty());
+                    boolean isLast = subscription.isEmpty() && !hasRemoteSubscribers(subscription);
+                    listener.unsubscribed(subscriber.session, subscription, isLast);
                 });
     }
 
@@ -379,9 +389,8 @@ public final class Broker {
         CompletableFuture<Void> historyWrite =
                 history.isEmpty() ? EventHistory.COMPLETED : updateHistory(publication, message);
         publication.fanOut(subscriptions);
-        if (options.retain()) {
-            publication.addRemoteRealms(peers.remoteRealms());
-        }
+        publication.setRemoteRealms(
+                options.retain() ? peers.remoteRealms() : interestedPeers(message.topic()));
         if (publication.hasRemoteRealms()) {
             publication.forward(session, options.forwarded(message.options(), details, time));
         }
@@ -411,7 +420,7 @@ public final class Broker {
             time = Math.max(time, newest + 1);
         }
         retain(validator.session().counters(), message, options, time, publication);
-        publication.addRemoteRealms(peers.remoteRealms());
+        publication.setRemoteRealms(peers.remoteRealms());
         Dict forwarded = options.forwarded(message.options(), details, time);
         publication.forward(validator.session(), forwarded.with(PublishOptions.RETAIN_ONLY, true));
         if (options.acknowledge()) {
@@ -582,34 +591,59 @@ public final class Broker {
      * @param now the event-loop time in nanoseconds
      */
     public List<Publish> retained(Uri topic, long now) {
+        return current(topic, now).map(event -> event.toSyncMessage(now)).toList();
+    }
+
+    /** Returns a hash of the retained events and tombstones, or 0 if there are none. */
+    public long retainedDigest() {
+        return retained.digest();
+    }
+
+    /** Returns the versions of the messages of {@link #retained}. Thread-safe. */
+    public List<RetainedVersion> retainedVersions(Uri topic, long now) {
+        return current(topic, now).map(RetainedEvent::version).toList();
+    }
+
+    private Stream<RetainedEvent> current(Uri topic, long now) {
         return retained.all(topic).stream()
-                .map(event -> event.isExpired(now) ? event.toTombstone() : event)
-                .map(event -> event.toSyncMessage(now))
-                .toList();
+                .map(event -> event.isExpired(now) ? event.toTombstone() : event);
     }
 
-    /**
-     * Applies a subscription route advertised by another node. Thread-safe.
-     *
-     * @return {@code false} if the route exceeds the registry's limits
-     */
-    public boolean applyRouteUpdate(RemoteRealm remoteRealm, RouteEntry route) {
-        return subscriptions.update(
-                route,
-                id -> new Subscription(id, route.match(), route.uri()),
-                subscription -> subscription.applyRouteUpdate(remoteRealm, route));
+    /** Returns whether an event or tombstone of another node is worth fetching. Thread-safe. */
+    public boolean lacksRetained(RetainedVersion version) {
+        return policy.isEnabled(Feature.EVENT_RETENTION) && !retained.covers(version);
     }
 
-    /**
-     * Removes a disconnected node from the subscription. Thread-safe.
-     *
-     * @param now the event-loop time in nanoseconds
-     */
-    public void removeRoute(RemoteRealm remoteRealm, Subscription subscription, long now) {
-        if (subscription.hasRouteTo(remoteRealm)) {
-            missedEvents.remember(remoteRealm.node(), subscription, now);
-            applyRouteUpdate(remoteRealm, subscription.localRoute().withdrawn());
+    /** Returns the peers that may have a subscription that matches the topic. Thread-safe. */
+    public RemoteRealm[] interestedPeers(Uri topic) {
+        RemoteRealm[] all = peers.advertisingRealms();
+        if (all.length == 0) {
+            return all;
         }
+        var candidates = new MatchCandidates(topic);
+        var interested = new RemoteRealm[all.length];
+        int count = 0;
+        for (RemoteRealm peer : all) {
+            if (peer.routes().subscriptions().mayMatch(candidates)) {
+                interested[count++] = peer;
+            }
+        }
+        return count == all.length ? interested : Arrays.copyOf(interested, count);
+    }
+
+    /** Returns whether a connected peer is known to have the same subscription. */
+    private boolean hasRemoteSubscribers(Subscription subscription) {
+        RemoteRealm[] all = peers.advertisingRealms();
+        if (all.length == 0) {
+            return false;
+        }
+        UriPattern pattern = subscription.pattern();
+        for (RemoteRealm peer : all) {
+            if (!peer.isDisconnected() && peer.routes().subscriptions().contains(pattern)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
@@ -619,7 +653,9 @@ public final class Broker {
      * @param payload evaluated only if there is a matching subscription or any tap
      */
     public void publishMeta(RouterSession session, Uri topic, Supplier<Payload> payload) {
+        RemoteRealm[] interested = interestedPeers(topic);
         if (subscriptions.bestMatch(topic) == null
+                && interested.length == 0
                 && taps.isEmpty()
                 && !missedEvents.hasOutages()) {
             return; // topics with event history always have a subscription
@@ -632,6 +668,7 @@ public final class Broker {
             updateHistory(publication, message);
         }
         publication.fanOut(subscriptions);
+        publication.setRemoteRealms(interested);
         publication.forward(session, Dict.EMPTY);
         missedEvents.onPublished(session, publication);
         if (!taps.isEmpty()) {

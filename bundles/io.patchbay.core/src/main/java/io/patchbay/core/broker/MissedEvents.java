@@ -1,17 +1,14 @@
 package io.patchbay.core.broker;
 
-import io.patchbay.core.registry.UriRegistry;
+import io.patchbay.core.registry.MatchCandidates;
+import io.patchbay.core.remote.RouteSummary;
 import io.patchbay.core.runtime.CopyOnWriteArrays;
-import io.patchbay.core.session.RealmPolicy;
 import io.patchbay.core.session.RouterSession;
-import io.patchbay.support.memory.MemoryAccount;
-import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -36,19 +33,13 @@ public final class MissedEvents {
     /** After this time a node is presumed to be gone, and its subscribers with it. */
     private static final Duration MAX_OUTAGE = Duration.ofHours(1);
 
-    private static final int ENTRY_BYTES = 64;
-
-    private final RealmPolicy policy;
     private final Map<String, Long> counts = new ConcurrentHashMap<>();
     private volatile Outage[] outages = {};
     private boolean closed;
 
-    private record Outage(
-            String node, UriRegistry<Boolean> subscriptions, MemoryAccount memory, long deadline) {}
+    private record Outage(String node, RouteSummary subscriptions, long deadline) {}
 
-    MissedEvents(RealmPolicy policy) {
-        this.policy = policy;
-    }
+    MissedEvents() {}
 
     /**
      * Returns a gap event.
@@ -78,29 +69,20 @@ public final class MissedEvents {
         return counts.remove(node);
     }
 
-    /** Keeps a subscription of a disconnected node, unless it has returned or memory is short. */
-    synchronized void remember(String node, Subscription subscription, long now) {
-        if (closed || !counts.containsKey(node)) {
-            return;
-        }
-        Outage outage = outageOf(node);
-        if (outage == null) {
-            MemoryAccount memory = policy.memory().openUnsheddable("the routes of node " + node);
-            outage =
-                    new Outage(
-                            node,
-                            new UriRegistry<>(policy.uri()),
-                            memory,
-                            now + MAX_OUTAGE.toNanos());
+    /**
+     * Takes over the subscriptions of a disconnected node and their memory. They are discarded if
+     * the node has returned, or if an earlier connection has left its subscriptions: the later one
+     * then ended before it had received them all.
+     *
+     * @param now the event-loop time in nanoseconds
+     */
+    public synchronized void remember(String node, RouteSummary subscriptions, long now) {
+        boolean isNewOutage = !closed && counts.containsKey(node) && outageOf(node) == null;
+        if (isNewOutage && subscriptions.size() > 0) {
+            var outage = new Outage(node, subscriptions, now + MAX_OUTAGE.toNanos());
             outages = CopyOnWriteArrays.with(outages, outage);
-        }
-        Uri uri = subscription.uri();
-        UriRegistry<Boolean> known = outage.subscriptions;
-        if (known.find(subscription.match(), uri) == null
-                && known.accepts(subscription.match(), uri)
-                && !outage.memory.isNearThreshold(Use.STATE)) {
-            outage.memory.reserve(ENTRY_BYTES + DecodeBudget.sizeOf(uri.toString()));
-            known.compute(subscription.match(), uri, (absent, ids) -> true);
+        } else {
+            subscriptions.releaseMemory();
         }
     }
 
@@ -113,7 +95,7 @@ public final class MissedEvents {
         for (Outage outage : outages) {
             if (publisher.loop().nanoTime() - outage.deadline >= 0) {
                 end(outage);
-            } else if (outage.subscriptions.bestMatch(publication.topic) != null
+            } else if (outage.subscriptions.mayMatch(new MatchCandidates(publication.topic))
                     && !publication.isForwardedTo(outage.node)) {
                 publisher.counters().nodeEventsDropped.increment();
                 add(outage.node, 1);
@@ -139,6 +121,6 @@ public final class MissedEvents {
 
     private synchronized void end(Outage outage) {
         outages = CopyOnWriteArrays.without(outages, outage);
-        outage.memory.close();
+        outage.subscriptions.releaseMemory();
     }
 }

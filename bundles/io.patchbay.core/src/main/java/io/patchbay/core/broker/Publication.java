@@ -69,10 +69,7 @@ final class Publication implements Consumer<Subscription> {
         this.payload = message.payload();
     }
 
-    /**
-     * Delivers the event to all matching subscriptions and collects the nodes that have
-     * subscribers.
-     */
+    /** Delivers the event to all matching local subscriptions. */
     void fanOut(UriRegistry<Subscription> subscriptions) {
         subscriptions.forEachMatch(topic, this); // passing this avoids allocating a callback
     }
@@ -80,7 +77,6 @@ final class Publication implements Consumer<Subscription> {
     /** Delivers the event to the subscription's local subscribers, preserving publication order. */
     @Override
     public void accept(Subscription subscription) {
-        addRemoteRealms(subscription.remoteRealms());
         PerLoopSubscribers[] targets = subscription.groups();
         if (targets.length == 0) {
             return;
@@ -107,10 +103,9 @@ final class Publication implements Consumer<Subscription> {
         }
     }
 
-    void addRemoteRealms(RemoteRealm[] additional) {
-        if (additional.length > 0) {
-            remoteRealms = RemoteRealm.union(remoteRealms, additional);
-        }
+    /** Sets the targets of {@link #forward}. The array is not modified. */
+    void setRemoteRealms(RemoteRealm[] targets) {
+        remoteRealms = targets;
     }
 
     /** Returns whether {@link #forward} has any target. */

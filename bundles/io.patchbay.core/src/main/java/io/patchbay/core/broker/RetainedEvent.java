@@ -64,18 +64,12 @@ record RetainedEvent(
                 size);
     }
 
-    /**
-     * Compares by publication time and then ID, which gives the same order on all nodes. An event
-     * is later than its own tombstone, because one node may have had no room for it.
-     */
+    RetainedVersion version() {
+        return new RetainedVersion(topic, publication, publishedMicros, isTombstone());
+    }
+
     boolean isLaterThan(RetainedEvent other) {
-        if (publishedMicros != other.publishedMicros) {
-            return publishedMicros > other.publishedMicros;
-        }
-        if (publication != other.publication) {
-            return publication > other.publication;
-        }
-        return other.isTombstone() && !isTombstone();
+        return version().isLaterThan(other.version());
     }
 
     /**

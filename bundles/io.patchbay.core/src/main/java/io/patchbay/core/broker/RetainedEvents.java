@@ -39,6 +39,7 @@ final class RetainedEvents {
     private final AtomicLong tombstoneBytes = new AtomicLong();
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
+    private final AtomicLong digest = new AtomicLong();
     private final StorageAccount memory;
 
     RetainedEvents(StorageAccount memory) {
@@ -115,6 +116,7 @@ final class RetainedEvents {
             tombstones.add(tombstone);
             tombstoneCount.incrementAndGet();
             tombstoneBytes.addAndGet(tombstone.bytes());
+            digest.addAndGet(digestOf(tombstone));
         }
     }
 
@@ -123,6 +125,27 @@ final class RetainedEvents {
         while (condition.getAsBoolean() && (oldest = tombstones.pollFirst()) != null) {
             drop(oldest);
         }
+    }
+
+    /** Returns an order-independent hash of all events and tombstones, or 0 if there are none. */
+    long digest() {
+        return digest.get();
+    }
+
+    /** Publication IDs are random, so they need no hashing. */
+    private static long digestOf(RetainedEvent event) {
+        return event.isTombstone() ? 3 * event.publication() : event.publication();
+    }
+
+    /** Returns whether this node has the version, or a later one that is sure to replace it. */
+    boolean covers(RetainedVersion version) {
+        for (RetainedEvent held : all(version.topic())) {
+            boolean replaces = !held.isFiltered() || held.publication() == version.publication();
+            if (replaces && !version.isLaterThan(held.version())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the time of the topic's newest event or tombstone, or 0 if there is none. */
@@ -180,6 +203,7 @@ final class RetainedEvents {
         if (event.bytes() > limits.eventBytes() || !memory.tryReserve(event.heapSize())) {
             return false;
         }
+        digest.addAndGet(digestOf(event));
         int events = count.incrementAndGet();
         boolean fits =
                 bytes.addAndGet(event.bytes()) <= limits.bytes() && events <= limits.events();
@@ -193,6 +217,7 @@ final class RetainedEvents {
 
     private void release(RetainedEvent event) {
         memory.release(event.heapSize());
+        digest.addAndGet(-digestOf(event));
         if (event.isTombstone()) {
             tombstones.remove(event);
             tombstoneCount.decrementAndGet();

@@ -1,7 +1,7 @@
 package io.patchbay.core.broker;
 
+import io.patchbay.core.remote.RealmPeers;
 import io.patchbay.core.remote.RegistryEntry;
-import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.remote.RouteEntry;
 import io.patchbay.core.runtime.CopyOnWriteArrays;
 import io.patchbay.core.runtime.LoopState;
@@ -10,13 +10,12 @@ import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
- * A subscription to one topic or pattern. Subscribers are grouped by event loop, so that dispatch
- * is lock-free and needs only one task per event loop.
+ * A subscription to one topic or pattern on this node. Subscribers are grouped by event loop, so
+ * that dispatch is lock-free and needs only one task per event loop.
  */
 public final class Subscription extends RegistryEntry {
     private static final PerLoopSubscribers[] NONE = new PerLoopSubscribers[0];
@@ -28,9 +27,6 @@ public final class Subscription extends RegistryEntry {
 
     /** Whether event history is enabled, which keeps the subscription alive without subscribers. */
     private volatile boolean historyEnabled;
-
-    /** The remote realms that have subscribers. */
-    private volatile RemoteRealm[] remoteRealms = RemoteRealm.NONE;
 
     /** Created lazily for the first shard key. */
     private volatile @Nullable SubscriptionShardKeys shards;
@@ -45,31 +41,14 @@ public final class Subscription extends RegistryEntry {
         return topic;
     }
 
-    @Override
-    public List<String> remoteNodes() {
-        return Arrays.stream(remoteRealms).map(RemoteRealm::node).sorted().toList();
-    }
-
     /** Returns the number of local subscribers. */
     public int subscriberCount() {
         return localSubscriberCount;
     }
 
-    /** Returns the internal array, which must not be modified. */
-    RemoteRealm[] remoteRealms() {
-        return remoteRealms;
-    }
-
     @Override
     public boolean isEmpty() {
-        return localSubscriberCount == 0 && remoteRealms.length == 0 && !historyEnabled;
-    }
-
-    /** Returns whether only routes of disconnected nodes remain. */
-    boolean isOrphaned() {
-        return localSubscriberCount == 0
-                && !historyEnabled
-                && Arrays.stream(remoteRealms).allMatch(RemoteRealm::isDisconnected);
+        return localSubscriberCount == 0 && !historyEnabled;
     }
 
     /** Requires the registry entry lock. */
@@ -79,43 +58,12 @@ public final class Subscription extends RegistryEntry {
 
     @Override
     public RouteEntry localRoute() {
-        SubscriptionShardKeys current = shards;
-        List<String> keys = current == null ? List.of() : current.localKeys();
-        return RouteEntry.ofSubscription(match(), topic, hasLocalSessions(), keys);
+        return RouteEntry.ofSubscription(match(), topic, hasLocalSessions(), localShardKeys());
     }
 
     @Override
     public boolean hasLocalSessions() {
         return localSubscriberCount > 0;
-    }
-
-    /** Applies a route advertised by another node. Requires the registry entry lock. */
-    void applyRouteUpdate(RemoteRealm remoteRealm, RouteEntry route) {
-        boolean hasSubscribers = route.count() > 0;
-        if (!route.shardKeys().isEmpty() || shards != null) {
-            shards().setRemoteKeys(remoteRealm, hasSubscribers ? route.shardKeys() : List.of());
-        }
-        if (hasSubscribers != hasRouteTo(remoteRealm)) {
-            remoteRealms =
-                    hasSubscribers
-                            ? RemoteRealm.with(remoteRealms, remoteRealm)
-                            : RemoteRealm.without(remoteRealms, remoteRealm);
-            remoteRealm.digest().add(route, hasSubscribers ? 1 : -1);
-        }
-    }
-
-    @Override
-    public boolean hasRouteTo(RemoteRealm remoteRealm) {
-        return Arrays.asList(remoteRealms).contains(remoteRealm);
-    }
-
-    /** Requires the registry entry lock. */
-    private SubscriptionShardKeys shards() {
-        SubscriptionShardKeys current = shards;
-        if (current == null) {
-            shards = current = new SubscriptionShardKeys();
-        }
-        return current;
     }
 
     /**
@@ -124,14 +72,21 @@ public final class Subscription extends RegistryEntry {
      * @param key the shard key, or {@code null} for none
      * @return whether the set of keys changed and must be advertised
      */
-    boolean adjustShardCount(@Nullable String key, int delta) {
-        return key != null && shards().adjust(key, delta);
+    boolean adjustShardCount(@Nullable String key, int delta, RealmPeers peers) {
+        if (key == null) {
+            return false;
+        }
+        SubscriptionShardKeys current = shards;
+        if (current == null) {
+            shards = current = new SubscriptionShardKeys(pattern(), peers);
+        }
+        return current.adjust(key, delta);
     }
 
-    /** Returns whether the shard key already exists or there is capacity for it. Thread-safe. */
-    boolean acceptsShardKey(String key) {
+    /** Returns the shard keys of the local subscribers. Thread-safe. */
+    List<String> localShardKeys() {
         SubscriptionShardKeys current = shards;
-        return current == null || current.accepts(key);
+        return current == null ? List.of() : current.localKeys();
     }
 
     /**

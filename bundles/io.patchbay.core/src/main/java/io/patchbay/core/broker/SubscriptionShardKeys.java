@@ -1,15 +1,15 @@
 package io.patchbay.core.broker;
 
+import io.patchbay.core.registry.UriPattern;
+import io.patchbay.core.remote.RealmPeers;
 import io.patchbay.core.remote.RemoteRealm;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * The shard keys of one subscription. Rendezvous hashing maps a resource key to the same shard on
@@ -25,20 +25,28 @@ final class SubscriptionShardKeys {
      */
     static final int MAX_KEYS = 1000;
 
+    private final UriPattern pattern;
+    private final RealmPeers peers;
     private final Map<String, Integer> localCounts = new TreeMap<>();
-    private final Map<RemoteRealm, List<String>> remoteKeys = new HashMap<>();
-    private volatile List<String> allKeys = List.of();
+    private volatile List<String> localKeys = List.of();
 
-    List<String> localKeys() {
-        synchronized (localCounts) {
-            return List.copyOf(localCounts.keySet());
-        }
+    SubscriptionShardKeys(UriPattern pattern, RealmPeers peers) {
+        this.pattern = pattern;
+        this.peers = peers;
     }
 
-    /** Returns whether the key already exists or there is capacity for it. */
-    boolean accepts(String key) {
-        List<String> snapshot = allKeys;
-        return snapshot.size() < MAX_KEYS || snapshot.contains(key);
+    List<String> localKeys() {
+        return localKeys;
+    }
+
+    /** Returns whether the key already exists on any node or there is capacity for it. */
+    static boolean accepts(
+            String key, UriPattern pattern, List<String> localKeys, RealmPeers peers) {
+        var keys = new HashSet<>(localKeys);
+        for (RemoteRealm peer : peers.advertisingRealms()) {
+            keys.addAll(peer.routes().subscriptions().shardKeys(pattern));
+        }
+        return keys.size() < MAX_KEYS || keys.contains(key);
     }
 
     /**
@@ -47,40 +55,34 @@ final class SubscriptionShardKeys {
      * @return whether the set of local keys changed
      */
     boolean adjust(String key, int delta) {
-        synchronized (localCounts) {
-            int before = localCounts.size();
-            localCounts.merge(key, delta, Integer::sum);
-            localCounts.remove(key, 0);
-            update();
-            return localCounts.size() != before;
+        localCounts.merge(key, delta, Integer::sum);
+        localCounts.remove(key, 0);
+        boolean hasChanged = localCounts.size() != localKeys.size();
+        if (hasChanged) {
+            localKeys = List.copyOf(localCounts.keySet());
         }
-    }
-
-    /** Replaces the keys advertised by another node. */
-    void setRemoteKeys(RemoteRealm remoteRealm, List<String> keys) {
-        synchronized (localCounts) {
-            if (keys.isEmpty()) {
-                remoteKeys.remove(remoteRealm);
-            } else {
-                remoteKeys.put(remoteRealm, keys);
-            }
-            update();
-        }
-    }
-
-    private void update() {
-        var union = new TreeSet<String>(localCounts.keySet());
-        remoteKeys.values().forEach(union::addAll);
-        allKeys = new ArrayList<>(union);
+        return hasChanged;
     }
 
     /** Returns the shard key for a resource key, or {@code null} if there are no shards. */
     @Nullable String select(String resourceKey) {
-        String chosen = null;
-        long highest = Long.MIN_VALUE;
-        for (String key : allKeys) {
+        String chosen = select(resourceKey, null, localKeys);
+        for (RemoteRealm peer : peers.advertisingRealms()) {
+            chosen = select(resourceKey, chosen, peer.routes().subscriptions().shardKeys(pattern));
+        }
+        return chosen;
+    }
+
+    /** Breaks ties by key, because the nodes see the lists in different orders. */
+    private static @Nullable String select(
+            String resourceKey, @Nullable String bestSoFar, List<String> keys) {
+        String chosen = bestSoFar;
+        long highest = chosen == null ? Long.MIN_VALUE : weight(chosen, resourceKey);
+        for (String key : keys) {
             long weight = weight(key, resourceKey);
-            if (chosen == null || weight > highest) {
+            if (chosen == null
+                    || weight > highest
+                    || (weight == highest && key.compareTo(chosen) < 0)) {
                 chosen = key;
                 highest = weight;
             }

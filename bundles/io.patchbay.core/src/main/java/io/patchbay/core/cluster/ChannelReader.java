@@ -26,7 +26,6 @@ import io.patchbay.wamp.format.ValueReader;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.function.Consumer;
 
 /**
@@ -72,6 +71,20 @@ final class ChannelReader {
                 channel.onSyncComplete(body.getLong());
                 skipRest(body);
             }
+            case FrameType.SYNC_BARRIER -> {
+                channel.advertiser.onSyncBarrier();
+                skipRest(body);
+            }
+            case FrameType.RETAINED_FETCH -> {
+                Uri realm = symbols.resolve(body.getInt());
+                channel.retainedEvents.onFetch(realm, RetainedVersionCodec.readTopics(body));
+                skipRest(body);
+            }
+            case FrameType.RETAINED_OFFER -> {
+                Uri realm = symbols.resolve(body.getInt());
+                channel.retainedEvents.onOffer(realm, RetainedVersionCodec.readVersions(body));
+                skipRest(body);
+            }
             case FrameType.ROUTE_MARK -> {
                 long change = body.getLong();
                 channel.protocol.host.clock().observe(body.getLong());
@@ -87,7 +100,7 @@ final class ChannelReader {
                     FrameType.RESUME,
                     FrameType.SYNC_REQUEST,
                     FrameType.ROUTE_DIGEST,
-                    FrameType.VERIFY_ROUTES -> {
+                    FrameType.RETAINED_DIGEST -> {
                 Realm realm = channel.protocol.realm(symbols.resolve(body.getInt()));
                 if (frameType == FrameType.SYNC_REQUEST) {
                     body.getLong(); // no session
@@ -117,36 +130,24 @@ final class ChannelReader {
             case FrameType.ROUTE_UPDATE -> {
                 PeerRealm remoteRealm = channel.peerNode.remoteRealm(realm);
                 RouteEntryCodec.read(
-                        body,
-                        route -> applyRouteUpdate(remoteRealm, realm, route),
-                        this::onFieldSkipped);
+                        body, route -> applyRouteUpdate(remoteRealm, route), this::onFieldSkipped);
             }
             case FrameType.ROUTE_DIGEST -> {
                 var digest = new RouteDigest.Snapshot(body.getLong(), body.getLong());
                 channel.antiEntropy.check(channel.peerNode.remoteRealm(realm), digest);
             }
-            case FrameType.VERIFY_ROUTES -> {
-                var routes = new ArrayList<RouteEntry>();
-                RouteEntryCodec.read(
-                        body,
-                        route -> routes.add(RouteAntiEntropy.actualRoute(realm, route)),
-                        this::onFieldSkipped);
-                channel.writer.sendRoutes(realm, routes);
-            }
+            case FrameType.RETAINED_DIGEST ->
+                    channel.retainedEvents.onDigest(realm, body.getLong());
             case FrameType.PAUSE -> pause(realm, body.getLong());
             default -> resume(body.getLong());
         }
     }
 
-    private void applyRouteUpdate(PeerRealm remoteRealm, Realm realm, RouteEntry route) {
+    private void applyRouteUpdate(PeerRealm remoteRealm, RouteEntry route) {
         if (route.isRegistration()) {
             channel.protocol.host.clock().observe(route.registeredMicros());
         }
-        boolean isApplied =
-                route.isRegistration()
-                        ? realm.dealer().registrations().applyRouteUpdate(remoteRealm, route)
-                        : realm.broker().applyRouteUpdate(remoteRealm, route);
-        if (!isApplied) {
+        if (!remoteRealm.apply(route)) {
             channel.counters().routesRejected.increment();
         }
     }

@@ -1,6 +1,7 @@
 package io.patchbay.core.cluster;
 
 import io.patchbay.api.transport.Connection;
+import io.patchbay.core.broker.RetainedVersion;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.remote.RouteDigest;
 import io.patchbay.core.remote.RouteEntry;
@@ -123,8 +124,8 @@ final class ChannelWriter {
         return symbols.addOutbound(name);
     }
 
-    private void beginFrame(int frameType, Realm realm) {
-        int realmId = symbolId(realm.clusterName().toString());
+    private void beginFrame(int frameType, Uri realm) {
+        int realmId = symbolId(realm.toString());
         sink.reset();
         sink.put(frameType);
         sink.putInt(realmId);
@@ -146,14 +147,14 @@ final class ChannelWriter {
 
     /** Sends a control frame for a session, or for the realm if the session ID is 0. */
     void sendControl(int frameType, Realm realm, long session) {
-        beginFrame(frameType, realm);
+        beginFrame(frameType, realm.clusterName());
         sink.putLong(session);
         flush();
     }
 
     /** Sends the digest of a realm's local routes. */
     void sendDigest(Realm realm, RouteDigest.Snapshot digest) {
-        beginFrame(FrameType.ROUTE_DIGEST, realm);
+        beginFrame(FrameType.ROUTE_DIGEST, realm.clusterName());
         sink.putLong(digest.count());
         sink.putLong(digest.digest());
         flush();
@@ -161,18 +162,32 @@ final class ChannelWriter {
 
     /** Sends local routes of a realm. */
     void sendRoutes(Realm realm, List<RouteEntry> routes) {
-        sendRoutes(FrameType.ROUTE_UPDATE, realm, routes);
-    }
-
-    void sendRoutes(int frameType, Realm realm, List<RouteEntry> routes) {
-        beginFrame(frameType, realm);
+        beginFrame(FrameType.ROUTE_UPDATE, realm.clusterName());
         for (RouteEntry route : routes) {
             if (sink.length() > ROUTE_FRAME_BYTES) {
                 flush();
-                beginFrame(frameType, realm);
+                beginFrame(FrameType.ROUTE_UPDATE, realm.clusterName());
             }
             RouteEntryCodec.write(route, sink);
         }
+        flush();
+    }
+
+    void sendRetainedDigest(Realm realm, long digest) {
+        beginFrame(FrameType.RETAINED_DIGEST, realm.clusterName());
+        sink.putLong(digest);
+        flush();
+    }
+
+    void sendRetainedFetch(Uri realm, List<Uri> topics) {
+        beginFrame(FrameType.RETAINED_FETCH, realm);
+        RetainedVersionCodec.writeTopics(topics, sink);
+        flush();
+    }
+
+    void sendRetainedOffer(Uri realm, List<RetainedVersion> versions) {
+        beginFrame(FrameType.RETAINED_OFFER, realm);
+        RetainedVersionCodec.writeVersions(versions, sink);
         flush();
     }
 

@@ -44,14 +44,14 @@ final class FrameType {
     static final int ROUTE_DIGEST = 9;
 
     /**
-     * Lists routes that the sender believes the receiver has. The receiver replies with their
-     * current state.
+     * Requests a {@link #SYNC_COMPLETE} after the route changes so far, without a snapshot. Has no
+     * realm.
      */
-    static final int VERIFY_ROUTES = 10;
+    static final int SYNC_BARRIER = 10;
 
     /**
-     * Marks the end of all pending snapshots. Carries the number of {@link #SYNC_REQUEST} frames
-     * served, and no realm.
+     * Marks the end of all pending snapshots. Carries the number of {@link #SYNC_REQUEST} and
+     * {@link #SYNC_BARRIER} frames served, and no realm.
      */
     static final int SYNC_COMPLETE = 11;
 
@@ -85,6 +85,17 @@ final class FrameType {
 
     /** Returns the sequence number of a {@link #ROUTE_MARK} whose changes have been applied. */
     static final int ROUTE_ACK = 17;
+
+    /**
+     * The digest of a realm's retained events. Precedes the {@link #SYNC_COMPLETE} of a snapshot.
+     */
+    static final int RETAINED_DIGEST = 18;
+
+    /** Requests the retained events of the listed topics, and the next {@link #RETAINED_OFFER}. */
+    static final int RETAINED_FETCH = 19;
+
+    /** Lists the versions of some retained events. An empty list ends the exchange. */
+    static final int RETAINED_OFFER = 20;
 
     private FrameType() {}
 }

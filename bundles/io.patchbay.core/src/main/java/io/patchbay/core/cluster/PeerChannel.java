@@ -43,6 +43,7 @@ final class PeerChannel implements ResumableChannelHandler {
     // Used only on the control channel, which has index 0.
     final RouteAdvertiser advertiser = new RouteAdvertiser(this);
     final RouteAntiEntropy antiEntropy = new RouteAntiEntropy(this);
+    final RetainedEventExchange retainedEvents = new RetainedEventExchange(this);
     final EventGaps gaps = new EventGaps(this);
 
     private final ChannelReader reader;
@@ -175,6 +176,9 @@ final class PeerChannel implements ResumableChannelHandler {
 
     void onSyncComplete(long completedRequests) {
         advertiser.onSyncComplete(completedRequests);
+        if (advertiser.isSynced()) {
+            peerNode.onRoutesCurrent(loopState);
+        }
         gaps.reportToPeer();
     }
 
@@ -188,6 +192,7 @@ final class PeerChannel implements ResumableChannelHandler {
         isSuspended = true;
         peerNode.onChannelSuspended(this);
         advertiser.acknowledgements.onUnresponsive();
+        retainedEvents.onUnresponsive();
         reader.abortCalls();
         pendingQueries.failAll();
         flow.resumeAll();
@@ -197,10 +202,7 @@ final class PeerChannel implements ResumableChannelHandler {
     public void resumed() {
         isSuspended = false;
         advertiser.acknowledgements.onResumed();
-        if (index == 0) {
-            protocol.realms.all().forEach(advertiser::requestSync); // restores the registrations
-        }
-        peerNode.onChannelResumed(); // last, so that the peer does not appear synced in between
+        peerNode.onChannelResumed();
     }
 
     @Override
@@ -251,6 +253,7 @@ final class PeerChannel implements ResumableChannelHandler {
         antiEntropy.stop();
         peerNode.close();
         advertiser.acknowledgements.onUnresponsive();
+        retainedEvents.onUnresponsive();
         if (index == 0) {
             gaps.onChannelClosed();
         }

@@ -1,7 +1,5 @@
 package io.patchbay.core.cluster;
 
-import io.patchbay.core.broker.Broker;
-import io.patchbay.core.dealer.Dealer;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.runtime.RouterCounters;
@@ -14,12 +12,12 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.function.BooleanSupplier;
+import java.util.function.BiConsumer;
 
 /**
- * A connected node and its routing channels. While they are suspended, the node keeps its
- * subscriptions, but calls fail and its registrations are purged. If any channel closes, all are
- * closed and all routes are purged; reconnecting then creates a new instance. Thread-safe.
+ * A connected node and its routing channels. While they are suspended, the node keeps its routes,
+ * but calls fail and its registrations are ignored. If any channel closes, all are closed and all
+ * routes are purged; reconnecting then creates a new instance. Thread-safe.
  */
 final class PeerNode {
     private final PeerNodes peerNodes;
@@ -149,18 +147,30 @@ final class PeerNode {
     void onChannelSuspended(PeerChannel channel) {
         if (addSuspendedChannels(1) == 1) {
             markSuspended(channel.loop().nanoTime());
+            forEachRealmOnControlLoop(PeerRealm::onSuspended);
         }
-        for (PeerRealm remote : remoteRealms.values()) {
-            remote.abortInvocations(channel.index);
-            if (channel.index == 0) {
-                purgeRegistrations(remote, channel.loopState, channel::isSuspended);
-            }
-        }
+        remoteRealms.values().forEach(remote -> remote.abortInvocations(channel.index));
     }
 
     void onChannelResumed() {
-        if (addSuspendedChannels(-1) == 0 && isReady()) {
+        PeerChannel control = channels.get(0);
+        if (control == null) {
+            addSuspendedChannels(-1);
+            return;
+        }
+        // The peer must not appear synced in between, nor answer while it counts as suspended.
+        control.advertiser.expectSyncComplete();
+        boolean areAllResumed = addSuspendedChannels(-1) == 0;
+        control.loop().execute(() -> control.writer.sendNumbers(FrameType.SYNC_BARRIER));
+        if (areAllResumed && isReady()) {
             onReachable();
+        }
+    }
+
+    /** Runs on the control channel's event loop, after all requested routes have arrived. */
+    void onRoutesCurrent(LoopState loopState) {
+        if (suspendedChannels == 0) {
+            remoteRealms.values().forEach(remote -> remote.onRoutesCurrent(loopState));
         }
     }
 
@@ -209,37 +219,18 @@ final class PeerNode {
                 channel.close();
             }
         }
-        PeerChannel controlChannel = channels.get(0);
-        if (controlChannel != null) {
-            controlChannel.loop().execute(() -> purgeRoutes(controlChannel.loopState));
-        }
+        forEachRealmOnControlLoop(PeerRealm::purgeRoutes);
     }
 
-    /** Incrementally removes this node's routes from the registries of all realms. */
-    private void purgeRoutes(LoopState loopState) {
-        for (PeerRealm remote : remoteRealms.values()) {
-            Broker broker = remote.realm().broker();
-            purgeRegistrations(remote, loopState, () -> true);
-            loopState
-                    .incrementalTasks()
-                    .addForEach(
-                            broker.registry().entries(),
-                            entry ->
-                                    broker.removeRoute(remote, entry, loopState.loop().nanoTime()));
+    private void forEachRealmOnControlLoop(BiConsumer<PeerRealm, LoopState> action) {
+        PeerChannel control = channels.get(0);
+        if (control != null) {
+            Runnable task =
+                    () ->
+                            remoteRealms
+                                    .values()
+                                    .forEach(remote -> action.accept(remote, control.loopState));
+            control.loop().execute(task);
         }
-    }
-
-    private static void purgeRegistrations(
-            PeerRealm remote, LoopState loopState, BooleanSupplier isStillNeeded) {
-        Dealer dealer = remote.realm().dealer();
-        loopState
-                .incrementalTasks()
-                .addForEach(
-                        dealer.registry().entries(),
-                        entry -> {
-                            if (isStillNeeded.getAsBoolean()) {
-                                dealer.registrations().removeRoute(remote, entry);
-                            }
-                        });
     }
 }

@@ -55,11 +55,11 @@ public final class PeerNodes implements ClusterPeerView {
         return peers.size();
     }
 
-    /** Returns whether the node accepts calls, and its routes have been fully received. */
+    /** Returns whether the node accepts calls, and its routes and retained events have arrived. */
     public synchronized boolean isSynced(Node node) {
         return IntStream.range(0, peers.size())
                 .filter(i -> peers.get(i).node().equals(node))
-                .anyMatch(i -> peers.get(i).isReachable() && advertisers[i].isSynced());
+                .anyMatch(i -> peers.get(i).isReachable() && advertisers[i].isCaughtUp());
     }
 
     /** Notifies the realms that the peer can now be queried. */

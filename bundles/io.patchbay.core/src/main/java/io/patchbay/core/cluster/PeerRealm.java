@@ -1,9 +1,12 @@
 package io.patchbay.core.cluster;
 
+import io.patchbay.core.dealer.Dealer;
 import io.patchbay.core.dealer.RemoteDealer;
 import io.patchbay.core.realm.Realm;
-import io.patchbay.core.remote.RemoteRealm;
+import io.patchbay.core.remote.PeerRoutes;
 import io.patchbay.core.remote.RouteDigest;
+import io.patchbay.core.remote.RouteEntry;
+import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.session.RequestTrace;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.traffic.TraceStep;
@@ -21,9 +24,18 @@ final class PeerRealm implements RemoteDealer {
     private final PeerNode peerNode;
     private final Realm realm;
     private final @Nullable PeerForwardingSession[] proxies;
-    private final RemoteRealm[] singletonArray = {this};
-    private final RouteDigest digest = new RouteDigest();
     private volatile boolean closed;
+    private volatile PeerRoutes routes;
+
+    /** Collects the snapshot of a resync, and then takes the place of {@link #routes}. */
+    private volatile @Nullable PeerRoutes replacement;
+
+    // The remaining fields are confined to the control channel's event loop.
+
+    private boolean isAdvertising;
+
+    /** Whether the registry must be updated from the routes once they are current. */
+    private boolean needsRefresh;
 
     /** The difference between the peer's digest and the local view at the last comparison. */
     private RouteDigest.Snapshot lastDifference = new RouteDigest.Snapshot(0, 0);
@@ -35,30 +47,135 @@ final class PeerRealm implements RemoteDealer {
         this.peerNode = peerNode;
         this.realm = realm;
         this.proxies = new PeerForwardingSession[peerNode.channelCount()];
+        this.routes = newRoutes();
     }
 
     Realm realm() {
         return realm;
     }
 
-    @Override
-    public RouteDigest digest() {
-        return digest;
+    private PeerRoutes newRoutes() {
+        return new PeerRoutes(realm.policy().memory().remoteRoutes(), peerNode.node().name());
     }
 
-    /** Compares the peer's digest with the local view. Runs on the control channel's event loop. */
-    void recordPeerDigest(RouteDigest.Snapshot peerDigest) {
-        RouteDigest.Snapshot difference = peerDigest.minus(digest.snapshot());
-        repeatCount = difference.equals(lastDifference) ? repeatCount + 1 : 1;
-        lastDifference = difference;
+    @Override
+    public PeerRoutes routes() {
+        return routes;
+    }
+
+    @Override
+    public void releaseMemory() {
+        routes.releaseMemory();
+        discardReplacement();
+    }
+
+    private void discardReplacement() {
+        PeerRoutes unfinished = replacement;
+        if (unfinished != null) {
+            unfinished.releaseMemory();
+        }
     }
 
     /**
-     * Returns whether the same mismatch has occurred exactly twice in a row. The first may be due
-     * to in-flight updates, and repeating a resync would not help.
+     * Applies a route. Runs on the control channel's event loop.
+     *
+     * @return {@code false} if there is no memory for it
      */
-    boolean needsResync() {
-        return !lastDifference.isZero() && repeatCount == 2;
+    boolean apply(RouteEntry route) {
+        startAdvertising();
+        boolean isRecorded = routes.apply(route);
+        PeerRoutes next = replacement;
+        if (next != null) {
+            isRecorded = next.apply(route);
+        }
+        if (route.isRegistration()) {
+            realm.dealer().registrations().applyRouteUpdate(this, route);
+        }
+        return isRecorded;
+    }
+
+    private void startAdvertising() {
+        if (!isAdvertising) {
+            isAdvertising = true;
+            realm.addAdvertisingRealm(this);
+        }
+    }
+
+    /** Prepares for a snapshot that replaces the routes. Runs on the control channel's loop. */
+    void startResync() {
+        replacement = newRoutes();
+        if (closed) {
+            discardReplacement();
+        }
+    }
+
+    /**
+     * Removes the peer's callees from the registry. The routes stay, so that the peer need not send
+     * them again if it resumes. Runs on the control channel's event loop.
+     */
+    void onSuspended(LoopState loopState) {
+        needsRefresh = true;
+        refreshRegistrations(loopState);
+    }
+
+    /**
+     * Ends a resync or an outage. Conflicts are resolved only now, because a stale route must not
+     * supersede a callee that has moved to this node. Runs on the control channel's event loop.
+     */
+    void onRoutesCurrent(LoopState loopState) {
+        PeerRoutes next = replacement;
+        if (next != null) {
+            PeerRoutes previous = routes;
+            routes = next;
+            replacement = null;
+            previous.releaseMemory();
+            needsRefresh = true;
+        }
+        if (needsRefresh) {
+            needsRefresh = false;
+            refreshRegistrations(loopState);
+        }
+    }
+
+    /** Discards the routes of a peer that has closed. Runs on the control channel's event loop. */
+    void purgeRoutes(LoopState loopState) {
+        realm.broker()
+                .missedEvents()
+                .remember(node(), routes.subscriptions(), loopState.loop().nanoTime());
+        realm.removeAdvertisingRealm(this);
+        routes.registrations().releaseMemory();
+        discardReplacement();
+        refreshRegistrations(loopState);
+    }
+
+    private void refreshRegistrations(LoopState loopState) {
+        if (isAdvertising) {
+            Dealer dealer = realm.dealer();
+            loopState
+                    .incrementalTasks()
+                    .addForEach(
+                            dealer.registry().entries(),
+                            entry -> dealer.registrations().refresh(this, entry));
+        }
+    }
+
+    /**
+     * Compares the peer's digest with the local view and returns whether to resync. That is so if
+     * the same mismatch has occurred exactly twice in a row: the first may be due to in-flight
+     * updates, and repeating a resync would not help. Incomplete routes are resynced when there is
+     * room for all. Runs on the control channel's event loop.
+     */
+    boolean needsResync(RouteDigest.Snapshot peerDigest) {
+        if (replacement != null) {
+            return false;
+        }
+        RouteDigest.Snapshot difference = peerDigest.minus(routes.digest().snapshot());
+        if (!routes.isComplete()) {
+            return routes.hasRoomForCopy(difference.count());
+        }
+        repeatCount = difference.equals(lastDifference) ? repeatCount + 1 : 1;
+        lastDifference = difference;
+        return !difference.isZero() && repeatCount == 2;
     }
 
     @Override
@@ -155,10 +272,5 @@ final class PeerRealm implements RemoteDealer {
         } else {
             channel.loop().execute(() -> channel.query(realm, caller.id(), request, callback));
         }
-    }
-
-    @Override
-    public RemoteRealm[] asArray() {
-        return singletonArray;
     }
 }

@@ -5,7 +5,6 @@ import io.patchbay.core.realm.Realm;
 import io.patchbay.core.remote.RegistryEntry;
 import io.patchbay.core.remote.RouteDigest;
 import io.patchbay.core.remote.RouteEntry;
-import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +41,12 @@ final class RouteAdvertiser {
     private long syncRequestsReceived;
 
     private boolean started;
+
+    /** The change up to which all have been sent. Confined to the event loop. */
+    private long sentChange;
+
+    /** The change that must be sent before SYNC_COMPLETE. Confined to the event loop. */
+    private long barrierChange;
 
     private record Change(Realm realm, RegistryEntry entry) {}
 
@@ -88,12 +93,19 @@ final class RouteAdvertiser {
         }
         channel.writer.sendNumbers(
                 FrameType.ROUTE_MARK, sentUpTo, channel.protocol.host.clock().nextAfter(0));
+        boolean wasBeforeBarrier = sentChange < barrierChange;
+        sentChange = sentUpTo;
+        if (wasBeforeBarrier) {
+            sendSyncCompleteIfDone();
+        }
         if (hasMore) {
             channel.flow.whenDrained(() -> channel.loop().execute(this::sendChanges));
         }
     }
 
-    /** Sends all local routes and retained events of a realm, in batches. Thread-safe. */
+    /**
+     * Sends all local routes of a realm in batches, and announces its retained events. Thread-safe.
+     */
     void scheduleSnapshot(Realm realm) {
         channel.loop().execute(() -> sendSnapshot(realm));
     }
@@ -102,8 +114,7 @@ final class RouteAdvertiser {
         activeSnapshots += 2;
         sendEntries(realm, realm.dealer().registry().entries());
         sendEntries(realm, realm.broker().registry().entries());
-        Iterator<Uri> topics = realm.broker().retainedTopics();
-        channel.sendInBatches(() -> sendRetained(realm, topics));
+        channel.retainedEvents.announce(realm);
     }
 
     private void sendEntries(Realm realm, Iterator<? extends RegistryEntry> entries) {
@@ -130,7 +141,7 @@ final class RouteAdvertiser {
     }
 
     private void sendSyncCompleteIfDone() {
-        if (started && activeSnapshots == 0) {
+        if (started && activeSnapshots == 0 && sentChange >= barrierChange) {
             channel.writer.sendNumbers(FrameType.SYNC_COMPLETE, syncRequestsReceived);
         }
     }
@@ -164,6 +175,25 @@ final class RouteAdvertiser {
         return syncRequestsCompleted == syncRequestsSent.get();
     }
 
+    /** Like {@link #isSynced}, but also covers the retained events. */
+    boolean isCaughtUp() {
+        return isSynced() && channel.retainedEvents.isSynced();
+    }
+
+    /** Handles SYNC_BARRIER. Runs on the event loop. */
+    void onSyncBarrier() {
+        syncRequestsReceived++;
+        synchronized (changes) {
+            barrierChange = acknowledgements.lastChange();
+        }
+        sendSyncCompleteIfDone();
+    }
+
+    /** Counts a SYNC_REQUEST or SYNC_BARRIER that is about to be sent. Thread-safe. */
+    void expectSyncComplete() {
+        syncRequestsSent.incrementAndGet();
+    }
+
     private void sendBatch(Realm realm, Iterator<? extends RegistryEntry> entries) {
         var routes = new ArrayList<RouteEntry>();
         for (int i = 0; i < BATCH_SIZE && entries.hasNext(); i++) {
@@ -178,20 +208,6 @@ final class RouteAdvertiser {
         if (!routes.isEmpty()) {
             channel.writer.sendRoutes(realm, routes);
         }
-    }
-
-    /**
-     * Sends a batch of retained events, which the peer may have missed before it connected.
-     *
-     * @return whether more remain
-     */
-    private boolean sendRetained(Realm realm, Iterator<Uri> topics) {
-        for (int i = 0; i < BATCH_SIZE && topics.hasNext() && !channel.flow.isCongested(); i++) {
-            realm.broker()
-                    .retained(topics.next(), channel.loop().nanoTime())
-                    .forEach(event -> channel.writer.send(realm.clusterName(), 0, event));
-        }
-        return topics.hasNext();
     }
 
     /**
@@ -211,7 +227,7 @@ final class RouteAdvertiser {
 
     /** Requests a snapshot of the peer's routes in a realm. Thread-safe. */
     void requestSync(Realm realm) {
-        syncRequestsSent.incrementAndGet();
+        expectSyncComplete();
         channel.loop().execute(() -> channel.writer.sendControl(FrameType.SYNC_REQUEST, realm, 0));
     }
 }

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
@@ -34,6 +37,9 @@ public final class RoutingProtocol implements ClusterProtocol {
 
     final PeerNodes peerNodes;
     private final Map<Node, PeerNode> peers = new HashMap<>();
+
+    /** Completes when all fetches of retained events that are queued for a realm have ended. */
+    private final Map<Uri, CompletableFuture<Void>> retainedFetches = new ConcurrentHashMap<>();
 
     public RoutingProtocol(RouterHost host, RealmRegistry realms, PeerNodes peerNodes) {
         this.host = host;
@@ -86,6 +92,21 @@ public final class RoutingProtocol implements ClusterProtocol {
             peers.remove(peer.node(), peer);
         }
         host.releaseLoop(loop);
+    }
+
+    /**
+     * Starts a fetch of retained events after the realm's earlier ones.
+     *
+     * @param turn completes when the next fetch may start
+     */
+    void afterEarlierFetches(Uri realm, CompletableFuture<Void> turn, Runnable start) {
+        var allEnded = new CompletableFuture<Void>();
+        CompletableFuture<Void> earlier = retainedFetches.put(realm, allEnded);
+        var unused =
+                Objects.requireNonNullElse(earlier, CompletableFuture.<Void>completedFuture(null))
+                        .thenRun(start)
+                        .runAfterBoth(turn, () -> retainedFetches.remove(realm, allEnded))
+                        .whenComplete((done, failure) -> allEnded.complete(null));
     }
 
     /** Returns the realm with the given {@link Realm#clusterName}, or {@code null}. */

@@ -194,7 +194,8 @@ final class CallerSide {
         if (!call.callerState.calls().isOpen(call)) {
             return;
         }
-        if (error.equals(WampError.NO_AVAILABLE_CALLEE)) {
+        if (error.equals(WampError.NO_AVAILABLE_CALLEE)
+                || failedCallee.registration().isSpeculative()) {
             call.declinedBy(failedCallee);
         }
         Callee alternative = call.isPinned ? null : findAlternative(call, failedCallee);

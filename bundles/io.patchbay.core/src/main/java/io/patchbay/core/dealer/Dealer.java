@@ -35,6 +35,8 @@ import io.patchbay.wamp.codec.ProtocolViolationException;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.function.Supplier;
+
 /**
  * The WAMP dealer of one realm. It performs no I/O and owns no thread: each method runs on the
  * event loop of the session passed to it and hands off to the other session's event loop as needed.
@@ -45,36 +47,48 @@ public final class Dealer {
     /** Inter-node option that carries the registration pattern matched by a forwarded call. */
     static final String PATTERN = "pattern";
 
+    /** Inter-node option of a call whose node does not know which registration matches. */
+    static final String SPECULATIVE = "speculative";
+
     /** The room that a meta call needs, because its result cannot be refused afterwards. */
     private static final int META_RESULT_BYTES = 4096;
 
     private static final String SHUTTING_DOWN = "the router is shutting down";
 
     private final RouteRegistry<Registration> registry;
+    private final RemoteRegistrations remote;
     private final RegistrationTable registrations;
     private final BuiltInProcedures builtIns;
 
+    /**
+     * @param advertisingPeers supplies {@link RealmPeers#advertisingRealms}
+     */
     public Dealer(
             RealmPolicy policy,
             RealmPeers peers,
+            Supplier<RemoteDealer[]> advertisingPeers,
             RegistrationListener listener,
             BuiltInProcedures builtIns) {
-        this.registry = new RouteRegistry<>(policy.uri(), policy.memory());
-        this.registrations = new RegistrationTable(registry, peers, listener);
+        this.registry = new RouteRegistry<>(policy.uri());
+        this.remote =
+                new RemoteRegistrations(registry, advertisingPeers, policy.memory().remoteRoutes());
+        this.registrations = new RegistrationTable(registry, remote, peers, listener);
         this.builtIns = builtIns;
     }
 
+    /** Returns the local registrations, and the remote ones that are cached. */
     public UriRegistry<Registration> registry() {
         return registry;
     }
 
     /** Stops charging the routes of other nodes, because the realm is closing. */
     public void releaseMemory() {
-        registry.releaseMemory();
+        remote.releaseMemory();
     }
 
+    /** Returns the number of registrations that have local callees. */
     public int registrationCount() {
-        return registry.size();
+        return registrations.localCount();
     }
 
     public RegistrationTable registrations() {
@@ -121,6 +135,9 @@ public final class Dealer {
             return;
         }
         Registration registration = registrations.find(procedure);
+        if (registration == null && !procedure.isReserved()) {
+            registration = remote.speculate(procedure);
+        }
         Callee callee = registration == null ? null : registration.select(caller, options);
         if (callee == null) {
             validator.reject(
@@ -240,6 +257,9 @@ public final class Dealer {
      * match that it has not yet seen.
      */
     private @Nullable Registration findForwardedRegistration(Call message) {
+        if (message.options().bool(SPECULATIVE, false)) {
+            return registrations.findInRegistry(message.procedure());
+        }
         String pattern = message.options().string(PATTERN);
         return pattern == null
                 ? registry.find(MatchPolicy.EXACT, message.procedure())

@@ -42,20 +42,29 @@ public final class Registration extends RegistryEntry {
     /** All local and remote call targets, in policy order. */
     private volatile CallTarget[] targets = NO_CALLEES;
 
-    Registration(long id, Uri procedure, MatchPolicy match, InvocationPolicy policy, long created) {
-        super(id, match, created);
+    /** Whether the entry stays in the registry for its remote callees alone. */
+    boolean isCached;
+
+    private boolean isSpeculative;
+
+    Registration(long id, Uri procedure, MatchPolicy match, InvocationPolicy policy) {
+        super(id, match, System.currentTimeMillis());
         this.procedure = procedure.toString();
         this.balancers = policy.balancers();
     }
 
-    /** Creates a registration from a route advertised by another node. */
-    Registration(long id, RouteEntry route) {
-        this(
-                id,
-                route.uri(),
-                route.match(),
-                route.policy(),
-                Math.min(route.registeredMicros() / 1000, System.currentTimeMillis()));
+    /** Creates a registration, outside the registry, for a procedure that the peers may have. */
+    static Registration speculative(Uri procedure, List<RemoteDealer> peers) {
+        var policy = InvocationPolicy.FIRST;
+        var registration = new Registration(0, procedure, MatchPolicy.EXACT, policy);
+        registration.isSpeculative = true;
+        var route = new RouteEntry(true, MatchPolicy.EXACT, procedure, policy, 1, 0, List.of());
+        peers.forEach(peer -> registration.applyRouteUpdate(peer, route));
+        return registration;
+    }
+
+    boolean isSpeculative() {
+        return isSpeculative;
     }
 
     @Override
@@ -72,6 +81,10 @@ public final class Registration extends RegistryEntry {
         return List.of(callees);
     }
 
+    int localCalleeCount() {
+        return callees.length;
+    }
+
     /** Returns the number of callees on all nodes. */
     public int calleeCount() {
         int count = callees.length;
@@ -82,27 +95,26 @@ public final class Registration extends RegistryEntry {
     }
 
     @Override
-    public List<String> remoteNodes() {
-        return Arrays.stream(remoteGroups).map(group -> group.remoteRealm.node()).sorted().toList();
+    public boolean isEmpty() {
+        return callees.length == 0 && (remoteGroups.length == 0 || !isCached);
     }
 
     @Override
-    public boolean isEmpty() {
-        return callees.length == 0 && remoteGroups.length == 0;
+    public boolean isRemoteOnly() {
+        return callees.length == 0;
     }
 
-    /** Returns whether only routes of disconnected nodes remain. */
+    /** Returns whether no connected node has callees. */
     boolean isOrphaned() {
         return callees.length == 0
                 && Arrays.stream(remoteGroups)
                         .allMatch(group -> group.remoteRealm.isDisconnected());
     }
 
-    /** Subtracts the remote routes from their digests before this registration is replaced. */
-    void discardRemoteRoutes() {
-        for (RemoteCalleeGroup group : remoteGroups) {
-            group.remoteRealm.digest().add(localRoute(), -group.count);
-        }
+    /** Starts an {@linkplain #isOrphaned orphaned} registration anew. */
+    void reset(InvocationPolicy newPolicy) {
+        remoteGroups = NO_GROUPS;
+        adoptPolicy(newPolicy);
     }
 
     boolean tracksLoad() {
@@ -224,8 +236,7 @@ public final class Registration extends RegistryEntry {
         return callees.length > 0;
     }
 
-    @Override
-    public boolean hasRouteTo(RemoteRealm remoteRealm) {
+    boolean hasRouteTo(RemoteRealm remoteRealm) {
         return Arrays.stream(remoteGroups).anyMatch(group -> group.remoteRealm == remoteRealm);
     }
 
@@ -237,15 +248,11 @@ public final class Registration extends RegistryEntry {
      */
     boolean applyRouteUpdate(RemoteDealer remoteRealm, RouteEntry route) {
         var groups = new ArrayList<RemoteCalleeGroup>(remoteGroups.length + 1);
-        int previousCount = 0;
         for (RemoteCalleeGroup group : remoteGroups) {
-            if (group.remoteRealm == remoteRealm) {
-                previousCount = group.count;
-            } else {
+            if (group.remoteRealm != remoteRealm) {
                 groups.add(group);
             }
         }
-        remoteRealm.digest().add(route, route.count() - previousCount);
         if (route.count() > 0) {
             groups.add(new RemoteCalleeGroup(this, remoteRealm, route));
         }

@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /**
@@ -44,12 +45,23 @@ public final class RegistrationTable {
     private final RouteRegistry<Registration> registry;
     private final RealmPeers peers;
     private final RegistrationListener listener;
+    private final RemoteRegistrations remote;
+    private final AtomicInteger localCount = new AtomicInteger();
 
     RegistrationTable(
-            RouteRegistry<Registration> registry, RealmPeers peers, RegistrationListener listener) {
+            RouteRegistry<Registration> registry,
+            RemoteRegistrations remote,
+            RealmPeers peers,
+            RegistrationListener listener) {
+        this.remote = remote;
         this.registry = registry;
         this.peers = peers;
         this.listener = listener;
+    }
+
+    /** Returns the number of registrations that have local callees. Thread-safe. */
+    int localCount() {
+        return localCount.get();
     }
 
     public void register(DealerSession state, Register message) {
@@ -93,7 +105,7 @@ public final class RegistrationTable {
         var operation =
                 new RegisterOperation(
                         state, procedure, isForceDenied ? options.unforced() : options);
-        Registration entry = registry.compute(options.match(), procedure, operation::join);
+        registry.update(options.match(), procedure, operation::registration, operation::join);
         Callee callee = operation.callee;
         if (callee == null) {
             session.quota().releaseRegistration();
@@ -106,7 +118,8 @@ public final class RegistrationTable {
                                 + procedure
                                 + "' is not granted");
             } else {
-                rejectConflict(validator, Objects.requireNonNull(entry), options.policy());
+                rejectConflict(
+                        validator, Objects.requireNonNull(operation.conflicting), options.policy());
             }
         } else {
             state.registrations().put(callee.registration().id(), callee);
@@ -133,6 +146,7 @@ public final class RegistrationTable {
         final Uri procedure;
         final RegisterOptions options;
         @Nullable Callee callee;
+        @Nullable Registration conflicting;
         List<Callee> superseded = List.of();
 
         RegisterOperation(DealerSession state, Uri procedure, RegisterOptions options) {
@@ -141,22 +155,18 @@ public final class RegistrationTable {
             this.options = options;
         }
 
-        Registration join(@Nullable Registration entry, UriRegistry<Registration>.IdSource ids) {
-            if (entry != null && !entry.isOrphaned()) {
-                if (canShare(entry)) {
-                    onJoined(entry.join(state, options), false);
-                } else if (options.isForced() && canReplace(entry)) {
-                    replaceCallees(entry);
-                }
-                return entry;
+        void join(Registration entry) {
+            remote.load(entry);
+            if (entry.isOrphaned()) {
+                entry.reset(options.policy());
+                onJoined(entry.join(state, options), true);
+            } else if (canShare(entry)) {
+                onJoined(entry.join(state, options), false);
+            } else if (options.isForced() && canReplace(entry)) {
+                replaceCallees(entry);
+            } else {
+                conflicting = entry;
             }
-            if (entry != null) {
-                entry.discardRemoteRoutes();
-                registry.release(entry, ids);
-            }
-            Registration created = ids.create(this::registration);
-            onJoined(created.join(state, options), true);
-            return created;
         }
 
         /**
@@ -177,13 +187,15 @@ public final class RegistrationTable {
         private void onJoined(Callee newCallee, boolean isNew) {
             callee = newCallee;
             Registration registration = newCallee.registration();
+            if (registration.localCalleeCount() == 1) {
+                localCount.incrementAndGet();
+            }
             peers.onRouteChanged(registration, 1);
             listener.registered(state.session(), registration, isNew);
         }
 
         private Registration registration(long id) {
-            return new Registration(
-                    id, procedure, options.match(), options.policy(), System.currentTimeMillis());
+            return new Registration(id, procedure, options.match(), options.policy());
         }
 
         private boolean canShare(Registration entry) {
@@ -247,11 +259,15 @@ public final class RegistrationTable {
         return true;
     }
 
-    /**
-     * Returns the best matching registration, or {@code null}. Application patterns never match
-     * reserved procedures. Thread-safe.
-     */
+    /** Returns the best matching registration on any node, or {@code null}. Thread-safe. */
     public @Nullable Registration find(Uri procedure) {
+        Registration known = findInRegistry(procedure);
+        boolean isBest = known != null && known.match() == MatchPolicy.EXACT;
+        return isBest || procedure.isReserved() ? known : remote.bestMatch(procedure, known);
+    }
+
+    /** Application patterns never match reserved procedures. */
+    @Nullable Registration findInRegistry(Uri procedure) {
         Registration found = registry.bestMatch(procedure);
         if (found == null || found.match() == MatchPolicy.EXACT) {
             return found;
@@ -260,28 +276,38 @@ public final class RegistrationTable {
     }
 
     /**
-     * Applies a route advertised by another node. Thread-safe.
-     *
-     * @return {@code false} if the route exceeds the registry's limits
+     * Applies a peer's route to the registry, if that has an entry for it. The route must be in the
+     * peer's summary already, from which new entries are loaded. Thread-safe.
      */
-    public boolean applyRouteUpdate(RemoteDealer remoteRealm, RouteEntry route) {
-        return registry.update(
-                route,
-                id -> new Registration(id, route),
-                registration -> {
-                    boolean isForced = registration.isForcedBy(route);
-                    if (registration.applyRouteUpdate(remoteRealm, route)) {
-                        registration
-                                .callees()
-                                .forEach(callee -> revokeSuperseded(callee, isForced));
-                    }
-                });
+    public void applyRouteUpdate(RemoteDealer peer, RouteEntry route) {
+        registry.update(route.match(), route.uri(), null, entry -> apply(entry, peer, route));
     }
 
-    /** Removes a disconnected node from the registration. Thread-safe. */
-    public void removeRoute(RemoteDealer remoteRealm, Registration registration) {
-        if (registration.hasRouteTo(remoteRealm)) {
-            applyRouteUpdate(remoteRealm, registration.localRoute().withdrawn());
+    /** Updates an entry from a peer's summary, after the peer was lost or resynced. Thread-safe. */
+    public void refresh(RemoteDealer peer, Registration registration) {
+        registry.update(
+                registration.match(),
+                registration.uri(),
+                null,
+                entry ->
+                        apply(
+                                entry,
+                                peer,
+                                peer.routes().registrations().registration(entry.pattern())));
+    }
+
+    private void apply(Registration entry, RemoteDealer peer, @Nullable RouteEntry route) {
+        if (route != null && !peer.isDisconnected()) {
+            applyAndResolveConflict(entry, peer, route);
+        } else if (entry.hasRouteTo(peer)) {
+            applyAndResolveConflict(entry, peer, entry.localRoute().withdrawn());
+        }
+    }
+
+    private void applyAndResolveConflict(Registration entry, RemoteDealer peer, RouteEntry route) {
+        boolean isForced = entry.isForcedBy(route);
+        if (entry.applyRouteUpdate(peer, route)) {
+            entry.callees().forEach(callee -> revokeSuperseded(callee, isForced));
         }
     }
 
@@ -337,6 +363,9 @@ public final class RegistrationTable {
     private void removeCallee(Callee callee, RouterSession initiator) {
         Registration registration = callee.registration();
         if (registration.leave(callee)) {
+            if (!registration.hasLocalSessions()) {
+                localCount.decrementAndGet();
+            }
             peers.onRouteChanged(registration, -1);
             listener.unregistered(initiator, callee.session(), registration);
         }

@@ -64,6 +64,9 @@ final class RemoteCallee extends Callee {
     @Override
     Dict details(PendingCall call, long timeout) {
         Dict options = call.options.forwarded(call.receivesProgress, timeout);
+        if (registration().isSpeculative()) {
+            return options.with(Dealer.SPECULATIVE, true);
+        }
         return registration().match() == MatchPolicy.EXACT
                 ? options
                 : options.with("match", registration().match().wireName())

@@ -5,7 +5,6 @@ import io.patchbay.core.broker.EventHistory;
 import io.patchbay.core.broker.EventPosition;
 import io.patchbay.core.broker.HistoryEvent;
 import io.patchbay.core.broker.HistoryQuery;
-import io.patchbay.core.broker.Subscription;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.session.IdentityCodec;
 import io.patchbay.core.session.RouterSession;
@@ -53,23 +52,21 @@ final class EventHistoryProcedures {
 
     void getEvents(MetaCall call) {
         EventHistoryArguments filter = EventHistoryArguments.of(call);
-        Subscription subscription = subscriptions.find(call);
-        Runnable query = () -> getEvents(call, subscription, filter);
-        call.caller()
-                .authorization()
-                .whenReady(
-                        Action.SUBSCRIBE,
-                        subscription.uri(),
-                        subscription.match(),
-                        Dict.EMPTY,
-                        query);
+        subscriptions.resolve(
+                call,
+                (match, uri) -> {
+                    Runnable query = () -> getEvents(call, match, uri, filter);
+                    call.caller()
+                            .authorization()
+                            .whenReady(Action.SUBSCRIBE, uri, match, Dict.EMPTY, query);
+                });
     }
 
     /** Runs the query if the caller is authorized to subscribe to the topic. */
-    private void getEvents(MetaCall call, Subscription subscription, EventHistoryArguments filter) {
-        if (call.validator()
-                .authorizeOrReject(Action.SUBSCRIBE, subscription.uri(), subscription.match())) {
-            resolveBounds(call, filter, resolved -> gather(call, subscription, resolved));
+    private void getEvents(
+            MetaCall call, MatchPolicy match, Uri uri, EventHistoryArguments filter) {
+        if (call.validator().authorizeOrReject(Action.SUBSCRIBE, uri, match)) {
+            resolveBounds(call, filter, resolved -> gather(call, match, uri, resolved));
         }
     }
 
@@ -117,14 +114,14 @@ final class EventHistoryProcedures {
                 .toList();
     }
 
-    private void gather(MetaCall call, Subscription subscription, EventHistoryArguments filter) {
+    private void gather(MetaCall call, MatchPolicy match, Uri uri, EventHistoryArguments filter) {
         RouterSession caller = call.caller();
         Uri topic = filter.topic();
         Payload arguments =
                 Payload.of(
-                        subscription.id(),
-                        subscription.match().wireName(),
-                        subscription.uri().toString(),
+                        call.id(0, "subscription"),
+                        match.wireName(),
+                        uri.toString(),
                         topic == null ? "" : topic.toString(),
                         IdentityCodec.encode(caller.identity()),
                         filter.from().timestampMicros(),

@@ -1,11 +1,17 @@
 package io.patchbay.core.meta;
 
+import io.patchbay.api.management.ManagementCall;
 import io.patchbay.core.broker.Subscription;
 import io.patchbay.core.dealer.Registration;
+import io.patchbay.core.dealer.RemoteDealer;
 import io.patchbay.core.realm.Realm;
+import io.patchbay.core.registry.UriPattern;
+import io.patchbay.core.remote.RegistryEntry;
 import io.patchbay.wamp.Uri;
 
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -13,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -22,19 +29,38 @@ import java.util.stream.Stream;
 record LocalRegistryQueries(Realm realm) {
     static final Uri CALLEES = Uri.of("bondy.registration.callee.list");
     static final Uri REGISTRATIONS = Uri.of("bondy.registration.callee.get");
-    static final Uri SUBSCRIBERS = Uri.of("bondy.subscription.get");
-    static final Uri ALL_SUBSCRIBERS = Uri.of("bondy.subscription.summary");
 
     static final Long ANY = 0L;
 
-    /** Returns the inter-node query handlers, each of which responds with a list of numbers. */
+    /** Returns the inter-node query handlers, each of which responds with a list. */
     Map<Uri, MetaProcedure> nodeQueries() {
-        return Map.of(
-                CALLEES, async(call -> callees(call.required(0, "procedure"), call.id(1, "limit"))),
+        var queries = new HashMap<Uri, MetaProcedure>();
+        queries.put(
+                CALLEES,
+                async(call -> callees(call.required(0, "procedure"), call.id(1, "limit"))));
+        queries.put(
                 REGISTRATIONS,
-                        async(call -> registrations(call.id(0, "session"), call.id(1, "limit"))),
-                SUBSCRIBERS, async(call -> subscribers(call.list(0, "subscriptions"))),
-                ALL_SUBSCRIBERS, async(call -> List.of(subscribers())));
+                async(call -> registrations(call.id(0, "session"), call.id(1, "limit"))));
+        for (RegistryKind kind : RegistryKind.values()) {
+            queries.put(
+                    kind.listQuery,
+                    async(
+                            call ->
+                                    encode(
+                                            list(
+                                                    kind,
+                                                    PageRequest.of(call),
+                                                    call.string(0, "search")))));
+            queries.put(
+                    kind.getQuery,
+                    call -> call.respondWith(encode(get(kind, call.list(0, "ids")))));
+            queries.put(kind.summaryQuery, async(call -> List.of(summary(kind, false).encode())));
+        }
+        return queries;
+    }
+
+    private static List<?> encode(List<EntryReport> reports) {
+        return reports.stream().map(EntryReport::encode).toList();
     }
 
     /**
@@ -91,18 +117,74 @@ record LocalRegistryQueries(Realm realm) {
                 .toList();
     }
 
-    /** Returns the local subscriber count of each subscription. */
-    List<Long> subscribers(List<?> subscriptions) {
-        var counts = new ArrayList<Long>();
-        for (Object id : subscriptions) {
-            Subscription found = realm.broker().registry().get((Long) id);
-            counts.add(found == null ? 0L : found.subscriberCount());
-        }
-        return counts;
+    /** Returns one page in ascending ID order. Concurrent changes may or may not be reflected. */
+    List<EntryReport> list(RegistryKind kind, PageRequest page, String search) {
+        Predicate<String> filter = ManagementCall.searchFilter(search);
+        return kind.registry(realm)
+                .streamFrom(page.firstId())
+                .filter(entry -> filter.test(entry.uri().toString()) && isVisible(entry))
+                .limit(page.limit())
+                .map(this::report)
+                .toList();
     }
 
-    /** Returns the total number of local subscribers. */
-    long subscribers() {
-        return realm.broker().registry().stream().mapToLong(Subscription::subscriberCount).sum();
+    /** Returns those of the entries that exist on this node. */
+    List<EntryReport> get(RegistryKind kind, List<?> ids) {
+        var reports = new ArrayList<EntryReport>();
+        for (Object id : ids) {
+            RegistryEntry entry = kind.registry(realm).get(((Number) id).longValue());
+            if (entry != null && isVisible(entry)) {
+                reports.add(report(entry));
+            }
+        }
+        return reports;
+    }
+
+    /**
+     * Counts the local sessions of all entries, but only those entries that no other node counts.
+     *
+     * @param isRequester whether this node adds up the summaries
+     */
+    RegistrySummary summary(RegistryKind kind, boolean isRequester) {
+        var summary = new RegistrySummary();
+        kind.registry(realm).stream()
+                .filter(LocalRegistryQueries::isVisible)
+                .forEach(
+                        entry ->
+                                summary.add(
+                                        report(entry), isCountedHere(kind, entry, isRequester)));
+        return summary;
+    }
+
+    /**
+     * An entry is counted by the first node, in name order, that has sessions for it. One without
+     * sessions exists on all nodes, and is counted by the requester.
+     */
+    private boolean isCountedHere(RegistryKind kind, RegistryEntry entry, boolean isRequester) {
+        UriPattern pattern = entry.pattern();
+        Stream<RemoteDealer> holders =
+                Arrays.stream(realm.advertisingRealms())
+                        .filter(peer -> !peer.isDisconnected())
+                        .filter(peer -> kind.summary(peer.routes()).contains(pattern));
+        return entry.hasLocalSessions()
+                ? holders.noneMatch(peer -> peer.node().compareTo(peer.localNodeName()) < 0)
+                : isRequester && holders.findAny().isEmpty();
+    }
+
+    /** Returns {@code false} for registrations without local callees other than trusted ones. */
+    private static boolean isVisible(RegistryEntry entry) {
+        return !(entry instanceof Registration registration) || !sessions(registration).isEmpty();
+    }
+
+    private EntryReport report(RegistryEntry entry) {
+        String invoke =
+                entry instanceof Registration registration ? registration.policy().wireName() : "";
+        long sessions =
+                entry instanceof Registration registration
+                        ? sessions(registration).size()
+                        : ((Subscription) entry).subscriberCount();
+        List<String> nodes = sessions == 0 ? List.of() : List.of(realm.peers().localNodeName());
+        return new EntryReport(
+                entry.id(), entry.match(), entry.uri(), entry.created(), invoke, sessions, nodes);
     }
 }

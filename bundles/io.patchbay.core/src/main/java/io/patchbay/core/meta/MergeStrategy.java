@@ -1,11 +1,16 @@
 package io.patchbay.core.meta;
 
+import io.patchbay.core.realm.Realm;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -21,8 +26,25 @@ enum MergeStrategy {
     EARLIEST,
     /** Merges history events, newest first. */
     LATEST,
-    /** Uses the first successful result, because only one node hosts the session. */
+    /** Like {@link #UNION}, but the result is {@code null} instead of an empty list. */
+    UNION_OR_NULL,
+
+    /** Like {@link #UNION}, for dictionaries that have an ID list per match policy. */
+    UNION_BY_POLICY,
+
+    /** Uses the first result that is not {@code null}. */
+    FIRST_FOUND,
+
+    /** Uses the first successful result, because any node that has the object knows the answer. */
     ANY;
+
+    /** The procedures that the route summaries answer, unless they are incomplete. */
+    private static final Map<String, MergeStrategy> WITHOUT_ROUTES =
+            Map.of(
+                    "wamp.registration.lookup", FIRST_FOUND,
+                    "wamp.registration.match", FIRST_FOUND,
+                    "wamp.subscription.lookup", FIRST_FOUND,
+                    "wamp.subscription.match", UNION_OR_NULL);
 
     private static final Map<String, MergeStrategy> BY_PROCEDURE =
             Map.ofEntries(
@@ -34,17 +56,27 @@ enum MergeStrategy {
                     Map.entry("wamp.session.kill_by_authrole", SUM),
                     Map.entry("wamp.session.kill_all", SUM),
                     Map.entry("wamp.session.modify_details", ANY),
+                    Map.entry("wamp.registration.list", UNION_BY_POLICY),
+                    Map.entry("wamp.registration.get", ANY),
+                    Map.entry("wamp.registration.count_callees", ANY),
                     Map.entry("wamp.registration.list_callees", UNION),
                     Map.entry("wamp.registration.remove_callee", ANY),
+                    Map.entry("wamp.subscription.list", UNION_BY_POLICY),
+                    Map.entry("wamp.subscription.get", ANY),
                     Map.entry("wamp.subscription.list_subscribers", UNION),
                     Map.entry("wamp.subscription.count_subscribers", SUM),
                     Map.entry("wamp.subscription.remove_subscriber", ANY));
 
     /** Returns the strategy of a procedure, or {@code null} if it has none. */
-    static @Nullable MergeStrategy of(String procedure, boolean followsCrossbar) {
-        return followsCrossbar && procedure.equals("wamp.session.kill_by_authrole")
-                ? UNION
-                : BY_PROCEDURE.get(procedure);
+    static @Nullable MergeStrategy of(String procedure, Realm realm) {
+        if (realm.policy().followsCrossbar() && procedure.equals("wamp.session.kill_by_authrole")) {
+            return UNION;
+        }
+        boolean lacksRoutes =
+                WITHOUT_ROUTES.containsKey(procedure)
+                        && Arrays.stream(realm.advertisingRealms())
+                                .anyMatch(peer -> !peer.routes().isComplete());
+        return (lacksRoutes ? WITHOUT_ROUTES : BY_PROCEDURE).get(procedure);
     }
 
     /** Accepts a list, because a change of the realm's conventions reaches the nodes one by one. */
@@ -60,15 +92,43 @@ enum MergeStrategy {
         Stream<Object> values = results.stream().map(result -> result.args().get(0));
         return switch (this) {
             case SUM -> Payload.of(values.mapToLong(MergeStrategy::count).sum());
-            case UNION -> {
-                Stream<Long> ids =
-                        values.filter(List.class::isInstance)
-                                .flatMap(list -> ((List<?>) list).stream())
-                                .map(id -> ((Number) id).longValue());
-                yield Payload.of(ids.distinct().sorted().limit(limit).toList());
+            case UNION -> Payload.of(union(values, limit));
+            case UNION_OR_NULL -> {
+                List<Long> ids = union(values, limit);
+                yield ids.isEmpty() ? results.get(0) : Payload.of(ids);
             }
+            case UNION_BY_POLICY -> Payload.of(unionByPolicy(values.toList(), limit));
+            case FIRST_FOUND ->
+                    values.filter(Objects::nonNull)
+                            .findFirst()
+                            .map(id -> Payload.of(id))
+                            .orElse(results.get(0));
             case EARLIEST, LATEST -> EventHistoryResults.merge(results, limit, this == LATEST);
             case ANY -> results.get(0);
         };
+    }
+
+    private static List<Long> union(Stream<?> lists, int limit) {
+        return lists.filter(List.class::isInstance)
+                .flatMap(list -> ((List<?>) list).stream())
+                .map(id -> ((Number) id).longValue())
+                .distinct()
+                .sorted()
+                .limit(limit)
+                .toList();
+    }
+
+    /** The limit applies to all policies together. */
+    private static Map<String, List<Long>> unionByPolicy(List<Object> results, int limit) {
+        var byPolicy = new LinkedHashMap<String, List<Long>>();
+        for (MatchPolicy policy : MatchPolicy.values()) {
+            String name = policy.wireName();
+            byPolicy.put(
+                    name, union(results.stream().map(ids -> ((Map<?, ?>) ids).get(name)), limit));
+        }
+        List<Long> page = union(byPolicy.values().stream(), limit);
+        byPolicy.replaceAll(
+                (name, ids) -> ids.stream().takeWhile(id -> id <= page.getLast()).toList());
+        return byPolicy;
     }
 }

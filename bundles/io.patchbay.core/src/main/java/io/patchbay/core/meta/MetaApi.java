@@ -109,8 +109,7 @@ public final class MetaApi implements RealmMetaApi {
 
     /** Returns a procedure that also runs the call on the other nodes, if it needs their state. */
     private MetaProcedure clusterWide(MetaProcedure local, Message.Call message) {
-        MergeStrategy strategy =
-                MergeStrategy.of(message.procedure().toString(), realm.policy().followsCrossbar());
+        MergeStrategy strategy = MergeStrategy.of(message.procedure().toString(), realm);
         RemoteRealm[] peers = strategy == null ? RemoteRealm.NONE : realm.remoteRealms();
         if (strategy == null || peers.length == 0) {
             return local;

@@ -91,7 +91,7 @@ public final class MetaEvents implements RealmEventListener {
             RouterSession initiator, RouterSession session, Registration registration) {
         Supplier<Payload> ids = ids(session, registration.id());
         publish(initiator, REGISTRATION_META_API, ON_UNREGISTER, ids);
-        if (registration.isEmpty()) {
+        if (registration.calleeCount() == 0) {
             publish(initiator, REGISTRATION_META_API, ON_DELETE_REGISTRATION, ids);
         }
     }

@@ -3,12 +3,15 @@ package io.patchbay.core.meta;
 import io.patchbay.core.dealer.Registration;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmSession;
+import io.patchbay.core.remote.RouteSummary;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Arrays;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Implements {@code wamp.registration.*}.
@@ -33,6 +36,13 @@ final class RegistrationProcedures extends RegistryProcedures<Registration> {
     @Override
     boolean revoke(RealmSession member, long entry, @Nullable String reason) {
         return member.revokeRegistration(entry, reason);
+    }
+
+    @Override
+    Stream<RouteSummary> remoteRoutes() {
+        return Arrays.stream(realm.advertisingRealms())
+                .filter(peer -> !peer.isDisconnected())
+                .map(peer -> peer.routes().registrations());
     }
 
     /** Responds with the ID of the best matching registration, or {@code null}. */

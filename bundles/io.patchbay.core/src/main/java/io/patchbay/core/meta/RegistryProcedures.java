@@ -3,8 +3,10 @@ package io.patchbay.core.meta;
 import io.patchbay.core.dealer.Registration;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmSession;
+import io.patchbay.core.registry.UriPattern;
 import io.patchbay.core.registry.UriRegistry;
 import io.patchbay.core.remote.RegistryEntry;
+import io.patchbay.core.remote.RouteSummary;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
@@ -19,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /** The meta procedures common to registrations and subscriptions. */
 abstract class RegistryProcedures<E extends RegistryEntry> {
@@ -64,7 +67,7 @@ abstract class RegistryProcedures<E extends RegistryEntry> {
         page.forEach(
                 call.caller(),
                 registry.from(page.firstId()),
-                entry -> true,
+                entry -> !entry.isRemoteOnly(),
                 entry -> Objects.requireNonNull(ids.get(entry.match().wireName())).add(entry.id()),
                 () -> call.respond(ids));
     }
@@ -72,9 +75,20 @@ abstract class RegistryProcedures<E extends RegistryEntry> {
     /** Responds with the ID of the entry with the exact URI and match policy, or {@code null}. */
     private void lookup(MetaCall call) {
         MatchPolicy match = MatchPolicy.of(MetaCall.dict("options", call.get(1)));
-        E found = registry.find(match, Uri.of(call.string(0, "uri")));
-        call.respondWith(found == null ? null : found.id());
+        Uri uri = Uri.of(call.string(0, "uri"));
+        E found = registry.find(match, uri);
+        if (found != null) {
+            call.respond(found.id());
+        } else {
+            UriPattern pattern = UriPattern.ofValid(match, uri);
+            boolean isRemote =
+                    pattern != null && remoteRoutes().anyMatch(routes -> routes.contains(pattern));
+            call.respondWith(isRemote ? registry.idOf(match, uri) : null);
+        }
     }
+
+    /** Returns the summaries of the peers' entries. */
+    abstract Stream<RouteSummary> remoteRoutes();
 
     /** Returns the details of an entry, as reported by the meta API. */
     static Map<String, Object> details(RegistryEntry entry) {
@@ -114,14 +128,18 @@ abstract class RegistryProcedures<E extends RegistryEntry> {
         }
     }
 
-    /** Returns the entry identified by the first argument, which must exist. */
+    /** Returns the entry identified by the first argument, which must exist on this node. */
     E find(MetaCall call) {
         long id = call.id(0, entryType);
         E found = registry.get(id);
-        if (found == null) {
-            throw new MetaCallException(noSuchEntry, "there is no " + entryType + " " + id);
+        if (found == null || found.isRemoteOnly()) {
+            throw notFound(id);
         }
         return found;
+    }
+
+    MetaCallException notFound(long id) {
+        return new MetaCallException(noSuchEntry, "there is no " + entryType + " " + id);
     }
 
     /** Formats an ISO 8601 timestamp with exactly three fractional digits. */

@@ -115,11 +115,11 @@ public final class RoutingProcedures implements ManagementProcedures {
                 inRealm("registration.get", "Get a registration", registration)
                         .returns(REGISTRATION)
                         .route("GET /realms/{realm}/registrations/{registration}")
-                        .answers(call -> views(call).registration()),
+                        .handledBy(call -> views(call).registration()),
                 inRealm("registration.summary", "Count the registrations")
                         .returns(REGISTRATION_SUMMARY)
                         .route("GET /realms/{realm}/registrations_summary")
-                        .answers(call -> views(call).registrationSummary()),
+                        .handledBy(call -> views(call).registrationSummary()),
                 inRealm("registration.callee.list", "List the callees", procedure, LIMIT)
                         .returns(CALLEE.list())
                         .route("GET /realms/{realm}/callees")

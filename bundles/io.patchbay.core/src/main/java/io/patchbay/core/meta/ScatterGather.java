@@ -235,13 +235,18 @@ final class ScatterGather {
 
     /** Returns the error for a session that no node has reported. */
     WampException sessionNotFound(long id) {
+        return notFound("session", id);
+    }
+
+    /** Returns the error for an object that no node has reported. */
+    WampException notFound(String type, long id) {
         Set<String> nodes = unansweredNodes();
         String text =
                 nodes.isEmpty()
-                        ? "there is no session " + id
-                        : "session %d was not found, but nodes %s did not respond"
-                                .formatted(id, nodes);
-        return ManagementError.exception(ManagementError.NOT_FOUND, text, "session");
+                        ? "there is no " + type + " " + id
+                        : "%s %d was not found, but nodes %s did not respond"
+                                .formatted(type, id, nodes);
+        return ManagementError.exception(ManagementError.NOT_FOUND, text, type);
     }
 
     /** Adds the names of any nodes without a result to the response's keyword arguments. */

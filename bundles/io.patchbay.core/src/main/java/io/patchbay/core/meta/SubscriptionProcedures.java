@@ -3,13 +3,22 @@ package io.patchbay.core.meta;
 import io.patchbay.core.broker.Subscription;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmSession;
+import io.patchbay.core.registry.MatchCandidates;
+import io.patchbay.core.registry.UriPattern;
+import io.patchbay.core.remote.RouteSummary;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Implements {@code wamp.subscription.*}.
@@ -42,10 +51,44 @@ final class SubscriptionProcedures extends RegistryProcedures<Subscription> {
      */
     private void match(MetaCall call) {
         var collector = new PageCollector(PageRequest.of(call));
-        registry.forEachMatch(
-                Uri.of(call.string(0, "topic")), found -> collector.offer(found.id()));
+        Uri topic = Uri.of(call.string(0, "topic"));
+        var found = new LinkedHashSet<Long>();
+        registry.forEachMatch(topic, subscription -> found.add(subscription.id()));
+        var candidates = new MatchCandidates(topic);
+        Consumer<UriPattern> addRemote =
+                route -> found.add(registry.idOf(route.match(), route.uri()));
+        remoteRoutes().forEach(routes -> routes.forEachMatch(candidates, addRemote));
+        found.forEach(collector::offer);
         List<Long> ids = collector.ids();
         call.respondWith(ids.isEmpty() ? null : ids);
+    }
+
+    @Override
+    Stream<RouteSummary> remoteRoutes() {
+        return Arrays.stream(realm.advertisingRealms()).map(peer -> peer.routes().subscriptions());
+    }
+
+    /**
+     * Finds the subscription identified by the first argument on any node, and passes its pattern
+     * to the callback on the caller's event loop. Rejects the call if there is none.
+     */
+    void resolve(MetaCall call, BiConsumer<MatchPolicy, Uri> callback) {
+        long id = call.id(0, "subscription");
+        Subscription local = registry.get(id);
+        if (local != null) {
+            callback.accept(local.match(), local.uri());
+            return;
+        }
+        ScatterGather.query(
+                call,
+                realm,
+                RegistryKind.SUBSCRIPTION.getQuery,
+                List.of(id),
+                remote -> {
+                    Object found = remote.values().findAny().orElseThrow(() -> notFound(id));
+                    EntryReport report = EntryReport.decode(found);
+                    callback.accept(report.match(), report.uri());
+                });
     }
 
     private void listSubscribers(MetaCall call) {

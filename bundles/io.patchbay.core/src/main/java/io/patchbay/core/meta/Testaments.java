@@ -13,6 +13,7 @@ import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.realm.Feature;
 import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.Publish;
@@ -55,7 +56,7 @@ final class Testaments {
     /** The replicas whose node is unreachable. */
     private final Map<Long, Replica> orphaned = new ConcurrentHashMap<>();
 
-    /** Is charged for the replicas, which the node of their session has already admitted. */
+    /** Is charged for the replicas. It refuses them rather than have local sessions shed. */
     private final MemoryAccount replicaMemory;
 
     private record Replica(Node node, SessionTestaments testaments, long bytes) {}
@@ -199,8 +200,10 @@ final class Testaments {
             var testaments = new SessionTestaments(realm.broker(), surrogate);
             testaments.decode(encoded);
             long bytes = REPLICA_BYTES + testaments.heapBytes();
-            replicaMemory.adjust(bytes);
-            release(replicas.put(caller.id(), new Replica(node, testaments, bytes)));
+            release(replicas.remove(caller.id()));
+            if (replicaMemory.tryReserve(bytes, Use.STATE)) {
+                replicas.put(caller.id(), new Replica(node, testaments, bytes));
+            }
         }
         call.respond();
     }

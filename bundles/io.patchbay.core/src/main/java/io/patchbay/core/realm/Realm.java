@@ -6,11 +6,13 @@ import io.patchbay.core.broker.Broker;
 import io.patchbay.core.broker.EventHistoryStore;
 import io.patchbay.core.dealer.BuiltInProcedures;
 import io.patchbay.core.dealer.Dealer;
+import io.patchbay.core.dealer.RemoteDealer;
 import io.patchbay.core.quota.QuotaTracker;
 import io.patchbay.core.remote.RealmPeers;
 import io.patchbay.core.remote.RegistryEntry;
 import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.remote.RouteDigest;
+import io.patchbay.core.runtime.CopyOnWriteArrays;
 import io.patchbay.core.session.RealmPolicy;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.realm.Feature;
@@ -22,6 +24,7 @@ import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.Map;
@@ -52,6 +55,8 @@ public final class Realm implements RealmPeers {
     private final AtomicBoolean reauthorizationScheduled = new AtomicBoolean();
     private final long generation;
     private final Uri clusterName;
+    private final Object advertisingLock = new Object();
+    private volatile RemoteDealer[] advertisingRealms = {};
     private volatile boolean closed;
 
     Realm(
@@ -71,7 +76,7 @@ public final class Realm implements RealmPeers {
         this.listener = listenerFactory.apply(this);
         this.broker = new Broker(policy, historyStore, this, listener);
         BuiltInProcedures builtIns = (caller, call) -> meta().tryHandle(caller, call);
-        this.dealer = new Dealer(policy, this, listener, builtIns);
+        this.dealer = new Dealer(policy, this, this::advertisingRealms, listener, builtIns);
         this.meta = metaFactory.apply(this);
         broker.setHistoryRules(policy.historyRules());
         broker.history().restore();
@@ -126,6 +131,27 @@ public final class Realm implements RealmPeers {
     @Override
     public RemoteRealm[] remoteRealms() {
         return peers.remoteRealms(this);
+    }
+
+    @Override
+    public RemoteDealer[] advertisingRealms() {
+        return advertisingRealms;
+    }
+
+    /** Starts routing by the routes of a peer. */
+    public void addAdvertisingRealm(RemoteDealer peer) {
+        synchronized (advertisingLock) {
+            advertisingRealms = CopyOnWriteArrays.with(advertisingRealms, peer);
+            if (closed) {
+                peer.releaseMemory();
+            }
+        }
+    }
+
+    public void removeAdvertisingRealm(RemoteDealer peer) {
+        synchronized (advertisingLock) {
+            advertisingRealms = CopyOnWriteArrays.without(advertisingRealms, peer);
+        }
     }
 
     @Override
@@ -230,6 +256,9 @@ public final class Realm implements RealmPeers {
         closed = true;
         broker.releaseMemory();
         dealer.releaseMemory();
+        synchronized (advertisingLock) {
+            Arrays.stream(advertisingRealms).forEach(RemoteRealm::releaseMemory);
+        }
         meta.releaseMemory();
         sessions.values().forEach(member -> member.session().memory().account().close());
         sessions.values()

@@ -131,6 +131,11 @@ public class UriRegistry<E> {
         };
     }
 
+    /** Returns the ID that an entry has on every node, unless it collides with another. */
+    public long idOf(MatchPolicy match, Uri uri) {
+        return hash(realm.toString(), " ", match.wireName(), " ", uri.toString());
+    }
+
     /** Allocates and releases entry IDs. */
     public final class IdSource {
         private final MatchPolicy match;
@@ -147,7 +152,7 @@ public class UriRegistry<E> {
          * ID is used.
          */
         public E create(LongFunction<E> factory) {
-            long id = hash(realm.toString(), " ", match.wireName(), " ", uri.toString());
+            long id = idOf(match, uri);
             E created = factory.apply(id);
             while (!ids.add(id, created)) {
                 id = Ids.next(id);

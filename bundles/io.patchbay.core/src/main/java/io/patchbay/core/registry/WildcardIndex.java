@@ -90,11 +90,11 @@ final class WildcardIndex<E> {
         return entries.size();
     }
 
-    private static int start(long[] activeShapes, UriComponents components) {
+    static int start(long[] activeShapes, UriComponents components) {
         return lowerBound(activeShapes, components.minShape());
     }
 
-    private static int end(long[] activeShapes, UriComponents components) {
+    static int end(long[] activeShapes, UriComponents components) {
         return lowerBound(activeShapes, components.maxShape() + 1);
     }
 

@@ -6,6 +6,12 @@ public interface RealmPeers {
     RemoteRealm[] remoteRealms();
 
     /**
+     * Returns the views on the peers that have advertised routes, including suspended ones. Does
+     * not block. The array must not be modified.
+     */
+    RemoteRealm[] advertisingRealms();
+
+    /**
      * Advertises a changed local route. Requires the registry entry lock.
      *
      * @param delta the change in the route's local count

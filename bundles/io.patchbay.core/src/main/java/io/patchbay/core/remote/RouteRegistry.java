@@ -1,8 +1,6 @@
 package io.patchbay.core.remote;
 
 import io.patchbay.core.registry.UriRegistry;
-import io.patchbay.support.memory.MemoryAccount;
-import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.DecodeBudget;
@@ -19,29 +17,13 @@ public final class RouteRegistry<E extends RegistryEntry> extends UriRegistry<E>
      */
     private static final int ENTRY_BYTES = 360;
 
-    private final MemoryAccount routes;
-
-    public RouteRegistry(Uri realm, MemoryBudget memory) {
+    public RouteRegistry(Uri realm) {
         super(realm);
-        this.routes = memory.openUnsheddable("the routes of other nodes");
     }
 
     /** Returns the estimated size in bytes of a subscription or registration. */
     public static long sizeOf(Uri uri) {
         return ENTRY_BYTES + DecodeBudget.sizeOf(uri.toString());
-    }
-
-    /** Releases the ID and the memory of an entry that is being removed. Requires its lock. */
-    public void release(E entry, IdSource ids) {
-        ids.release(entry.id());
-        if (entry.isChargedAsRoute) {
-            routes.adjust(-sizeOf(entry.uri()));
-        }
-    }
-
-    /** Releases the memory of all routes, because the realm is closing. */
-    public void releaseMemory() {
-        routes.close();
     }
 
     /**
@@ -60,7 +42,7 @@ public final class RouteRegistry<E extends RegistryEntry> extends UriRegistry<E>
                     if (entry != null) {
                         change.accept(entry);
                         if (entry.isEmpty()) {
-                            release(entry, ids);
+                            ids.release(entry.id());
                             return null;
                         }
                     }
@@ -71,33 +53,5 @@ public final class RouteRegistry<E extends RegistryEntry> extends UriRegistry<E>
     /** Runs a change under the lock of an entry, unless its URI is no longer registered. */
     public void update(E entry, Runnable change) {
         update(entry.match(), entry.uri(), null, current -> change.run());
-    }
-
-    /**
-     * Applies a route that another node has advertised or withdrawn.
-     *
-     * @return {@code false} if the route exceeds the registry's limits
-     */
-    public boolean update(RouteEntry route, LongFunction<E> factory, Consumer<E> change) {
-        boolean isAccepted = accepts(route.match(), route.uri());
-        if (isAccepted) {
-            update(
-                    route.match(),
-                    route.uri(),
-                    route.count() == 0 ? null : factory,
-                    change.andThen(this::chargeRoute));
-        }
-        return isAccepted;
-    }
-
-    /**
-     * Routes cannot be refused, but they leave less room for the realm's own sessions. That bounds
-     * them, because every node applies the same rule.
-     */
-    private void chargeRoute(E entry) {
-        if (!entry.isChargedAsRoute) {
-            entry.isChargedAsRoute = true;
-            routes.reserve(sizeOf(entry.uri()));
-        }
     }
 }

@@ -82,7 +82,7 @@ public final class RouterCounters {
     public final LongAdder routesRejected =
             counter(
                     "patchbay_cluster_routes_rejected_total",
-                    "Remote registrations and subscriptions rejected by local pattern limits");
+                    "Routes of other nodes that were not recorded for lack of memory");
     public final LongAdder routeResyncs =
             counter(
                     "patchbay_cluster_route_resyncs_total",

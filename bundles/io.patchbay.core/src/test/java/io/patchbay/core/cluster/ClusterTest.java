@@ -111,7 +111,7 @@ class ClusterTest {
             assertThat(hasProgressed).isTrue();
         }
 
-        assertThat(nodes.get(1).realm().dealer().registry().bestMatch(Uri.of(PROCEDURE + 1199)))
+        assertThat(nodes.get(1).realm().dealer().registrations().find(Uri.of(PROCEDURE + 1199)))
                 .isNotNull();
     }
 
@@ -134,8 +134,8 @@ class ClusterTest {
         nodes.client(0).register(PROCEDURE, ROUNDROBIN);
         TestClient joining = nodes.client(1);
         nodes.get(0).linkWithoutSettling(nodes.get(1));
-        var registry = nodes.get(1).realm().dealer().registry();
-        while (registry.bestMatch(Uri.of(PROCEDURE)) == null) {
+        var registrations = nodes.get(1).realm().dealer().registrations();
+        while (registrations.find(Uri.of(PROCEDURE)) == null) {
             boolean hasProgressed = false;
             for (int i = 0; i < 3; i++) {
                 hasProgressed |= nodes.get(0).loop(i).step() | nodes.get(1).loop(i).step();
@@ -145,7 +145,7 @@ class ClusterTest {
 
         joining.register(PROCEDURE, ROUNDROBIN);
 
-        assertThat(registry.bestMatch(Uri.of(PROCEDURE)))
+        assertThat(registrations.find(Uri.of(PROCEDURE)))
                 .extracting(Registration::calleeCount)
                 .isEqualTo(2);
     }
@@ -158,7 +158,9 @@ class ClusterTest {
                 .isEqualTo(WampError.PROCEDURE_ALREADY_EXISTS);
         assertThat(registerExpectingError(nodes.client(1), PROCEDURE, ROUNDROBIN).error())
                 .isEqualTo(WampError.PROCEDURE_ALREADY_EXISTS);
-        assertThat(nodes.get(2).realm().dealer().registry().get(registration)).isNotNull();
+        assertThat(nodes.get(2).realm().dealer().registrations().find(Uri.of(PROCEDURE)))
+                .extracting(Registration::id)
+                .isEqualTo(registration);
     }
 
     @Test
@@ -431,7 +433,7 @@ class ClusterTest {
 
         TestClient first = nodes.client(0);
         TestClient other = nodes.client(1);
-        long registration = first.register(PROCEDURE, ROUNDROBIN);
+        first.register(PROCEDURE, ROUNDROBIN);
         other.register(PROCEDURE, ROUNDROBIN);
         first.disconnect();
         other.disconnect();
@@ -439,7 +441,7 @@ class ClusterTest {
         for (TestClient watcher : watchers) {
             assertThat(watcher.received(Message.Event.class)).hasSize(2);
         }
-        assertThat(nodes.get(2).realm().dealer().registry().get(registration)).isNull();
+        assertThat(nodes.get(2).realm().dealer().registrations().find(Uri.of(PROCEDURE))).isNull();
     }
 
     @Test
@@ -576,7 +578,7 @@ class ClusterTest {
 
         nodes.connectAll();
 
-        assertThat(nodes.get(1).realm().broker().subscriptionCount()).isEqualTo(500);
+        assertThat(nodes.get(1).realm().advertisingRealms()[0].routes().size()).isEqualTo(500);
     }
 
     /** A client can stay connected for months while peers reconnect. */

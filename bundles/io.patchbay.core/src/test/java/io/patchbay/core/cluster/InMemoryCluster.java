@@ -47,6 +47,19 @@ final class InMemoryCluster implements AutoCloseable {
         settle();
     }
 
+    /** Returns the list to which all open channels add the frames that they send from now on. */
+    List<byte[]> recordFrames() {
+        var frames = new ArrayList<byte[]>();
+        for (RouterKit kit : kits) {
+            for (InMemoryChannel channel : kit.channels()) {
+                for (InMemoryChannel end : List.of(channel, channel.other())) {
+                    end.observeSent(frames::add);
+                }
+            }
+        }
+        return frames;
+    }
+
     RouterKit get(int index) {
         return kits.get(index);
     }

@@ -160,6 +160,39 @@ class ManagementAcrossNodesTest {
     }
 
     @Test
+    void reportsEntriesThatOnlyOtherNodesHave() {
+        Dict options = Dict.of("match", "prefix").with("invoke", "last");
+        for (String type : List.of("registration", "subscription")) {
+            long id = 0;
+            for (TestClient client : clients.subList(1, 3)) {
+                id =
+                        type.equals("registration")
+                                ? client.register("org.", options)
+                                : client.subscribe("org.", options);
+            }
+            String sessions = type.equals("registration") ? "callees" : "subscribers";
+
+            Payload item = call(type + ".get", Map.of(type, id));
+            Payload found = call(type + ".list", Map.of(), Map.of("search", "ORG"));
+            Dict summary = dict(call(type + ".summary", Map.of()).args().get(0));
+
+            assertThat(dict(item.args().get(0)).asMap())
+                    .containsEntry("uri", "org.")
+                    .containsEntry(sessions, 2L)
+                    .containsEntry("other_nodes", List.of("n2", "n3"));
+            assertThat(found.args().get(0)).isEqualTo(item.args());
+            assertThat((List<?>) call(type + ".list", Map.of(), Map.of("limit", 1L)).args().get(0))
+                    .hasSize(1);
+            assertThat(summary.asMap())
+                    .containsEntry(type + "s", 2L)
+                    .containsEntry(sessions, 5L)
+                    .containsEntry("match_policy", Map.of("exact", 1L, "prefix", 1L));
+            assertThatThrownBy(() -> call(type + ".get", Map.of(type, 1L)))
+                    .hasMessageContaining("not_found");
+        }
+    }
+
+    @Test
     void reportsNodesThatTimeOut() {
         nodes.get(0).channels().forEach(channel -> channel.other().freeze());
         CompletableFuture<Payload> result = callAsync("subscription.summary", Map.of());

@@ -46,12 +46,12 @@ class RouteAntiEntropyTest {
     void repairsMissingAndStaleRoutes() {
         TestClient callee = nodes.client(0);
         callee.register(PROCEDURE);
-        var registry = realm.dealer().registry();
-        realm.dealer()
-                .registrations()
-                .removeRoute(
-                        remoteRealm, Objects.requireNonNull(registry.bestMatch(Uri.of(PROCEDURE))));
-        realm.broker().applyRouteUpdate(remoteRealm, STALE_ROUTE);
+        var registry = nodes.get(0).realm().dealer().registry();
+        remoteRealm.apply(
+                Objects.requireNonNull(registry.bestMatch(Uri.of(PROCEDURE)))
+                        .localRoute()
+                        .withdrawn());
+        remoteRealm.apply(STALE_ROUTE);
         TestClient caller = nodes.client(1);
         caller.call(PROCEDURE);
         assertThat(caller.next(Message.Error.class).error().toString())
@@ -61,7 +61,7 @@ class RouteAntiEntropyTest {
 
         caller.call(PROCEDURE);
         callee.next(Message.Invocation.class);
-        assertThat(realm.broker().registry().bestMatch(STALE_TOPIC)).isNull();
+        assertThat(realm.broker().interestedPeers(STALE_TOPIC)).isEmpty();
         runRounds(10);
         assertThat(resyncCount(1)).isOne();
         assertThat(resyncCount(0)).isZero();
@@ -69,7 +69,7 @@ class RouteAntiEntropyTest {
 
     @Test
     void resyncsOnceForPersistentMismatch() {
-        remoteRealm.digest().add(STALE_ROUTE, 1);
+        nodes.get(0).realm().routeDigest().add(STALE_ROUTE, 1);
 
         runRounds(10);
 
@@ -94,8 +94,8 @@ class RouteAntiEntropyTest {
         runRounds(3);
 
         assertThat(resyncCount(0) + resyncCount(1)).isZero();
-        assertThat(remoteRealm.digest().snapshot())
+        assertThat(remoteRealm.routes().digest().snapshot())
                 .isEqualTo(nodes.get(0).realm().routeDigest().snapshot());
-        assertThat(remoteRealm.digest().snapshot().count()).isEqualTo(6);
+        assertThat(remoteRealm.routes().digest().snapshot().count()).isEqualTo(6);
     }
 }

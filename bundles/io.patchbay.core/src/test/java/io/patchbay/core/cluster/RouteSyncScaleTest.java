@@ -44,9 +44,9 @@ class RouteSyncScaleTest {
                     ENTRIES,
                     Duration.ofNanos(cpuNanos).toMillis(),
                     (usedHeap() - before) / ENTRIES);
-            var registry = nodes.get(PEERS).realm().dealer().registry();
+            var registrations = nodes.get(PEERS).realm().dealer().registrations();
             for (int node = 0; node < PEERS; node++) {
-                assertThat(registry.bestMatch(Uri.of(name(node, ENTRIES / PEERS - 1)))).isNotNull();
+                assertThat(registrations.find(Uri.of(name(node, ENTRIES / PEERS - 1)))).isNotNull();
             }
         }
     }

@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.core.RouterKit;
+import io.patchbay.core.broker.RetainedVersion;
 import io.patchbay.core.meta.RoutingProcedures;
 import io.patchbay.core.remote.RouteDigest;
 import io.patchbay.spi.cluster.Node;
@@ -55,9 +56,12 @@ class RoutingCompatibilityTest {
                     "session.list",
                     "session.summary",
                     "registration.callee.list",
+                    "registration.list",
+                    "registration.summary",
+                    "subscription.list",
                     "subscription.summary");
 
-    /** The frames that end with a WAMP message, a name or a list, and so cannot be extended. */
+    /** The frames that end with a WAMP message, a name or routes, and so cannot be extended. */
     private static final Set<Integer> VARIABLE_LENGTH =
             Set.of(
                     FrameType.INIT,
@@ -68,8 +72,7 @@ class RoutingCompatibilityTest {
                     FrameType.QUERY_RESULT,
                     FrameType.CALLER_OPEN,
                     FrameType.CALL_REJECTED,
-                    FrameType.ROUTE_UPDATE,
-                    FrameType.VERIFY_ROUTES);
+                    FrameType.ROUTE_UPDATE);
 
     private final List<ManualLoop> loops = ManualLoop.group(2);
     private final RouterKit receiver = new RouterKit(loops.subList(0, 1), "n2");
@@ -152,9 +155,13 @@ class RoutingCompatibilityTest {
         writer.sendControl(FrameType.PAUSE, sender.realm(), 1);
         writer.sendControl(FrameType.RESUME, sender.realm(), 1);
         writer.sendDigest(sender.realm(), new RouteDigest.Snapshot(1, 2));
-        writer.sendRoutes(FrameType.VERIFY_ROUTES, sender.realm(), List.of());
+        writer.sendNumbers(FrameType.SYNC_BARRIER);
+        Uri realm = sender.realm().clusterName();
+        writer.sendRetainedDigest(sender.realm(), 1);
+        writer.sendRetainedOffer(realm, List.of(new RetainedVersion(Uri.of(RETAINED), 1, 2, true)));
+        writer.sendRetainedFetch(realm, List.of(Uri.of(TOPIC)));
         var rejection = Message.Error.of(Message.CALL, 1, WampError.NO_SUCH_PROCEDURE, "gone");
-        writer.send(FrameType.CALL_REJECTED, sender.realm().clusterName(), 1, rejection);
+        writer.send(FrameType.CALL_REJECTED, realm, 1, rejection);
     }
 
     /** Queries run on other threads. */

@@ -3,9 +3,11 @@ package io.patchbay.core.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.transport.CloseReason;
+import io.patchbay.spi.cluster.Node;
 import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.testsupport.InMemoryChannel;
+import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.WampError;
@@ -132,6 +134,55 @@ class SuspendedChannelTest {
         caller.next(Message.Result.class);
         nodes.get(0).advance(Duration.ofMinutes(2));
         assertThat(nodes.get(0).counters().routeResyncs.sum()).isZero();
+    }
+
+    @Test
+    void keepsCalleeThatHasMovedDuringTheOutage() {
+        long registration = far.register(PROCEDURE);
+        setSuspended(true);
+        far.send(new Message.Unregister(far.nextRequest(), registration));
+        near.register(PROCEDURE);
+
+        setSuspended(false);
+        nodes.client(1).call(PROCEDURE);
+
+        near.next(Message.Invocation.class);
+    }
+
+    @Test
+    void restoresSharedCalleesAfterResume() {
+        Dict options = Dict.of("invoke", "roundrobin");
+        far.register(PROCEDURE, options);
+        near.register(PROCEDURE, options);
+        setSuspended(true);
+        setSuspended(false);
+
+        TestClient caller = nodes.client(0);
+        caller.call(PROCEDURE);
+        caller.call(PROCEDURE);
+
+        near.next(Message.Invocation.class);
+        far.next(Message.Invocation.class);
+    }
+
+    @Test
+    void exchangesOnlyWhatHasChanged() {
+        for (int i = 0; i < 200; i++) {
+            near.register(PROCEDURE + i);
+            near.subscribe(TOPIC + i);
+            far.publish("com.example.state" + i, Dict.of("retain", true), Payload.of("retained"));
+        }
+        List<byte[]> sent = nodes.recordFrames();
+        setSuspended(true);
+        near.register(PROCEDURE);
+
+        setSuspended(false);
+
+        assertThat(sent.stream().mapToInt(frame -> frame.length).sum()).isLessThan(500);
+        assertThat(nodes.get(1).peerNodes().isSynced(new Node("n1", 1))).isTrue();
+        far.call(PROCEDURE);
+        far.call(PROCEDURE + 199);
+        assertThat(near.received(Message.Invocation.class)).hasSize(2);
     }
 
     @Test

@@ -310,7 +310,7 @@ class CallOrderingTest {
     private void toggleRegistration(
             Participant participant, ActionDecoder decoder, InvocationPolicy policy) {
         Uri shared = Uri.of("com.example.shared");
-        Registration registration = kit.realm().dealer().registry().bestMatch(shared);
+        Registration registration = kit.realm().dealer().registrations().find(shared);
         long request = participant.client.nextRequest();
         participant.client.send(
                 decoder.next(2) == 0 && registration != null

@@ -272,7 +272,7 @@ class SharedRegistrationTest {
     void skipsUnregisteredCallee() {
         register("roundrobin", 2);
         TestClient leaving = callees.get(0);
-        long registration = kit.realm().dealer().registry().bestMatch(Uri.of(PROCEDURE)).id();
+        long registration = kit.realm().dealer().registrations().find(Uri.of(PROCEDURE)).id();
 
         leaving.send(new Message.Unregister(leaving.nextRequest(), registration));
         leaving.next(Message.Unregistered.class);
@@ -376,7 +376,7 @@ class SharedRegistrationTest {
         register("single", 1);
         TestClient callee = callees.get(0);
         TestClient caller = kit.join(1);
-        long registration = kit.realm().dealer().registry().bestMatch(Uri.of(PROCEDURE)).id();
+        long registration = kit.realm().dealer().registrations().find(Uri.of(PROCEDURE)).id();
         callee.send(new Message.Unregister(callee.nextRequest(), registration));
         caller.call(PROCEDURE);
         while (kit.loop(1).step()) {}

@@ -78,6 +78,9 @@ public enum MemoryPolicy {
     /** The retained events and event histories of all realms. */
     STORED_EVENTS(Kind.CHARGED, 1, 3),
 
+    /** The routes of all other nodes. It is the part of the node budget that no realm can use. */
+    REMOTE_ROUTES(Kind.CHARGED, 1, 8),
+
     /** The tasks queued for all event loops. Senders are paused above this. */
     LOOP_QUEUES(Kind.CHARGED, 1, 8),
 

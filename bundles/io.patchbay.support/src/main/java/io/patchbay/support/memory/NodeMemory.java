@@ -38,6 +38,9 @@ public final class NodeMemory {
     private final MemoryBudget bridges =
             new MemoryBudget(
                     "the bridges", root, () -> MemoryPolicy.BRIDGES.of(limit()), RESERVE_WEIGHT);
+    private final MemoryBudget remoteRoutes =
+            new MemoryBudget(
+                    "the routes of other nodes", root, this::remoteRoutesLimit, RESERVE_WEIGHT);
     private final Map<Uri, WeakReference<RealmMemory>> realms = new ConcurrentHashMap<>();
     private volatile long limit;
 
@@ -79,6 +82,17 @@ public final class NodeMemory {
     /** Returns the budget for the buffers of bridge mappings and of their broker clients. */
     public MemoryBudget bridges() {
         return bridges;
+    }
+
+    /** Returns the budget for the routes of other nodes. Its accounts must accept a refusal. */
+    public MemoryBudget remoteRoutes() {
+        return remoteRoutes;
+    }
+
+    /** The routes get only memory that is free, so that no session is ever shed for them. */
+    private long remoteRoutesLimit() {
+        long others = root.used() - remoteRoutes.used();
+        return Math.min(MemoryPolicy.REMOTE_ROUTES.of(limit), Math.max(0, limit - others));
     }
 
     /** Creates the budget for peers that have not authenticated. */

@@ -25,6 +25,11 @@ public final class RealmMemory extends MemoryBudget {
         return input;
     }
 
+    /** Returns {@link NodeMemory#remoteRoutes}, which is not part of this budget. */
+    public MemoryBudget remoteRoutes() {
+        return node.remoteRoutes();
+    }
+
     /** Opens an account for data that outlives sessions. The owner names it in the log. */
     public StorageAccount openStorage(String owner) {
         return new StorageAccount(node, openUnsheddable(owner));

@@ -1,0 +1,182 @@
+package io.patchbay.core.remote;
+
+import io.patchbay.core.balance.InvocationPolicy;
+import io.patchbay.core.registry.FingerprintIndex;
+import io.patchbay.core.registry.MatchCandidates;
+import io.patchbay.core.registry.UriPattern;
+import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.MemoryBudget;
+import io.patchbay.support.memory.MemoryBudget.Use;
+import io.patchbay.support.memory.PressureAction;
+import io.patchbay.wamp.format.DecodeBudget;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * Either the subscriptions or the registrations of one peer in one realm, with fingerprints in
+ * place of their URIs. A route for which there is no memory makes the summary <em>incomplete</em>:
+ * the peer may then have any route. Thread-safe; reads are lock-free.
+ */
+public final class RouteSummary {
+    private static final InvocationPolicy[] POLICIES = InvocationPolicy.values();
+    private static final int SHARDED_ROUTE_BYTES = 96;
+
+    // The positions of a registration's values. A subscription has none.
+    private static final int REGISTERED_MICROS = 0;
+    private static final int COUNT_AND_POLICY = 1;
+
+    private final boolean holdsRegistrations;
+    private final FingerprintIndex index;
+    private final Map<Long, List<String>> shardKeys = new ConcurrentHashMap<>();
+    private final MemoryBudget budget;
+    private final MemoryAccount memory;
+    private volatile boolean isComplete = true;
+
+    RouteSummary(boolean holdsRegistrations, MemoryBudget budget, String owner) {
+        this.holdsRegistrations = holdsRegistrations;
+        this.index = new FingerprintIndex(holdsRegistrations ? 2 : 0);
+        this.budget = budget;
+        this.memory = budget.openUnsheddable(owner);
+    }
+
+    public int size() {
+        return index.size();
+    }
+
+    public boolean isComplete() {
+        return isComplete;
+    }
+
+    public boolean contains(UriPattern pattern) {
+        return index.contains(pattern);
+    }
+
+    /** Returns whether the peer may have a route that matches. */
+    public boolean mayMatch(MatchCandidates candidates) {
+        return !isComplete || bestMatch(candidates) != null;
+    }
+
+    /** Returns the known route that matches best, or {@code null}. */
+    public @Nullable UriPattern bestMatch(MatchCandidates candidates) {
+        return index.findMatch(candidates, pattern -> true);
+    }
+
+    /** Visits the known routes that match. */
+    public void forEachMatch(MatchCandidates candidates, Consumer<UriPattern> consumer) {
+        index.findMatch(
+                candidates,
+                pattern -> {
+                    consumer.accept(pattern);
+                    return false;
+                });
+    }
+
+    /** Returns the shard keys of a subscription. */
+    public List<String> shardKeys(UriPattern pattern) {
+        return shardKeys.getOrDefault(pattern.fingerprint(), List.of());
+    }
+
+    /** Returns the route of a registration, or {@code null} if it is unknown. */
+    public @Nullable RouteEntry registration(UriPattern pattern) {
+        long[] values = index.get(pattern);
+        if (values == null) {
+            return null;
+        }
+        return new RouteEntry(
+                true,
+                pattern.match(),
+                pattern.uri(),
+                POLICIES[(byte) values[COUNT_AND_POLICY]],
+                count(values),
+                values[REGISTERED_MICROS],
+                List.of());
+    }
+
+    /** Returns the {@link RouteEntry#count} of a route, or 0 if it is unknown. */
+    int count(UriPattern pattern) {
+        long[] values = index.get(pattern);
+        return values == null ? 0 : count(values);
+    }
+
+    private int count(long[] values) {
+        return holdsRegistrations ? (int) (values[COUNT_AND_POLICY] >>> Byte.SIZE) : 1;
+    }
+
+    /**
+     * Adds, changes or withdraws a route.
+     *
+     * @return {@code false} if there is no memory for it
+     */
+    synchronized boolean apply(UriPattern pattern, RouteEntry route) {
+        if (route.count() == 0) {
+            remove(pattern);
+            return true;
+        }
+        long growth =
+                (contains(pattern) ? 0 : index.bytesToAdd(pattern))
+                        + sizeOf(route.shardKeys())
+                        - sizeOf(shardKeys(pattern));
+        if (growth <= 0) {
+            memory.adjust(growth);
+        } else if (!tryReserve(growth)) {
+            isComplete = false;
+            return false;
+        }
+        if (route.shardKeys().isEmpty()) {
+            shardKeys.remove(pattern.fingerprint());
+        } else {
+            shardKeys.put(pattern.fingerprint(), route.shardKeys());
+        }
+        index.put(pattern, values(route));
+        return true;
+    }
+
+    private boolean tryReserve(long bytes) {
+        if (holdsRegistrations || bytes <= roomForSubscriptions(budget)) {
+            return memory.tryReserve(bytes, Use.STATE);
+        }
+        memory.report(PressureAction.REFUSE);
+        return false;
+    }
+
+    /**
+     * The last quarter of the budget is for registrations, because an unknown subscription only
+     * costs traffic.
+     */
+    static long roomForSubscriptions(MemoryBudget budget) {
+        return budget.available(Use.STATE) - budget.limit() / 4;
+    }
+
+    @SuppressWarnings("EnumOrdinal") // an index into an array of this process
+    private long[] values(RouteEntry route) {
+        long countAndPolicy = ((long) route.count() << Byte.SIZE) | route.policy().ordinal();
+        return holdsRegistrations
+                ? new long[] {route.registeredMicros(), countAndPolicy}
+                : new long[0];
+    }
+
+    private void remove(UriPattern pattern) {
+        if (index.remove(pattern)) {
+            memory.adjust(-index.bytesToAdd(pattern) - sizeOf(shardKeys(pattern)));
+            shardKeys.remove(pattern.fingerprint());
+        }
+    }
+
+    private static long sizeOf(List<String> keys) {
+        return keys.isEmpty() ? 0 : SHARDED_ROUTE_BYTES + DecodeBudget.sizeOf(keys);
+    }
+
+    long bytes() {
+        return memory.bytes();
+    }
+
+    /** Stops charging the summary. Idempotent. */
+    public void releaseMemory() {
+        memory.close();
+    }
+}

@@ -1,0 +1,210 @@
+package io.patchbay.core.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.patchbay.core.RouterKit;
+import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.MemoryBudget;
+import io.patchbay.support.memory.NodeMemory;
+import io.patchbay.testkit.TestClient;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** Tests what the first node knows about the routes of the others, and what that costs it. */
+class RemoteRoutesTest {
+    private static final String URI = "com.example.device";
+
+    private final InMemoryCluster nodes = new InMemoryCluster(3);
+    private final RouterKit node = nodes.get(0);
+    private final NodeMemory memory = node.memory();
+    private final TestClient near = nodes.client(0);
+    private final TestClient far = nodes.client(2);
+
+    @AfterEach
+    void closeAndCheckForLeaks() {
+        nodes.close();
+    }
+
+    private Object call(String procedure, Object... arguments) {
+        near.call(procedure, Payload.of(arguments));
+        return near.next(Message.Result.class).payload().args().get(0);
+    }
+
+    private MemoryAccount fillRouteBudget() {
+        MemoryAccount account = memory.remoteRoutes().openUnsheddable("the test");
+        account.reserve(memory.remoteRoutes().limit());
+        return account;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"exact", "prefix", "wildcard"})
+    void chargesFewBytesPerRouteAndNoneToTheRealm(String match) {
+        MemoryBudget realm = node.realm().policy().memory();
+        long before = realm.used();
+
+        for (int i = 1000; i < 2000; i++) {
+            far.subscribe(URI + i, Dict.of("match", match));
+            far.register(URI + i, Dict.of("match", match));
+        }
+        nodes.settle();
+
+        assertThat(realm.used()).isLessThanOrEqualTo(before);
+        assertThat(memory.remoteRoutes().used()).isBetween(32_000L, 41_000L);
+        far.disconnect();
+        nodes.settle();
+        assertThat(memory.remoteRoutes().used()).isZero();
+    }
+
+    @Test
+    void forwardsEventsOnlyToInterestedNodes() {
+        far.subscribe("com..device", Dict.of("match", "wildcard"));
+        nodes.client(1).subscribe("com.example.other", Dict.of("match", "prefix"));
+        List<byte[]> frames = nodes.recordFrames();
+
+        near.publish(URI);
+        near.publish("org.example.device");
+
+        far.next(Message.Event.class);
+        assertThat(frames).filteredOn(frame -> frame[0] == FrameType.EVENT).hasSize(1);
+    }
+
+    @Test
+    void prefersBetterRemoteMatchToCachedPattern() {
+        TestClient general = nodes.client(1);
+        general.register("com.", Dict.of("match", "prefix"));
+        near.call(URI);
+        general.next(Message.Invocation.class);
+
+        far.register("com.example.", Dict.of("match", "prefix"));
+        nodes.settle();
+        near.call(URI);
+
+        far.next(Message.Invocation.class);
+    }
+
+    @Test
+    void boundsTheCacheOfCalledRegistrations() {
+        memory.setLimit(4 << 20);
+        for (int i = 0; i < 500; i++) {
+            far.register(URI + i);
+        }
+        nodes.settle();
+
+        for (int i = 0; i < 1000; i++) {
+            near.call(URI + i % 500);
+            far.yield(far.next(Message.Invocation.class).request());
+            near.next(Message.Result.class);
+        }
+
+        assertThat(node.realm().dealer().registry().size()).isBetween(16, 200);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"subscription,count_subscribers", "registration,count_callees"})
+    void answersMetaCallsAboutRemoteEntries(String type, String count) {
+        Dict prefix = Dict.of("match", "prefix");
+        boolean isSubscription = type.equals("subscription");
+        long id = isSubscription ? far.subscribe("com.", prefix) : far.register("com.", prefix);
+        nodes.settle();
+        String api = "wamp." + type + ".";
+
+        assertThat(call(api + "lookup", "com.", prefix.asMap())).isEqualTo(id);
+        assertThat(call(api + "lookup", "com.")).isNull();
+        assertThat(call(api + "match", URI)).isEqualTo(isSubscription ? List.of(id) : id);
+        assertThat(((Map<?, ?>) call(api + "get", id)).get("uri")).isEqualTo("com.");
+        assertThat(((Map<?, ?>) call(api + "list")).get("prefix")).isEqualTo(List.of(id));
+        assertThat(call(api + count, id)).isEqualTo(1L);
+    }
+
+    @Test
+    void reachesRoutesForWhichThereIsNoMemory() {
+        MemoryAccount others = fillRouteBudget();
+        nodes.client(1).register("com.example.other");
+        long subscription = far.subscribe(URI);
+        long registration = far.register("com.", Dict.of("match", "prefix"));
+        nodes.settle();
+        assertThat(node.counters().routesRejected.sum()).isEqualTo(3);
+
+        near.publish(URI);
+        far.next(Message.Event.class);
+        near.call(URI);
+        far.yield(far.next(Message.Invocation.class).request());
+        near.next(Message.Result.class);
+        near.call("org.example.missing");
+        assertThat(near.next(Message.Error.class).error()).isEqualTo(WampError.NO_SUCH_PROCEDURE);
+        assertThat(call("wamp.subscription.match", URI)).isEqualTo(List.of(subscription));
+        assertThat(call("wamp.subscription.match", "org.example")).isNull();
+        assertThat(call("wamp.registration.match", URI)).isEqualTo(registration);
+        others.close();
+    }
+
+    @Test
+    void keepsRoomForRegistrations() {
+        memory.setLimit(1 << 20);
+        for (TestClient subscriber : List.of(nodes.client(1), far)) {
+            for (int i = 0; i < 9_000; i++) {
+                subscriber.subscribe(URI + i);
+            }
+        }
+        for (int i = 0; i < 800; i++) {
+            far.register(URI + i);
+        }
+        nodes.settle();
+
+        assertThat(node.realm().advertisingRealms())
+                .noneMatch(peer -> peer.routes().subscriptions().isComplete())
+                .allMatch(peer -> peer.routes().registrations().isComplete());
+    }
+
+    @Test
+    void fetchesMissingRoutesOnceThereIsMemory() {
+        MemoryAccount others = fillRouteBudget();
+        far.subscribe(URI);
+        node.advance(Duration.ofMinutes(3));
+        assertThat(node.counters().routeResyncs.sum()).isZero();
+        assertThat(node.realm().broker().interestedPeers(Uri.of("org.example"))).hasSize(1);
+
+        others.close();
+        node.advance(Duration.ofMinutes(3));
+
+        assertThat(node.counters().routeResyncs.sum()).isOne();
+        assertThat(node.realm().broker().interestedPeers(Uri.of("org.example"))).isEmpty();
+        assertThat(node.realm().broker().interestedPeers(Uri.of(URI))).hasSize(1);
+    }
+
+    @Test
+    void keepsSessionsOfFullNodeWhenRoutesArrive() {
+        nodes.disconnectAll();
+        memory.setLimit(1 << 20);
+        for (int i = 0; i < 10_000; i++) {
+            far.subscribe(URI + i);
+        }
+        int subscriptions = 0;
+        do {
+            near.send(
+                    new Message.Subscribe(
+                            near.nextRequest(), Dict.EMPTY, Uri.of("local" + subscriptions++)));
+        } while (near.received().getFirst() instanceof Message.Subscribed);
+
+        nodes.connectAll();
+
+        assertThat(node.counters().routesRejected.sum()).isPositive();
+        far.publish("local0");
+        near.next(Message.Event.class);
+        near.publish(URI + 9_999);
+        far.next(Message.Event.class);
+    }
+}
