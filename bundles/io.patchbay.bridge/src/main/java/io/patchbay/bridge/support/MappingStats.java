@@ -69,7 +69,7 @@ public final class MappingStats {
 
     private volatile @Nullable ErrorInfo lastError;
 
-    /** The first retriable error since the destination last accepted or rejected a record. */
+    /** The series of retries since the destination last accepted or rejected a record. */
     private volatile @Nullable ErrorInfo ongoingError;
 
     private volatile String blockingError = "";
@@ -109,17 +109,15 @@ public final class MappingStats {
     public void recordRetry(String cause) {
         recordError(cause);
         retried.increment();
-        if (ongoingError == null) {
-            ongoingError = lastError;
-        }
+        ErrorInfo first = ongoingError;
+        ongoingError =
+                new ErrorInfo(cause, first == null ? System.currentTimeMillis() : first.time());
     }
 
     /** Records that the destination has postponed a record. */
     public void recordPause(String cause, boolean needsOperator) {
         recordRetry(cause);
-        if (needsOperator) {
-            blockingError = cause;
-        }
+        blockingError = needsOperator ? cause : "";
     }
 
     /** Returns why the destination refuses all records, or an empty string if it does not. */
@@ -136,7 +134,8 @@ public final class MappingStats {
     }
 
     /**
-     * Returns the first error of the current series of retries, or {@code null} if there is none.
+     * Returns the latest cause and the start of the current series of retries, or {@code null} if
+     * there is none.
      */
     public @Nullable ErrorInfo ongoingError() {
         return ongoingError;

@@ -205,6 +205,18 @@ class OutboxDispatcherTest {
     }
 
     @Test
+    void reportsTheLatestCauseWhileThrottled() {
+        stats.recordRetry("refused");
+        long start = stats.ongoingError().time();
+        stats.recordPause("401", true);
+
+        stats.recordPause("429", false);
+
+        assertThat(stats.ongoingError()).isEqualTo(new MappingStats.ErrorInfo("429", start));
+        assertThat(stats.blockingError()).isEmpty();
+    }
+
+    @Test
     void pipelinesRecordsAndResendsFromFirstFailure() throws Exception {
         publish(500, 1);
         var received = new ArrayList<Integer>();
