@@ -274,11 +274,9 @@ final class HttpServiceInvoker implements AutoCloseable {
         }
 
         private boolean refreshToken() {
-            boolean isFirst = mayRefreshToken;
+            boolean isLast = !mayRefreshToken;
             mayRefreshToken = false;
-            return isFirst
-                    && credential != null
-                    && authenticator.orElseThrow().invalidate(credential);
+            return credential != null && authenticator.orElseThrow().invalidate(credential, isLast);
         }
 
         private boolean mayRetry() {

@@ -131,10 +131,9 @@ final class ServiceAuthenticator implements AutoCloseable {
                                         auth.apply(), format.replace("{{token}}", token), token));
     }
 
-    /** Discards a credential that the service has rejected. Returns whether another one exists. */
-    boolean invalidate(Credential rejected) {
-        tokens.ifPresent(cache -> cache.invalidate(rejected.token));
-        return tokens.isPresent();
+    /** Discards a credential that the service has rejected. See {@link TokenCache#invalidate}. */
+    boolean invalidate(Credential rejected, boolean isLastAttempt) {
+        return tokens.isPresent() && tokens.get().invalidate(rejected.token, isLastAttempt);
     }
 
     private CompletableFuture<TokenCache.Token> fetch(ServiceSpec.Fetch fetch) {

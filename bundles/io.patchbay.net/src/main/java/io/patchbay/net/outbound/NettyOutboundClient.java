@@ -40,9 +40,6 @@ import javax.net.ssl.SSLContext;
 public final class NettyOutboundClient implements OutboundClient {
     private static final Duration TOKEN_REFRESH_MARGIN = Duration.ofMinutes(1);
 
-    /** If a new token is rejected too, the token is not the cause, and the endpoint is spared. */
-    private static final long REFRESH_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
-
     private static final String BEARER = "Bearer ";
 
     private final EventLoops loops;
@@ -52,7 +49,6 @@ public final class NettyOutboundClient implements OutboundClient {
     private final Runnable onClose;
     private final ClientConnectionPool pool = new ClientConnectionPool();
     private final TokenCache tokens = new TokenCache(this::fetchToken, TOKEN_REFRESH_MARGIN);
-    private volatile long nextRefreshNanos = System.nanoTime();
 
     NettyOutboundClient(
             EventLoops loops,
@@ -152,9 +148,8 @@ public final class NettyOutboundClient implements OutboundClient {
                             attempt.response(),
                             call.response(),
                             response -> {
-                                boolean isStale =
-                                        response.status() == 401 && invalidate(token, isRetry);
-                                if (isStale && call.request().stream().isEmpty()) {
+                                boolean isLast = isRetry || call.request().stream().isPresent();
+                                if (response.status() == 401 && tokens.invalidate(token, isLast)) {
                                     OutgoingBody.discard(response);
                                     sendWithToken(call, loop, true);
                                 } else if (!call.response().complete(response)) {
@@ -163,19 +158,6 @@ public final class NettyOutboundClient implements OutboundClient {
                             });
                     sendWithHeaders(attempt, loop);
                 });
-    }
-
-    /** Handles a rejected token, and returns whether another one is worth trying. */
-    private boolean invalidate(String token, boolean isRetry) {
-        long now = System.nanoTime();
-        if (isRetry) {
-            nextRefreshNanos = now + REFRESH_PAUSE_NANOS;
-        }
-        if (now - nextRefreshNanos < 0) {
-            return false;
-        }
-        tokens.invalidate(token);
-        return true;
     }
 
     private void sendWithHeaders(HttpClientCall call, @Nullable NettyLoop loop) {

@@ -32,6 +32,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -63,6 +65,8 @@ public final class OutboundService implements Outbound, MetricSource, AutoClosea
                     1,
                     new DefaultThreadFactory("patchbay-outbound", true),
                     new ThreadPoolExecutor.DiscardPolicy());
+    private final ExecutorService lookups =
+            Executors.newCachedThreadPool(new DefaultThreadFactory("patchbay-secrets", true));
 
     @Activate
     public OutboundService(BundleContext bundle, @Reference EventLoops loops) {
@@ -161,7 +165,7 @@ public final class OutboundService implements Outbound, MetricSource, AutoClosea
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     public void addSecrets(SecretProvider provider, Map<String, Object> properties) {
-        secrets.add(provider, properties);
+        secrets.add(provider, properties, plugin -> new IsolatedSecretProvider(plugin, lookups));
         reloader.execute(this::reload);
     }
 
@@ -173,6 +177,7 @@ public final class OutboundService implements Outbound, MetricSource, AutoClosea
     @Override
     public void close() {
         reloader.shutdownNow();
+        lookups.shutdownNow();
         problems.close();
     }
 }

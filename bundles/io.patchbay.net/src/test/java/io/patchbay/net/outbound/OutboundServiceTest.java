@@ -10,6 +10,7 @@ import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.config.SecretProvider;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.outbound.ClientRequest;
 import io.patchbay.api.outbound.ConnectionSettings;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.EOFException;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,6 +42,9 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.SubmissionPublisher;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -258,6 +263,32 @@ class OutboundServiceTest {
     }
 
     @Test
+    void reloadsOtherSecretsWhileAProviderBlocks() throws Exception {
+        var answer = new CompletableFuture<String>();
+        resources.push(() -> answer.complete(""));
+        outbound.addSecrets(
+                new SecretProvider() {
+                    @Override
+                    public String name() {
+                        return "slow";
+                    }
+
+                    @Override
+                    public Optional<String> secret(String key) {
+                        return Optional.of(answer.join());
+                    }
+                },
+                Map.of());
+        OutboundClient slow = open(Map.of("headers", Map.of("a", "$[slow:key]")));
+        Files.writeString(base.resolve("etc/secrets/token"), "one");
+
+        assertThat(open(Map.of()).secret("$[secret:token]").get()).isEqualTo("one");
+        assertThat(outbound.resolveSecrets("$[slow:key]")).isEmpty();
+        answer.complete("late");
+        await().until(() -> slow.headers().handle((a, failure) -> failure == null).join());
+    }
+
+    @Test
     void cachesShortLivedTokenAndReplacesRejectedOne() throws Exception {
         var issued = new AtomicInteger();
         TestPeer issuer = own(TestPeer.http());
@@ -302,6 +333,16 @@ class OutboundServiceTest {
         accepted.set("none");
         for (int i = 0; i < 10; i++) {
             assertThat(get(client, peer.url()).status()).isEqualTo(401);
+        }
+        assertThat(issued).hasValueLessThan(10);
+        OutboundClient streaming = open(Map.of("oauth", oauth));
+        issued.set(0);
+        for (int i = 0; i < 10; i++) {
+            var body = new SubmissionPublisher<ByteBuffer>();
+            body.close();
+            var post = ClientRequest.of("POST", URI.create(peer.url()), Map.of(), new byte[0]);
+            assertThat(streaming.send(post.withStream(body, 0), 100).join().status())
+                    .isEqualTo(401);
         }
         assertThat(issued).hasValueLessThan(10);
         issuer.respond(seen -> TestPeer.response(401, "{\"error\":\"invalid_client\"}"));

@@ -12,6 +12,8 @@ import java.util.function.Supplier;
  * callers share one request. Thread-safe and non-blocking.
  */
 public final class TokenCache {
+    private static final long REFRESH_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     /** A fetched token, and how long it is valid from now. */
     public record Token(String value, Duration lifetime) {}
 
@@ -20,6 +22,7 @@ public final class TokenCache {
     private final Supplier<CompletableFuture<Token>> fetch;
     private final Duration margin;
     private @Nullable CompletableFuture<Entry> current;
+    private long nextRefreshNanos = System.nanoTime();
 
     /**
      * @param fetch requests a token without blocking
@@ -39,13 +42,26 @@ public final class TokenCache {
         return current.thenApply(Entry::value);
     }
 
-    /** Discards a token that a server has rejected, unless it has already been replaced. */
-    public synchronized void invalidate(String token) {
+    /**
+     * Discards a token that a server has rejected, unless it has already been replaced. After a
+     * last attempt has failed, the next token is kept for five seconds, because the token may not
+     * be the cause.
+     *
+     * @param isLastAttempt whether the request will not be repeated
+     * @return whether to repeat the request with another token
+     */
+    public synchronized boolean invalidate(String token, boolean isLastAttempt) {
         if (current != null
                 && current.state() == CompletableFuture.State.SUCCESS
                 && current.resultNow().value.equals(token)) {
+            long now = System.nanoTime();
+            if (now - nextRefreshNanos < 0) {
+                return false;
+            }
             current = null;
+            nextRefreshNanos = isLastAttempt ? now + REFRESH_PAUSE_NANOS : now;
         }
+        return !isLastAttempt;
     }
 
     private static boolean isDue(@Nullable Entry entry) {

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -52,6 +53,16 @@ public final class SecretReferences {
     /** Adds a provider with its service properties; see {@link Providers}. */
     public void add(SecretProvider provider, Map<String, ?> properties) {
         providers.add(provider, properties, SecretProvider::name);
+    }
+
+    /** Like {@link #add(SecretProvider, Map)}, but calls the provider through a decorator. */
+    public void add(
+            SecretProvider provider,
+            Map<String, ?> properties,
+            UnaryOperator<SecretProvider> decorator) {
+        SecretProvider guarded = PluginGuard.guard(SecretProvider.class, provider);
+        providers.addAll(
+                provider, properties, () -> Map.of(guarded.name(), decorator.apply(guarded)));
     }
 
     public void remove(SecretProvider provider) {
