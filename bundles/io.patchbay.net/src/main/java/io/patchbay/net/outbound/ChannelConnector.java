@@ -26,7 +26,8 @@ import javax.net.ssl.SSLEngine;
 
 /**
  * Opens one channel along a route within a timeout: DNS lookup, TCP, proxy tunnel and TLS. Calls
- * exactly one of its callbacks. Confined to the event loop, except for the lookup.
+ * exactly one of its callbacks. Confined to the event loop, except for the lookup and the expensive
+ * steps of the handshake.
  */
 final class ChannelConnector extends ChannelInboundHandlerAdapter {
     private enum State {
@@ -76,13 +77,19 @@ final class ChannelConnector extends ChannelInboundHandlerAdapter {
                 });
     }
 
-    /** Runs the steps that may block: the DNS lookup, and loading the trust store. */
+    /**
+     * Runs the steps that may block: the DNS lookup, loading the trust store, and generating the
+     * key shares.
+     */
     private void prepare(Dialer dialer, List<String> tlsVersions) {
         try {
             InetSocketAddress address = route.resolve();
             SSLEngine created = route.newEngine();
             if (created != null && !tlsVersions.isEmpty()) {
                 created.setEnabledProtocols(tlsVersions.toArray(String[]::new));
+            }
+            if (created != null) {
+                created.beginHandshake();
             }
             dialer.dial(loop, address, timeout, opened -> install(opened, created), this::fail);
         } catch (IOException | RuntimeException e) {
@@ -129,9 +136,10 @@ final class ChannelConnector extends ChannelInboundHandlerAdapter {
             return;
         }
         state = State.HANDSHAKING;
-        var handler = new SslHandler(engine);
+        var handler = new SslHandler(engine, Thread::startVirtualThread);
         handler.setHandshakeTimeoutMillis(0);
         TlsContext.installBefore(ctx, handler);
+        ctx.flush(); // the handler does not send the first message of a handshake that has begun
     }
 
     @Override
