@@ -8,6 +8,7 @@ import io.patchbay.spi.token.FederatedLogins.Login;
 import io.patchbay.spi.token.FederatedLogins.ProviderSession;
 import io.patchbay.support.jwt.ClaimMapping;
 import io.patchbay.support.jwt.IssuerException;
+import io.patchbay.support.jwt.OidcProvider;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,6 @@ import java.util.Optional;
  * @param defaultProvider the provider of a request that names none; may be empty if there is one
  */
 record BrowserFlow(Uri realm, String defaultProvider, FederatedLogins logins, OidcClients clients) {
-    private static final String PROVIDERS = "oidc_providers";
     private static final String PATH_PREFIX = "/oidc/";
 
     /** A longer target would not fit into the cookie of a pending login. */
@@ -104,7 +104,7 @@ record BrowserFlow(Uri realm, String defaultProvider, FederatedLogins logins, Oi
             throw new OidcLoginException(
                     403, "The x-csrf-token header is missing or does not match the CSRF cookie");
         }
-        Map<String, Object> configs = logins.providers(realm, PROVIDERS);
+        Map<String, Object> configs = logins.providers(realm, OidcProvider.FIELD);
         ProviderSession session =
                 logins.logout(realm, cookies.latestTicket())
                         .toCompletableFuture()
@@ -159,14 +159,16 @@ record BrowserFlow(Uri realm, String defaultProvider, FederatedLogins logins, Oi
 
     /** Returns the client of the named provider, or of the default one if the name is empty. */
     private OidcClient client(String requested) {
-        Map<String, Object> configs = logins.providers(realm, PROVIDERS);
+        Map<String, Object> configs = logins.providers(realm, OidcProvider.FIELD);
         String name = providerName(requested, configs);
         if (!configs.containsKey(name)) {
             throw new OidcLoginException(404, "Unknown identity provider");
         }
         var config =
                 ConfigReader.at(
-                        "realm " + realm, "/info/" + PROVIDERS + "/" + name, configs.get(name));
+                        "realm " + realm,
+                        "/info/" + OidcProvider.FIELD + "/" + name,
+                        configs.get(name));
         return clients.get(realm, OidcProvider.read(name, config));
     }
 

@@ -7,6 +7,7 @@ import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.support.crypto.RandomSecrets;
 import io.patchbay.support.http.PercentEncoding;
+import io.patchbay.support.jwt.OidcProvider;
 import io.patchbay.wamp.Uri;
 
 import java.security.MessageDigest;

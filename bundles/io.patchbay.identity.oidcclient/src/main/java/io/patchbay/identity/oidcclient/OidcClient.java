@@ -44,6 +44,7 @@ import io.patchbay.support.jwt.IssuerClient;
 import io.patchbay.support.jwt.IssuerException;
 import io.patchbay.support.jwt.IssuerMetadata;
 import io.patchbay.support.jwt.JwtVerifier;
+import io.patchbay.support.jwt.OidcProvider;
 
 import org.jspecify.annotations.Nullable;
 

@@ -18,6 +18,7 @@ import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.RoleNameFormat;
 import io.patchbay.security.record.SourceRecord;
 import io.patchbay.security.record.UserRecord;
+import io.patchbay.support.jwt.OidcProvider;
 import io.patchbay.support.log.AuthMethodNames;
 import io.patchbay.support.log.LogThrottle;
 import io.patchbay.support.memory.MemoryPolicy;
@@ -181,7 +182,21 @@ public final class RealmReader {
                     Set.of("kdf", "iterations", "memory"),
                     BONDY_PASSWORD_KEYS);
         }
+        checkProviders(item, realm);
         realms.put(realm.uri(), realm);
+    }
+
+    /** Skips stored providers, because the result of a merge must not block other updates. */
+    private void checkProviders(ConfigReader item, RealmRecord realm) {
+        Object stored =
+                lookup.realm(realm.uri()).map(it -> it.info().get(OidcProvider.FIELD)).orElse(null);
+        ConfigReader providers = item.getSection("info").get(OidcProvider.FIELD);
+        if (!Objects.equals(stored, providers.value())) {
+            providers
+                    .asMap()
+                    .keySet()
+                    .forEach(name -> OidcProvider.read(name, providers.get(name)));
+        }
     }
 
     private static void checkKeys(ConfigReader list) {

@@ -623,6 +623,22 @@ class OperationExecutorTest {
     }
 
     @Test
+    void rejectsInvalidOpenIdProvider() {
+        Map<String, Object> provider = Map.of("issuer", "http://id.example", "client_id", "a");
+        Map<String, Object> info = Map.of("oidc_providers", Map.of("work", provider));
+        join(realms.create(Map.of("uri", "com.round")));
+
+        assertRejected(
+                () -> join(realms.create(Map.of("uri", "com.other", "info", info))),
+                "invalid_data",
+                "/info/oidc_providers/work/issuer");
+        assertRejected(
+                () -> join(realms.update(Uri.of("com.round"), Map.of("info", info))),
+                "invalid_data",
+                "/info/oidc_providers/work/issuer");
+    }
+
+    @Test
     void preservesSecretUntilReplacedOrParentIsRemoved() {
         Uri uri = Uri.of("com.round");
         Map<String, Object> provider = Map.of("client_id", "a", "client_secret", "first secret");

@@ -1,9 +1,7 @@
-package io.patchbay.identity.oidcclient;
+package io.patchbay.support.jwt;
 
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.outbound.ConnectionSettings;
-import io.patchbay.support.jwt.ClaimMapping;
-import io.patchbay.support.jwt.IssuerMetadata;
 
 import java.time.Duration;
 import java.util.HashMap;
@@ -16,7 +14,7 @@ import java.util.List;
  * @param redirectUri the callback URI; empty to derive it from the request
  * @param loginLifetimeS the time after which the provider must confirm the account again
  */
-record OidcProvider(
+public record OidcProvider(
         String name,
         String issuer,
         String clientId,
@@ -28,12 +26,17 @@ record OidcProvider(
         String cookieDomain,
         String sameSite,
         ConnectionSettings connection) {
+    /** The member of a realm's {@code info} that has the providers by name. */
+    public static final String FIELD = "oidc_providers";
+
     private static final long DEFAULT_LIFETIME_S = Duration.ofHours(1).toSeconds();
 
     /**
+     * Reads the settings of a provider.
+     *
      * @throws io.patchbay.api.config.ConfigException if the configuration is invalid
      */
-    static OidcProvider read(String name, ConfigReader config) {
+    public static OidcProvider read(String name, ConfigReader config) {
         String issuer = config.getString("issuer");
         boolean isSchemeAllowed =
                 issuer.startsWith("https:") || config.getBoolean("allow_unsafe_http", false);
