@@ -12,6 +12,7 @@ import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.support.reload.DeclaredRecords;
 import io.patchbay.support.reload.FileOwnership;
 import io.patchbay.support.reload.FileReloader;
+import io.patchbay.support.spec.Declaration;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 
 import org.jspecify.annotations.Nullable;
@@ -74,7 +75,12 @@ final class ApiFileLoader implements FileReloader.Loader {
             }
             apis.specs.put(api.id(), spec.asMap());
         }
+        apis.specs.replaceAll(
+                (id, spec) -> registry.fileSecrets().declare(id, spec, apis.stored(id)));
         ownership.declare(String.valueOf(file.getFileName()), apis);
+        if (Declaration.isUnresolved(apis.specs)) {
+            registry.refresh(true); // an edited secret changes no record
+        }
     }
 
     /** The APIs of one version of the file, by ID. */
@@ -106,6 +112,7 @@ final class ApiFileLoader implements FileReloader.Loader {
         public void commit(Set<String> writes, Set<String> removals, List<Change> bookkeeping) {
             List<CompiledApi> written =
                     compiled.values().stream().filter(api -> writes.contains(api.id())).toList();
+            registry.refresh(false); // at startup, the stored APIs are not compiled yet
             registry.checkConflicts(written, List.copyOf(removals));
             var changes = new ArrayList<>(bookkeeping);
             for (CompiledApi api : written) {

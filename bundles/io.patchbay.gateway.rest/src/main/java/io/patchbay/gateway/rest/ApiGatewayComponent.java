@@ -145,8 +145,8 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
     @Activate
     void start() {
         isStarted = true;
-        registry.refresh(true);
-        apiFile.poll();
+        apiFile.poll(); // first, because stored APIs may need its secrets
+        registry.refresh(false);
         worker.scheduleWithFixedDelay(
                 () -> runLoggingErrors(this::pollFile), 1, 1, TimeUnit.SECONDS);
         worker.scheduleWithFixedDelay(

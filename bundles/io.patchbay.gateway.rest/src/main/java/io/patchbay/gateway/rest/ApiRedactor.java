@@ -3,6 +3,7 @@ package io.patchbay.gateway.rest;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.outbound.ConnectionSettings;
 import io.patchbay.support.secret.SecretReferences;
+import io.patchbay.support.spec.Declaration;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,10 @@ final class ApiRedactor {
     private static final String REDACTED = "***";
     private static final Pattern VARIABLE = Pattern.compile("variables\\.([\\w-]+)");
 
+    /** Matches the name in a {@code put} operator whose value contains no tag. */
+    private static final Pattern PUT_CONSTANT =
+            Pattern.compile("put\\(\\s*['\"]?([\\w-]++)['\"]?\\s*,[^{)]*+\\)");
+
     /** Replaces one secret. */
     private interface Editor {
         Object edit(String pointer, String value, @Nullable Object previous);
@@ -37,7 +42,19 @@ final class ApiRedactor {
     }
 
     private static boolean isLiteral(String value) {
-        return !value.contains("{{") && SecretReferences.referencesIn(value).isEmpty();
+        if (Declaration.isUnresolved(value)) {
+            return true;
+        }
+        return value.contains("{{")
+                ? PUT_CONSTANT
+                        .matcher(value)
+                        .results()
+                        .anyMatch(put -> isSecretHeader(put.group(1)))
+                : SecretReferences.referencesIn(value).isEmpty();
+    }
+
+    private static boolean isSecretHeader(String name) {
+        return SecretReferences.isSensitive(name) || name.equalsIgnoreCase("cookie");
     }
 
     /**
@@ -123,10 +140,6 @@ final class ApiRedactor {
                 case "secret_headers" -> Part.SECRET;
                 default -> Part.OTHER;
             };
-        }
-
-        private static boolean isSecretHeader(String name) {
-            return SecretReferences.isSensitive(name) || name.equalsIgnoreCase("cookie");
         }
 
         private Object visitText(

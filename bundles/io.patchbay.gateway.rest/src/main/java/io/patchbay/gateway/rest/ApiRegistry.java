@@ -48,6 +48,7 @@ final class ApiRegistry {
     private final UpstreamClients clients;
     private final IntSupplier nodeCount;
     private final Consumer<Boolean> setRouteEnabled;
+    private final ApiFileSecrets fileSecrets = new ApiFileSecrets();
     private final ProblemReporter problems = new ProblemReporter();
     private volatile Map<String, CompileResult> compiled = Map.of();
     private volatile ApiRouteTable routeTable = new ApiRouteTable();
@@ -78,6 +79,10 @@ final class ApiRegistry {
     /** Returns the IDs of all stored APIs. */
     Set<String> ids() {
         return compiled.keySet();
+    }
+
+    ApiFileSecrets fileSecrets() {
+        return fileSecrets;
     }
 
     ApiRouteTable routeTable() {
@@ -161,7 +166,9 @@ final class ApiRegistry {
     }
 
     CompiledApi compile(Map<String, Object> spec, UnknownKeyPolicy unknownKeys) {
-        CompiledApi api = new ApiCompiler(actionTypes.get(), nodeCount).compile(spec, unknownKeys);
+        CompiledApi api =
+                new ApiCompiler(actionTypes.get(), nodeCount)
+                        .compile(fileSecrets.resolve(spec), unknownKeys);
         if (unknownKeys == UnknownKeyPolicy.REJECT) {
             // A stored API is deployed regardless, and its client reports a file that is missing.
             forwardActions(api).forEach(clients::validate);

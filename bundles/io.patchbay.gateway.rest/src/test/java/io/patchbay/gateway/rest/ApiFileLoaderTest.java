@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -20,6 +21,7 @@ class ApiFileLoaderTest {
     private final MemoryCluster cluster = new MemoryCluster();
     private final Store a = cluster.addNode("a");
     private final ApiSpecRepository repository = new ApiSpecRepository(a);
+    private ApiRegistry registry;
     @TempDir Path directory;
 
     private static Map<String, Object> api(String id, String name) {
@@ -31,7 +33,7 @@ class ApiFileLoaderTest {
     /** Starts a node with a file. The APIs have no paths, so they need no request services. */
     private FileOwnership start(Store store, Object... apis) throws Exception {
         var specs = new ApiSpecRepository(store);
-        var registry =
+        registry =
                 new ApiRegistry(
                         specs,
                         Map::of,
@@ -85,6 +87,32 @@ class ApiFileLoaderTest {
         start(a);
 
         assertThat(List.of(name("shop"), name("replaced"))).containsExactly("deleted", "managed");
+    }
+
+    /** The action is not part of a path, so that the API needs no request services. */
+    private static Map<String, Object> apiWithSecret(String header, String secret) {
+        var api = new HashMap<>(api("shop", "file"));
+        api.put("meta", Map.of("type", "forward", "secret_headers", Map.of(header, secret)));
+        return api;
+    }
+
+    @Test
+    void keepsLiteralSecretsOutOfTheStore() throws Exception {
+        start(a, apiWithSecret("a", "hunter1"));
+        start(a, apiWithSecret("a", "hunter2"));
+
+        Map<String, Object> stored = repository.get("shop").orElseThrow().spec();
+        assertThat(stored).asString().doesNotContain("hunter");
+        assertThat(repository.history("shop")).hasSize(1);
+        assertThat(ApiRedactor.redact(stored)).isEqualTo(apiWithSecret("a", "***"));
+        assertThat(registry.errors()).isEmpty();
+        registry.fileSecrets().declare("shop", apiWithSecret("moved", "hunter3"), stored);
+        assertThat(registry.fileSecrets().resolve(stored)).isEqualTo(apiWithSecret("a", "hunter2"));
+
+        start(cluster.addNode("b"));
+        registry.refresh(true);
+        assertThat(registry.errors().get("shop")).contains("which this node lacks");
+        registry.close();
     }
 
     @Test

@@ -40,6 +40,22 @@ class ApiRedactorTest {
     }
 
     @Test
+    void redactsHeadersExpressionThatAddsALiteralSecret() {
+        Map.of(
+                        "put(a, b) |> put('Authorization', 'Bearer abc')", true,
+                        "put(x-api-key, abc)", true,
+                        "put(x-api-key, {{request.id}}) |> put(a, b)", false)
+                .forEach(
+                        (operators, isSecret) -> {
+                            String headers = "{{request.headers |> " + operators + "}}";
+                            assertThat(
+                                            ApiRedactor.redact(
+                                                    Map.of("type", "forward", "headers", headers)))
+                                    .containsEntry("headers", isSecret ? "***" : headers);
+                        });
+    }
+
+    @Test
     void restoresRedactedValuesAndKeepsNewOnes() throws Exception {
         assertThat(ApiRedactor.restore(spec("***"), spec("old"))).isEqualTo(spec("old"));
         assertThat(ApiRedactor.restore(spec("new"), spec("old"))).isEqualTo(spec("new"));

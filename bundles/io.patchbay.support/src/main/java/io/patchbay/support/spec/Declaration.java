@@ -2,6 +2,8 @@ package io.patchbay.support.spec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.outbound.ConnectionSettings;
 import io.patchbay.json.Json;
 import io.patchbay.support.secret.SecretReferences;
@@ -84,8 +86,14 @@ public final class Declaration {
     }
 
     /** Returns whether a document lacks a secret that only a file has. */
-    static boolean isUnresolved(@Nullable Object json) {
+    public static boolean isUnresolved(@Nullable Object json) {
         return new String(Json.canonical(json), UTF_8).contains(LOCAL_VALUE);
+    }
+
+    /** Returns the error for a document that is {@linkplain #isUnresolved unresolved}. */
+    public static ConfigException missingSecret(ConfigReader document) {
+        return document.error(
+                "has a secret that is only in the file that declared it, which this node lacks");
     }
 
     private static @Nullable Object markSecrets(@Nullable Object value, @Nullable Object redacted) {

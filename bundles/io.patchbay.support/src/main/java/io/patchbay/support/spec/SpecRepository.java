@@ -78,8 +78,7 @@ public final class SpecRepository<T> {
 
     private static ConfigReader requireResolved(ConfigReader json) {
         if (Declaration.isUnresolved(json.value())) {
-            throw json.error(
-                    "has a secret that is only in the file that declared it, which this node lacks");
+            throw Declaration.missingSecret(json);
         }
         return json;
     }
