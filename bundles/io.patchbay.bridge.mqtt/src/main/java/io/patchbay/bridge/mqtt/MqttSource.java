@@ -99,7 +99,7 @@ final class MqttSource implements Source, MqttListener, SessionDrainer.Progress 
 
     private CompletionStage<?> drain(PahoConnection next) {
         started.complete(null);
-        return new SessionDrainer(next, options.filters(), this)
+        return new SessionDrainer(next, options.filters(), this, hasReportedLoss)
                 .start()
                 .thenRun(() -> isDrained = true);
     }

@@ -28,9 +28,20 @@ final class SessionDrainer {
     /** A filter that no session has. Unsubscribing from it is a round trip without an effect. */
     private static final List<String> PROBE = List.of("patchbay/drain-probe");
 
+    /**
+     * Another node may have taken over the client ID. It would not notice that its subscriptions
+     * have ended, so they stay until this connection has outlasted that node's reconnection delay.
+     */
+    private static final int MIN_ROUNDS = 8;
+
+    /** Exceeds the longest delay of a {@link ReconnectingConnection}. */
+    private static final int MIN_ROUNDS_AFTER_LOSS = 48;
+
     private final PahoConnection connection;
     private final List<String> filters;
     private final Progress progress;
+    private final int minRounds;
+    private int rounds;
 
     /** The state of the consumer. Called from the drainer's thread. */
     interface Progress {
@@ -40,7 +51,12 @@ final class SessionDrainer {
         boolean isBusy();
     }
 
-    SessionDrainer(PahoConnection connection, List<String> filters, Progress progress) {
+    SessionDrainer(
+            PahoConnection connection,
+            List<String> filters,
+            Progress progress,
+            boolean hasLostConnection) {
+        this.minRounds = hasLostConnection ? MIN_ROUNDS_AFTER_LOSS : MIN_ROUNDS;
         this.connection = connection;
         this.filters = filters;
         this.progress = progress;
@@ -66,7 +82,9 @@ final class SessionDrainer {
         if (!connection.isSessionPresent()) {
             return;
         }
-        awaitEndOfBacklog();
+        do {
+            awaitEndOfBacklog();
+        } while (rounds < minRounds);
         unsubscribe(filters);
         int silentRounds = 0;
         while (silentRounds < SILENT_ROUNDS_AT_END) {
@@ -94,6 +112,7 @@ final class SessionDrainer {
     private boolean isSilentForOneRound() throws ExecutionException, InterruptedException {
         long receivedBefore = progress.receivedCount();
         boolean wasBusy = progress.isBusy();
+        rounds++;
         Thread.sleep(ROUND);
         unsubscribe(PROBE);
         return !wasBusy && !progress.isBusy() && progress.receivedCount() == receivedBefore;
