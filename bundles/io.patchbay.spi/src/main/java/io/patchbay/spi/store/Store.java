@@ -8,6 +8,7 @@ import org.osgi.annotation.versioning.ProviderType;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -125,6 +126,25 @@ public interface Store {
      */
     default boolean hasReceived(String map, String key, String version) {
         return true;
+    }
+
+    /**
+     * Returns {@code false} while changes may still arrive that another node committed before or
+     * together with the latest change or removal of a record.
+     */
+    default boolean isSettled(String map, String key) {
+        return true;
+    }
+
+    /**
+     * Returns an ID that changes on all nodes when one of them {@linkplain #restore restores} a
+     * backup. The new ID is visible once a record that the restore has changed {@linkplain
+     * #isSettled is settled}.
+     *
+     * @return empty while the changes of a restore are arriving
+     */
+    default Optional<String> lastRestoreId() {
+        return Optional.of("");
     }
 
     /**

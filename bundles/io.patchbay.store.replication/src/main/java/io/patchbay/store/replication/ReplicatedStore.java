@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -183,6 +184,19 @@ final class ReplicatedStore implements Store {
     public boolean hasReceived(String map, String key, String version) {
         return new RecordReceipts(new LocalReplicaStorage(local)).hasReceived(map, key, version)
                 || peerNames().isEmpty();
+    }
+
+    @Override
+    public boolean isSettled(String map, String key) {
+        return new RecordReceipts(new LocalReplicaStorage(local)).isSettled(map, key)
+                || peerNames().isEmpty();
+    }
+
+    @Override
+    public Optional<String> lastRestoreId() {
+        return new RecordReceipts(new LocalReplicaStorage(local))
+                .lastRestoreId()
+                .or(() -> Optional.of("").filter(unused -> peerNames().isEmpty()));
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.patchbay.store.replication.replica.ReplicaCounters;
 import io.patchbay.store.replication.replica.ReplicationAnomaly;
 import io.patchbay.testsupport.MemoryStore;
 
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
@@ -352,6 +353,10 @@ class ReplicationLifecycleTest {
             member.awaitValue("users", "kept", "1");
             member.awaitValue("users", "changed", "1");
             member.awaitValue("users", "added", null);
+            Awaitility.await()
+                    .atMost(InProcessCluster.TIMEOUT)
+                    .until(() -> member.store().isSettled("users", "added"));
+            assertThat(member.store().lastRestoreId()).contains(a.store().incarnation());
         }
         b.put("users", "later", "3");
         a.awaitValue("users", "later", "3");

@@ -1,12 +1,20 @@
 package io.patchbay.store.replication.replica;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.Store;
+
+import java.util.Optional;
 
 /**
  * Tells from the committed metadata whether a change has reached this node. Unlike a {@link
  * Replica}, it can be used by any thread.
  */
 public record RecordReceipts(ReplicaStorage storage) {
+    private static final String RESTORE_MAP = "replication.restore";
+    private static final String RESTORE_KEY = "last";
+
     /** See {@link Store#version}. */
     public String version(String map, String key) {
         return new WriteBatch(storage)
@@ -14,6 +22,26 @@ public record RecordReceipts(ReplicaStorage storage) {
                         .max(RecordVersion.BY_TIMESTAMP)
                         .map(version -> version.dot().toString())
                         .orElse("");
+    }
+
+    /** See {@link Store#isSettled}. */
+    public boolean isSettled(String map, String key) {
+        CausalContext context = VersionedRecordStore.readContext(storage);
+        RecordVersions entry = new WriteBatch(storage).entry(new RecordKey(map, key));
+        return context.covers(entry.extraContext())
+                && entry.versions().stream().allMatch(version -> context.covers(version.dot()));
+    }
+
+    /** See {@link Store#lastRestoreId}. */
+    public Optional<String> lastRestoreId() {
+        byte[] id = storage.read(RESTORE_MAP, RESTORE_KEY);
+        return Optional.of(id == null ? "" : new String(id, UTF_8))
+                .filter(unused -> isSettled(RESTORE_MAP, RESTORE_KEY));
+    }
+
+    /** Returns the change that tells other nodes of a restore. */
+    static Change restoreMarker(String id) {
+        return Change.put(RESTORE_MAP, RESTORE_KEY, id.getBytes(UTF_8));
     }
 
     /** See {@link Store#hasReceived}. */

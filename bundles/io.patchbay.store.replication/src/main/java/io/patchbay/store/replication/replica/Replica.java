@@ -278,6 +278,7 @@ public final class Replica {
             }
         }
         store.assignNewVersions(identity.actor(), recordKeys);
+        write(List.of(RecordReceipts.restoreMarker(context.incarnation())));
         write(previous.members());
         write(members.joinChanges(identity.actor()));
     }
