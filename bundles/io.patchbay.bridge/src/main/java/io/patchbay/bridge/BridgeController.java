@@ -56,7 +56,10 @@ final class BridgeController {
     private volatile @Nullable Store store;
     private @Nullable ListenerRegistration storeRegistration;
 
-    /** The incarnation of the store at the last maintenance. Confined to the worker. */
+    /**
+     * The incarnation and last restore of the store at the last maintenance. Confined to the
+     * worker.
+     */
     private String incarnation = "";
 
     BridgeController(
@@ -76,6 +79,7 @@ final class BridgeController {
      * @param monitor runs once per second on the worker
      */
     void start(Runnable monitor) {
+        bridges.setProvisional(true);
         applyConfiguration();
         worker.scheduleWithFixedDelay(() -> runMaintenance(monitor), 1, 1, TimeUnit.SECONDS);
         worker.execute(this::continueStartup);
@@ -89,6 +93,7 @@ final class BridgeController {
         try {
             if (!isStoringFiles && canStoreFiles()) {
                 applySpecs(true);
+                bridges.setProvisional(false);
                 isStoringFiles = true;
             }
             if (!isRoutingReady && canEnableSources()) {
@@ -181,10 +186,15 @@ final class BridgeController {
     }
 
     private void releaseUnusedState(Store current) {
+        // A mapping that a restore has removed must not be taken for a deleted one.
+        if (!bridges.formerMappingNames().stream()
+                .allMatch(name -> specs.isSettled(current, name))) {
+            return;
+        }
         String previous = incarnation;
-        incarnation = current.incarnation();
+        incarnation = current.lastRestoreId().map(id -> current.incarnation() + id).orElse("");
         // A restore changes the incarnation first. Its records have been applied by the next run.
-        if (incarnation.equals(previous)) {
+        if (incarnation.equals(previous) && !incarnation.isEmpty()) {
             bridges.releaseUnusedState(specs.mappingRepository().quarantine().names(), incarnation);
         }
     }

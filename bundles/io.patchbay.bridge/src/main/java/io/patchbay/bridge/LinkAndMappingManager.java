@@ -15,6 +15,7 @@ import io.patchbay.bridge.outbound.OutboundMapping;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ConnectorException;
+import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.bridge.support.SecretFilter;
 import io.patchbay.support.health.ProblemKind;
@@ -41,7 +42,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -158,6 +161,16 @@ final class LinkAndMappingManager implements AutoCloseable {
         }
     }
 
+    /** Returns the names of the removed mappings that still have state at a broker. */
+    synchronized List<String> formerMappingNames() {
+        return releaser.formerMappingNames();
+    }
+
+    /** Sets whether the specifications may include edits of a file that will not be applied. */
+    void setProvisional(boolean isProvisional) {
+        releaser.setProvisional(isProvisional);
+    }
+
     /** Stores which state the sources have left at brokers. Must be called periodically. */
     void saveSourceState() {
         releaser.save();
@@ -171,6 +184,62 @@ final class LinkAndMappingManager implements AutoCloseable {
      * @throws IllegalStateException if a secret is missing
      */
     Optional<String> sourceStateId(LinkSpec link, MappingSpec mapping, int shard) {
+        return query(
+                "sourceStateId",
+                link,
+                (connector, settings) ->
+                        connector.sourceStateId(
+                                link.name(),
+                                settings,
+                                mapping.name(),
+                                shard,
+                                mapping.sourceOptions()));
+    }
+
+    /** See {@link BridgeConnector#sourceAddress}. Fails like {@link #sourceStateId}. */
+    String sourceAddress(LinkSpec link, MappingSpec mapping) {
+        return query(
+                "sourceAddress",
+                link,
+                (connector, settings) ->
+                        connector.sourceAddress(settings, mapping.sourceOptions()));
+    }
+
+    /** See {@link BridgeConnector#isSameBroker}. Blocks. */
+    boolean isSameBroker(
+            LinkSpec formerLink, MappingSpec former, LinkSpec link, MappingSpec mapping)
+            throws Exception {
+        BridgeConnector connector = requireConnector(link);
+        Map<String, Object> before = secretResolver.apply(formerLink.settings());
+        Map<String, Object> after = secretResolver.apply(link.settings());
+        var executor = new ConnectorExecutor(link.name(), connector, connectorTimeout.get());
+        executor.setSecrets(
+                new SecretFilter(
+                        Map.of("former", formerLink.settings(), "current", link.settings()),
+                        Map.of("former", before, "current", after),
+                        secretSettings(link.connector()).orElse(Set.of("former", "current"))));
+        return executor.call(
+                "isSameBroker",
+                () -> isStopping,
+                () ->
+                        connector.isSameBroker(
+                                formerLink.name(),
+                                ConfigReader.of("link " + formerLink.name(), before),
+                                former.sourceOptions(),
+                                ConfigReader.of("link " + link.name(), after),
+                                mapping.sourceOptions()));
+    }
+
+    private BridgeConnector requireConnector(LinkSpec link) throws IOException {
+        BridgeConnector connector = connectors.get(link.connector());
+        if (connector == null) {
+            throw new IOException("connector " + link.connector() + " is not installed");
+        }
+        return connector;
+    }
+
+    private <T> T query(
+            String method, LinkSpec link, BiFunction<BridgeConnector, ConfigReader, T> query) {
         BridgeConnector connector = connectors.get(link.connector());
         ConnectorExecutor executor = connector == null ? null : validators.get(connector);
         if (connector == null || executor == null) {
@@ -180,11 +249,10 @@ final class LinkAndMappingManager implements AutoCloseable {
         Set<String> declared = secretSettings.getOrDefault(connector, resolved.keySet());
         ConfigReader settings = ConfigReader.of("link " + link.name(), resolved);
         return executor.query(
-                "sourceStateId",
+                method,
                 () -> {
                     executor.setSecrets(new SecretFilter(link.settings(), resolved, declared));
-                    return connector.sourceStateId(
-                            link.name(), settings, mapping.name(), shard, mapping.sourceOptions());
+                    return query.apply(connector, settings);
                 });
     }
 
@@ -550,20 +618,30 @@ final class LinkAndMappingManager implements AutoCloseable {
      * @throws Exception with a message for operators, which contains no secrets
      */
     String test(LinkSpec link) throws Exception {
-        BridgeConnector connector = connectors.get(link.connector());
-        if (connector == null) {
-            throw new IOException("connector " + link.connector() + " is not installed");
-        }
+        BridgeConnector connector = requireConnector(link);
         Map<String, Object> resolved = secretResolver.apply(link.settings());
         SecretFilter secrets = secretFilter(link, resolved);
         ConfigReader settings = ConfigReader.of("link " + link.name(), resolved);
         var executor = new ConnectorExecutor(link.name(), connector, connectorTimeout.get());
         executor.setSecrets(secrets);
-        return secrets.apply(
-                executor.call(
-                        "test",
-                        () -> isStopping,
-                        () -> connector.test(link.name() + "-test", settings)));
+        TestResult result =
+                executor.call("test", () -> isStopping, () -> test(connector, link, settings));
+        if (!result.isSuccess()) {
+            throw new IOException(secrets.apply(result.message()));
+        }
+        return secrets.apply(result.message());
+    }
+
+    private record TestResult(boolean isSuccess, String message) {}
+
+    /** A failure to connect is a result, and not a fault of the connector's bundle. */
+    private static TestResult test(BridgeConnector connector, LinkSpec link, ConfigReader settings)
+            throws Exception {
+        try {
+            return new TestResult(true, connector.test(link.name() + "-test", settings));
+        } catch (IOException | ExecutionException e) {
+            return new TestResult(false, ErrorMessages.describe(e));
+        }
     }
 
     /** Updates the node's problems. Must be called periodically, because connectors are polled. */

@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,10 +39,12 @@ final class SourceLedger {
      * The last source that used a state.
      *
      * @param id the connector's ID of the state
+     * @param address the connector's address of the broker
      * @param redactedLink the link without literal secrets, which is all that the file has
      */
     record Entry(
             String id,
+            String address,
             LinkSpec link,
             MappingSpec mapping,
             int shard,
@@ -54,6 +55,7 @@ final class SourceLedger {
             ConfigReader mapping = json.get("mapping");
             return new Entry(
                     json.getString("id"),
+                    json.getString("address", ""),
                     LinkSpec.read(link, UnknownKeyPolicy.WARN),
                     MappingSpec.read(mapping, UnknownKeyPolicy.WARN),
                     json.getInt("shard", 0, Integer.MAX_VALUE),
@@ -61,9 +63,16 @@ final class SourceLedger {
                     mapping.asMap());
         }
 
+        /** Returns a copy that has the options of another entry. */
+        Entry withMappingOf(Entry other) {
+            return new Entry(
+                    id, address, link, other.mapping, shard, redactedLink, other.redactedMapping);
+        }
+
         private Map<String, Object> toJson() {
             return Map.of(
                     "id", id,
+                    "address", address,
                     "link", redactedLink,
                     "mapping", redactedMapping,
                     "shard", (long) shard);
@@ -87,12 +96,12 @@ final class SourceLedger {
         }
     }
 
-    private static String key(LinkSpec link, String id) {
-        return link.connector() + "/" + link.name() + "/" + id;
+    private static String key(LinkSpec link, String id, String address) {
+        return link.connector() + "/" + link.name() + "/" + id + "@" + address;
     }
 
-    synchronized Optional<Entry> find(LinkSpec link, String id) {
-        return Optional.ofNullable(entries.get(key(link, id)));
+    synchronized Optional<Entry> find(LinkSpec link, String id, String address) {
+        return Optional.ofNullable(entries.get(key(link, id, address)));
     }
 
     synchronized List<Entry> entries() {
@@ -100,11 +109,12 @@ final class SourceLedger {
     }
 
     synchronized void put(Entry entry) {
-        isChanged |= !entry.equals(entries.put(key(entry.link(), entry.id()), entry));
+        isChanged |=
+                !entry.equals(entries.put(key(entry.link(), entry.id(), entry.address()), entry));
     }
 
     synchronized void remove(Entry entry) {
-        isChanged |= entries.remove(key(entry.link(), entry.id())) != null;
+        isChanged |= entries.remove(key(entry.link(), entry.id(), entry.address())) != null;
     }
 
     /** Sets the incarnation of the store, and returns whether the entries are from another one. */
@@ -120,7 +130,7 @@ final class SourceLedger {
         if (!isChanged) {
             return;
         }
-        var json = new HashMap<String, Object>();
+        var json = new LinkedHashMap<String, Object>();
         entries.forEach((key, entry) -> json.put(key, entry.toJson()));
         try {
             PrivateFiles.writeAtomically(

@@ -4,9 +4,11 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.session.WampException;
 import io.patchbay.bridge.SourceLedger.Entry;
+import io.patchbay.bridge.inbound.InboundMapping;
 import io.patchbay.bridge.inbound.SourceHistory;
 import io.patchbay.bridge.inbound.SourceRelease;
 import io.patchbay.bridge.mapping.ConnectionSupervisor;
+import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ConnectorException;
@@ -60,8 +62,12 @@ final class SourceReleaser implements SourceHistory {
 
     private final Map<String, LinkSpec> links = new HashMap<>();
     private final Map<String, MappingSpec> mappings = new HashMap<>();
+    private volatile boolean isProvisional;
 
-    private record Running(Entry entry, SourceRelease release, long startNanos) {}
+    private record Running(Entry entry, List<User> users, SourceRelease release, long startNanos) {}
+
+    /** A shard of a current mapping that has the ID of a state. */
+    private record User(LinkSpec link, MappingSpec mapping, int shard, String address) {}
 
     SourceReleaser(LinkAndMappingManager bridges, Path directory) {
         this.bridges = bridges;
@@ -70,9 +76,12 @@ final class SourceReleaser implements SourceHistory {
 
     @Override
     public Optional<ConfigReader> previousOptions(LinkSpec link, MappingSpec mapping, int shard) {
+        return find(link, mapping, shard).map(entry -> entry.mapping().sourceOptions());
+    }
+
+    private Optional<Entry> find(LinkSpec link, MappingSpec mapping, int shard) {
         return bridges.sourceStateId(link, mapping, shard)
-                .flatMap(id -> ledger.find(link, id))
-                .map(entry -> entry.mapping().sourceOptions());
+                .flatMap(id -> ledger.find(link, id, bridges.sourceAddress(link, mapping)));
     }
 
     @Override
@@ -83,6 +92,7 @@ final class SourceReleaser implements SourceHistory {
                         id ->
                                 new Entry(
                                         id,
+                                        bridges.sourceAddress(link, mapping),
                                         link,
                                         mapping,
                                         shard,
@@ -93,6 +103,22 @@ final class SourceReleaser implements SourceHistory {
 
     Stream<SourceRelease> releases() {
         return running.values().stream().map(Running::release);
+    }
+
+    List<String> formerMappingNames() {
+        return ledger.entries().stream()
+                .map(entry -> entry.mapping().name())
+                .filter(name -> !mappings.containsKey(name))
+                .toList();
+    }
+
+    @Override
+    public boolean isProvisional() {
+        return isProvisional;
+    }
+
+    void setProvisional(boolean provisional) {
+        isProvisional = provisional;
     }
 
     /** Sets the current specifications. */
@@ -122,7 +148,7 @@ final class SourceReleaser implements SourceHistory {
             return; // any of them may have taken over any state
         }
         List<Entry> candidates =
-                ledger.entries().stream()
+                ledger.entries().reversed().stream() // the broker of an old entry may be gone
                         .filter(entry -> !isUnchanged(entry) && !isWaiting(entry))
                         .toList();
         try {
@@ -151,11 +177,11 @@ final class SourceReleaser implements SourceHistory {
         return current != null && current.isPaused();
     }
 
-    /** Starts to release the entries whose ID no shard has. */
+    /** Starts to release the entries whose ID no shard has at the same address. */
     private void releaseUnused(List<Entry> candidates) {
         var connectors = new HashSet<String>();
         candidates.forEach(entry -> connectors.add(entry.link().connector()));
-        var isUsedHere = new HashMap<List<String>, Boolean>();
+        var usersById = new HashMap<List<String>, List<User>>();
         var unresolved = new ArrayList<MappingSpec>();
         for (MappingSpec mapping : mappings.values()) {
             LinkSpec link = links.get(mapping.link());
@@ -163,11 +189,13 @@ final class SourceReleaser implements SourceHistory {
                 unresolved.add(mapping);
             } else if (mapping.from() != null && connectors.contains(link.connector())) {
                 try {
+                    String address = bridges.sourceAddress(link, mapping);
                     for (int shard = 0; shard < mapping.shards(); shard++) {
-                        boolean isLocal = !isOwnedElsewhere(mapping.name(), shard);
+                        var user = new User(link, mapping, shard, address);
                         bridges.sourceStateId(link, mapping, shard)
                                 .map(id -> List.of(link.connector(), id))
-                                .ifPresent(id -> isUsedHere.merge(id, isLocal, Boolean::logicalOr));
+                                .map(id -> usersById.computeIfAbsent(id, key -> new ArrayList<>()))
+                                .ifPresent(users -> users.add(user));
                     }
                 } catch (ConfigException | IllegalStateException e) {
                     unresolved.add(mapping);
@@ -175,13 +203,19 @@ final class SourceReleaser implements SourceHistory {
             }
         }
         for (Entry entry : candidates) {
-            Boolean isLocal = isUsedHere.get(List.of(entry.link().connector(), entry.id()));
-            if (isLocal == null) {
+            List<User> users =
+                    usersById.getOrDefault(
+                            List.of(entry.link().connector(), entry.id()), List.of());
+            List<User> known =
+                    users.stream().filter(it -> it.address().equals(entry.address())).toList();
+            if (known.isEmpty()) {
                 if (unresolved.stream().noneMatch(mapping -> mayUse(mapping, entry))
+                        && users.stream().filter(this::isLocal).allMatch(this::hasOpened)
                         && !awaitsSuccessor(entry)) {
-                    start(entry);
+                    start(entry, users);
                 }
-            } else if (!isLocal && !mappings.containsKey(entry.mapping().name())) {
+            } else if (known.stream().noneMatch(this::isLocal)
+                    && !mappings.containsKey(entry.mapping().name())) {
                 ledger.remove(entry); // the mapping that has taken it over decides on its release
             }
         }
@@ -224,7 +258,16 @@ final class SourceReleaser implements SourceHistory {
         return bridges.context().shardAssignment().isOwnedElsewhere(mapping, shard);
     }
 
-    private void start(Entry entry) {
+    private boolean hasOpened(User user) {
+        return find(user.link(), user.mapping(), user.shard()).isPresent();
+    }
+
+    private boolean isLocal(User user) {
+        return !isOwnedElsewhere(user.mapping().name(), user.shard());
+    }
+
+    /** Starts a release, which ends at once if the address of a user leads to the same broker. */
+    private void start(Entry entry, List<User> users) {
         String name = entry.mapping().name();
         if (isOwnedElsewhere(name, entry.shard())) {
             ledger.remove(entry); // the owner has run this shard since, and has its own entry
@@ -236,10 +279,12 @@ final class SourceReleaser implements SourceHistory {
         LinkSpec linkSpec;
         MappingSpec spec;
         Optional<String> id;
+        String address;
         try {
             linkSpec = restoreLink(entry);
             spec = restoreMapping(entry);
             id = bridges.sourceStateId(linkSpec, spec, entry.shard());
+            address = bridges.sourceAddress(linkSpec, spec);
         } catch (WampException | ConfigException e) {
             giveUp(entry, "its former secrets are no longer known");
             return;
@@ -247,7 +292,7 @@ final class SourceReleaser implements SourceHistory {
             errorLogger.update(name, ErrorMessages.describe(e), System.nanoTime());
             return;
         }
-        if (!id.equals(Optional.of(entry.id()))) {
+        if (!id.equals(Optional.of(entry.id())) || !address.equals(entry.address())) {
             // The former settings now select another state, which may be in use.
             giveUp(entry, "a value that its settings refer to has changed");
             return;
@@ -261,14 +306,27 @@ final class SourceReleaser implements SourceHistory {
                             link,
                             bridges.context(),
                             this,
-                            bridges.mapping(name).orElse(null));
-            running.put(name, new Running(entry, release, System.nanoTime()));
+                            bridges.mapping(name).orElse(null),
+                            () -> isAnyAtSameBroker(linkSpec, spec, users));
+            running.put(name, new Running(entry, users, release, System.nanoTime()));
             bridges.configure(link, linkSpec);
             release.start();
         } catch (IOException e) {
             link.close();
             errorLogger.update(name, ErrorMessages.describe(e), System.nanoTime());
         }
+    }
+
+    private boolean isAnyAtSameBroker(LinkSpec link, MappingSpec mapping, List<User> users)
+            throws Exception {
+        var checked = new HashSet<String>();
+        for (User user : users) {
+            if (checked.add(user.address())
+                    && bridges.isSameBroker(link, mapping, user.link(), user.mapping())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Takes the secrets that the ledger's file omits from the current link of the same name. */
@@ -296,6 +354,9 @@ final class SourceReleaser implements SourceHistory {
         String error = current.release().currentError();
         if (current.release().isDone()) {
             stop(current);
+            if (current.release().isInUse()) {
+                current.users().forEach(user -> resumeFrom(entry, user));
+            }
         } else if (now - current.startNanos() > GIVE_UP_AFTER.toNanos()) {
             stop(current);
             giveUp(entry, error.isEmpty() ? "its records were not accepted" : error);
@@ -303,6 +364,27 @@ final class SourceReleaser implements SourceHistory {
             stop(current);
         } else {
             errorLogger.update(name, error, now);
+        }
+    }
+
+    /** Lets a source that started afresh at a new address remove what its former options needed. */
+    private void resumeFrom(Entry former, User user) {
+        String name = user.mapping().name();
+        if (name.equals(former.mapping().name())
+                && user.shard() == former.shard()
+                && !Objects.equals(user.mapping().from(), former.mapping().from())) {
+            find(user.link(), user.mapping(), user.shard())
+                    .ifPresent(
+                            entry -> {
+                                ledger.put(entry.withMappingOf(former));
+                                bridges.mapping(name).ifPresent(SourceReleaser::reopenSources);
+                            });
+        }
+    }
+
+    private static void reopenSources(RunningMapping mapping) {
+        if (mapping instanceof InboundMapping inbound) {
+            inbound.closePublishers();
         }
     }
 
@@ -339,7 +421,13 @@ final class SourceReleaser implements SourceHistory {
     private void remove(Running current) {
         String name = current.entry().mapping().name();
         running.remove(name);
-        if (current.release().isDone()) {
+        if (current.release().isDone() && current.release().isInUse()) {
+            ledger.remove(current.entry());
+            LOG.info(
+                    "Mapping {}: keeping {}, because its broker has only changed its address",
+                    name,
+                    current.entry().id());
+        } else if (current.release().isDone()) {
             ledger.remove(current.entry());
             LOG.info("Mapping {}: released {} at the broker", name, current.entry().id());
         }

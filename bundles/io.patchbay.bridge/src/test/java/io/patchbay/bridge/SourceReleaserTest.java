@@ -126,6 +126,55 @@ class SourceReleaserTest {
         assertThat(directory.resolve("_sources.json")).content().doesNotContain("in-0");
     }
 
+    private static LinkSpec linkAt(String address) {
+        Map<String, Object> settings = Map.of("password", "for " + address, "address", address);
+        return new LinkSpec(LINK.name(), LINK.connector(), settings, UnknownKeyPolicy.REJECT);
+    }
+
+    @Test
+    void startsAfreshAtAnotherBrokerAndReleasesTheFormerState() {
+        MappingSpec mapping = mapping("in", 1, Map.of());
+        start(mapping);
+
+        bridges.apply(List.of(linkAt("other")), List.of(mapping));
+
+        pollUntil(() -> calls.contains("release in-0 with hunter2") && !isReleasing());
+        assertThat(calls)
+                .containsExactly(
+                        "open in-0", "open in-0", "drain in-0 ", "release in-0 with hunter2");
+    }
+
+    @Test
+    void resumesStateAtAnotherAddressOfTheSameBroker() {
+        start(mapping("in", 1, Map.of("topic", "old")));
+
+        bridges.apply(List.of(linkAt("alias")), List.of(mapping("in", 1, Map.of("topic", "new"))));
+
+        pollUntil(() -> calls.contains("resume in-0 after old"));
+        assertNothingIsReleased(Set.of());
+        assertThat(calls).noneMatch(it -> it.startsWith("drain"));
+    }
+
+    @Test
+    void resumesWithChangedOptionsOnlyOnceTheEditIsStored() {
+        MappingSpec stored = mapping("in", 1, Map.of("topic", "old"));
+        start(stored);
+        restart();
+        bridges.setProvisional(true);
+
+        apply(mapping("in", 1, Map.of("topic", "new")));
+
+        pollUntil(
+                () ->
+                        bridges.mapping("in")
+                                .orElseThrow()
+                                .currentError()
+                                .startsWith("waiting for the router"));
+        assertThat(calls).noneMatch(it -> it.startsWith("resume"));
+        bridges.setProvisional(false);
+        pollUntil(() -> calls.contains("resume in-0 after old"));
+    }
+
     @Test
     void drainsMappingThatIsDeletedWhilePaused() {
         start(mapping("in", 2, Map.of()));
@@ -353,7 +402,23 @@ class SourceReleaserTest {
         }
 
         @Override
+        public String sourceAddress(ConfigReader settings, ConfigReader options) {
+            return settings.getString("address", "");
+        }
+
+        @Override
+        public boolean isSameBroker(
+                String link,
+                ConfigReader formerSettings,
+                ConfigReader formerOptions,
+                ConfigReader settings,
+                ConfigReader options) {
+            return sourceAddress(settings, options).equals("alias");
+        }
+
+        @Override
         public BrokerConnection open(String name, ConfigReader settings) {
+            settings.findString("address");
             return new SessionConnection(settings.getString("password"));
         }
     }

@@ -234,12 +234,15 @@ class CliIT {
     void testsLinkBeforeAndAfterItIsStored() throws Exception {
         try (TestPeer peer = TestPeer.http()) {
             String link = "trial --connector http --set url=" + peer.url();
-            assertThat(cli.run("bridge test " + link)).contains("Link trial can connect");
+            assertThat(cli.run("bridge test " + link))
+                    .contains("Link trial can connect: the server answered");
             cli.expect(5, "bridge test trial");
             cli.run("bridge link add " + link);
 
             peer.respond(request -> TestPeer.response(401, ""));
-            assertThat(cli.expect(1, "bridge test trial").err()).contains("HTTP status 401");
+            assertThat(cli.expect(1, "bridge test trial").err())
+                    .contains(
+                            "cannot connect: the server answered a HEAD request with HTTP status 401");
             cli.run("bridge link delete trial");
         }
     }

@@ -192,14 +192,44 @@ public interface BridgeConnector {
      * {@link BrokerConnection#resumeSource}. Once no shard of any mapping of this connector has the
      * ID, the bridge opens a connection with the link's former settings, and calls {@link
      * BrokerConnection#drain} and {@link BrokerConnection#release} with the former arguments. The
-     * ID must therefore not contain the broker's address, which can change while the state stays in
-     * use.
+     * ID must not contain the broker's address; see {@link #sourceAddress}.
      *
      * @throws ConfigException if a setting or option is invalid
      */
     default Optional<String> sourceStateId(
             String link, ConfigReader settings, String mapping, int shard, ConfigReader options) {
         return Optional.empty();
+    }
+
+    /**
+     * Returns the address of the broker that has the {@linkplain #sourceStateId state} of a source,
+     * without credentials. After the address has changed, the source is opened by {@link
+     * BrokerConnection#source}, and the state at the former address is released unless {@link
+     * #isSameBroker} is true. Must not block. The default is the same for all settings.
+     *
+     * @throws ConfigException if a setting or option is invalid
+     */
+    default String sourceAddress(ConfigReader settings, ConfigReader options) {
+        return "";
+    }
+
+    /**
+     * Returns whether two different {@linkplain #sourceAddress addresses} lead to the same state,
+     * for example because they are two listeners of one broker. Must not disturb running sources,
+     * and must return {@code true} in case of doubt, as the default does. May block for several
+     * seconds.
+     *
+     * @param link the name of the former link, for client IDs and logs
+     * @throws Exception on a transient failure; the bridge keeps the state and retries for a day
+     */
+    default boolean isSameBroker(
+            String link,
+            ConfigReader formerSettings,
+            ConfigReader formerOptions,
+            ConfigReader settings,
+            ConfigReader options)
+            throws Exception {
+        return true;
     }
 
     /**

@@ -72,7 +72,7 @@ final class KafkaClientSettings {
         return properties;
     }
 
-    private static List<String> endpoints(ConfigReader settings) {
+    static List<String> endpoints(ConfigReader settings) {
         List<String> endpoints = settings.getStringList("endpoints");
         if (settings.value("endpoints") instanceof String text && text.startsWith("[")) {
             Stream<MatchResult> matches = BONDY_ENDPOINT.matcher(text).results();

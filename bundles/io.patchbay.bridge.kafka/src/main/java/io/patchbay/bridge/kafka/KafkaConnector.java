@@ -15,10 +15,12 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Bridge connector for Apache Kafka, based on the official Java client. */
@@ -113,6 +115,42 @@ public final class KafkaConnector implements BridgeConnector {
     public Optional<String> sourceStateId(
             String link, ConfigReader settings, String mapping, int shard, ConfigReader options) {
         return Optional.of("consumer group " + ConsumerSettings.group(mapping, options));
+    }
+
+    @Override
+    public String sourceAddress(ConfigReader settings, ConfigReader options) {
+        return String.join(
+                ",", new TreeSet<>(KafkaClientSettings.endpoints(selectClient(settings, options))));
+    }
+
+    @Override
+    public boolean isSameBroker(
+            String link,
+            ConfigReader formerSettings,
+            ConfigReader formerOptions,
+            ConfigReader settings,
+            ConfigReader options)
+            throws Exception {
+        ConfigReader former = selectClient(formerSettings, formerOptions);
+        ConfigReader current = selectClient(settings, options);
+        if (!Collections.disjoint(
+                KafkaClientSettings.endpoints(former), KafkaClientSettings.endpoints(current))) {
+            return true;
+        }
+        try (var first = new KafkaClusterClient(link, former, outbound);
+                var second = new KafkaClusterClient(link, current, outbound)) {
+            return first.isSameCluster(second);
+        }
+    }
+
+    private static ConfigReader selectClient(ConfigReader settings, ConfigReader options) {
+        Map<String, ConfigReader> clients = clientSettings(settings);
+        ConfigReader client =
+                clients.get(options.getString("client_id", KafkaClusterClients.DEFAULT_CLIENT_ID));
+        if (client == null) {
+            throw options.invalid("client_id", "one of " + clients.keySet());
+        }
+        return client;
     }
 
     /** A stored link may not have been validated. It is retried, as its library may be missing. */

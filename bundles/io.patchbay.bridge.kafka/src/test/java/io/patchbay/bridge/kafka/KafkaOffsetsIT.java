@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.patchbay.api.bridge.BrokerConnection;
 import io.patchbay.api.bridge.Source;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.net.outbound.OutboundService;
 import io.patchbay.testkit.RecordingRecordHandler;
 
 import org.apache.kafka.clients.admin.Admin;
@@ -171,6 +172,21 @@ class KafkaOffsetsIT {
                 .extracting(GroupListing::groupId)
                 .contains(topic)
                 .doesNotContain(group);
+    }
+
+    @Test
+    void recognizesItsClusterAtAnotherAddress() throws Exception {
+        var connector = new KafkaConnector(OutboundService.standalone());
+        String address = KafkaFixture.BROKER.plainEndpoint();
+        String host = address.startsWith("localhost") ? "127.0.0.1" : "localhost";
+        ConfigReader former = ConfigReader.of(Map.of("endpoints", address));
+        ConfigReader alias =
+                ConfigReader.of(Map.of("endpoints", address.replaceFirst("[^:]+", host)));
+        ConfigReader options = ConfigReader.of(Map.of("topics", topic));
+
+        assertThat(connector.sourceAddress(alias, options))
+                .isNotEqualTo(connector.sourceAddress(former, options));
+        assertThat(connector.isSameBroker("a", former, options, alias, options)).isTrue();
     }
 
     private Source start(Map<String, Object> options) throws Exception {

@@ -20,6 +20,8 @@ import java.util.concurrent.CompletableFuture;
  * router's will message.
  */
 final class MqttBrokerConnection implements BrokerConnection {
+    private static final long PROBE_EXPIRY_SECONDS = 300;
+
     private final MqttBrokerSettings broker;
     private final @Nullable ReconnectingConnection monitor;
 
@@ -102,10 +104,37 @@ final class MqttBrokerConnection implements BrokerConnection {
     /** Connects with a clean session and no will, and disconnects. Blocks. */
     static void connectOnce(MqttBrokerSettings broker, String clientId)
             throws IOException, InterruptedException {
-        var session = MqttSessionOptions.clean(clientId, null);
+        connectOnce(broker, MqttSessionOptions.clean(clientId, null));
+    }
+
+    /**
+     * Returns whether a session that is created at one broker may be visible at the other, because
+     * MQTT has no ID for a broker. Blocks.
+     */
+    static boolean sharesSessions(
+            MqttBrokerSettings first, MqttBrokerSettings second, String clientId)
+            throws IOException, InterruptedException {
+        var probe = new MqttSessionOptions(clientId, PROBE_EXPIRY_SECONDS, null, false, 0);
+        connectOnce(first, probe);
+        try {
+            boolean isShared = connectOnce(second, probe);
+            connectOnce(second, clientId);
+            // The absence proves nothing unless the first broker has kept the session.
+            return isShared || !connectOnce(first, probe);
+        } finally {
+            connectOnce(first, clientId);
+        }
+    }
+
+    /** Returns whether the session was present. */
+    private static boolean connectOnce(MqttBrokerSettings broker, MqttSessionOptions session)
+            throws IOException, InterruptedException {
         var opening = new ConnectionOpener(broker, session, MqttListener.NONE).open();
         try {
-            MqttErrorClassifier.await(MqttErrorClassifier.await(opening).disconnect());
+            PahoConnection connection = MqttErrorClassifier.await(opening);
+            boolean isPresent = connection.isSessionPresent();
+            MqttErrorClassifier.await(connection.disconnect());
+            return isPresent;
         } finally {
             opening.cancel(false);
         }

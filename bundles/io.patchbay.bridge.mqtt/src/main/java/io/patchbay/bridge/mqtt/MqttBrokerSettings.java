@@ -112,9 +112,17 @@ record MqttBrokerSettings(
     static Set<String> qualifiedClientIds(
             String link, ConfigReader settings, @Nullable String exact, String name) {
         String id = clientId(link, settings, exact, name);
-        return readEndpoints(settings, false).stream()
-                .map(endpoint -> id + "@" + endpoint.normalizedAddress())
+        return addresses(settings).stream()
+                .map(address -> id + "@" + address)
                 .collect(Collectors.toSet());
+    }
+
+    /** Returns the host and port of each endpoint, sorted. */
+    static List<String> addresses(ConfigReader settings) {
+        return readEndpoints(settings, false).stream()
+                .map(MqttEndpoint::normalizedAddress)
+                .sorted()
+                .toList();
     }
 
     private static List<MqttEndpoint> readEndpoints(ConfigReader settings, boolean requiresTls) {

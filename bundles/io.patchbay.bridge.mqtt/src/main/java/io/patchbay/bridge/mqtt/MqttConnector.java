@@ -12,6 +12,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
 import java.security.SecureRandom;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
 
@@ -88,6 +89,38 @@ public final class MqttConnector implements BridgeConnector {
                         mapping + "-" + shard));
     }
 
+    @Override
+    public String sourceAddress(ConfigReader settings, ConfigReader options) {
+        return String.join(",", MqttBrokerSettings.addresses(settings));
+    }
+
+    @Override
+    public boolean isSameBroker(
+            String link,
+            ConfigReader formerSettings,
+            ConfigReader formerOptions,
+            ConfigReader settings,
+            ConfigReader options)
+            throws Exception {
+        if (!Collections.disjoint(
+                MqttBrokerSettings.addresses(formerSettings),
+                MqttBrokerSettings.addresses(settings))) {
+            return true;
+        }
+        try (OutboundClient formerClient = openClient(link, formerSettings);
+                OutboundClient client = openClient(link, settings)) {
+            var former = MqttBrokerSettings.of(link, formerSettings, formerClient);
+            return MqttBrokerConnection.sharesSessions(
+                    former, MqttBrokerSettings.of(link, settings, client), unusedClientId(former));
+        }
+    }
+
+    /** A client ID that is in use would disconnect its owner. */
+    private static String unusedClientId(MqttBrokerSettings broker) {
+        return broker.clientId(
+                null, "test-" + Long.toString(new SecureRandom().nextLong(Long.MAX_VALUE), 36));
+    }
+
     /** Does not validate the setting, which may be a reference to an unavailable secret. */
     private static boolean isMqtt3(ConfigReader settings) {
         return "3.1.1".equals(settings.value("version"));
@@ -116,10 +149,7 @@ public final class MqttConnector implements BridgeConnector {
     public String test(String name, ConfigReader settings) throws Exception {
         try (OutboundClient client = openClient(name, settings)) {
             var broker = MqttBrokerSettings.of(name, settings, client);
-            // A client ID that is in use would disconnect its owner.
-            String unique =
-                    "test-" + Long.toString(new SecureRandom().nextLong(Long.MAX_VALUE), 36);
-            MqttBrokerConnection.connectOnce(broker, broker.clientId(null, unique));
+            MqttBrokerConnection.connectOnce(broker, unusedClientId(broker));
             return "the broker accepted an MQTT connection";
         }
     }

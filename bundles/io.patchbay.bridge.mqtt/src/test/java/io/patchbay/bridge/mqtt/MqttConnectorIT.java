@@ -279,6 +279,60 @@ class MqttConnectorIT {
     }
 
     @Test
+    void drainKeepsSubscriptionOfSourceThatHasTakenOverTheSession() throws Exception {
+        String topic = uniqueTopic();
+        ConfigReader options = options("topics", topic, "client_id", topic);
+        var handler = new RecordingRecordHandler(true);
+        try (BrokerConnection connection = connect(mosquitto());
+                Sink sink = connection.sink("out-" + topic, options());
+                Source successor = connection.source("new", 0, options, handler)) {
+            try (Source drain = connection.drain("old", 0, options, handler).orElseThrow()) {
+                for (Source displaced : List.of(successor, drain, successor, drain)) {
+                    await().pollInterval(Duration.ofMillis(10))
+                            .atMost(Duration.ofMinutes(1))
+                            .until(() -> displaced.currentError().isPresent());
+                }
+            }
+
+            send(sink, record(topic, "live"));
+
+            handler.awaitPayload("live");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"5", "3.1.1"})
+    void tellsAnotherAddressOfABrokerFromAnotherBroker(String version) throws Exception {
+        var connector = new MqttConnector(OutboundService.standalone());
+        MqttBroker broker = BROKERS.get(Kind.ARTEMIS);
+        ConfigReader former = options("endpoint", "127.0.0.1:" + broker.port(), "version", version);
+        ConfigReader alias =
+                options(
+                        "endpoint",
+                        "mqtts://localhost:" + broker.tlsPort(),
+                        "tls_certificate_file",
+                        identity.certificate().toString(),
+                        "tls_key_file",
+                        identity.key().toString(),
+                        "tls_ca_file",
+                        identity.certificate().toString(),
+                        "username",
+                        MqttBroker.USER,
+                        "password",
+                        MqttBroker.PASSWORD);
+        ConfigReader other =
+                options(
+                        "endpoint",
+                        "127.0.0.1:" + BROKERS.get(mosquitto()).port(),
+                        "version",
+                        version);
+
+        assertThat(connector.isSameBroker("a", former, options(), alias, options())).isTrue();
+        assertThat(connector.isSameBroker("a", former, options(), other, options())).isFalse();
+        assertThat(connector.isSameBroker("a", other, options(), former, options())).isFalse();
+    }
+
+    @Test
     void keepsSubscriptionWhileSlowHandlerDrainsBacklog() throws Exception {
         String topic = uniqueTopic();
         String mapping = "in-" + topic;

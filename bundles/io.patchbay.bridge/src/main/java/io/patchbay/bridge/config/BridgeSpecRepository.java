@@ -117,6 +117,11 @@ public final class BridgeSpecRepository {
                 && new Declaration(json, json).resolve(submitted).equals(json);
     }
 
+    /** See {@link Store#isSettled}. */
+    public boolean isSettled(Store store, String mapping) {
+        return store.isSettled(MAPPINGS, mapping);
+    }
+
     /** Changes no more records for the settings until they are declared again. */
     public void withdrawSettings() {
         settingsFile.withdraw();

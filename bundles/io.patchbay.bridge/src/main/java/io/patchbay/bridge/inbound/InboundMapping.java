@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -53,6 +54,7 @@ public sealed class InboundMapping extends RunningMapping permits SourceRelease 
     volatile List<InboundPublisher> activePublishers = List.of();
     private volatile boolean hasRevokedShards;
     private volatile boolean isStopping;
+    private volatile boolean isWaitingForStartup;
     volatile List<Source> activeSources = List.of();
 
     /** The lag of failed sources, which is reported until they have been replaced. */
@@ -187,9 +189,18 @@ public sealed class InboundMapping extends RunningMapping permits SourceRelease 
             history.previousOptions(linkSpec, spec(), shard)
                     .ifPresent(it -> previous.put(shard, it));
         }
-        if (!previous.isEmpty() && mayBeOutdated()) {
-            while (canUseLink() && mayBeOutdated()) {
-                link.awaitSignal(CLOSE_POLL_NANOS);
+        BooleanSupplier mustWait =
+                () ->
+                        previous.values().stream()
+                                .anyMatch(it -> mayBeOutdated() || mayBeReverted(it));
+        if (mustWait.getAsBoolean()) {
+            isWaitingForStartup = true;
+            try {
+                while (canUseLink() && mustWait.getAsBoolean()) {
+                    link.awaitSignal(CLOSE_POLL_NANOS);
+                }
+            } finally {
+                isWaitingForStartup = false;
             }
             return; // the assignment may have changed
         }
@@ -237,6 +248,14 @@ public sealed class InboundMapping extends RunningMapping permits SourceRelease 
         return !context.isRoutingReady().getAsBoolean() && context.shardAssignment().hasPeers();
     }
 
+    /**
+     * Returns whether changed options may come from an edit that needs confirmation. A source with
+     * them would delete the state of the topics that the edit removes.
+     */
+    private boolean mayBeReverted(ConfigReader previous) {
+        return history.isProvisional() && !previous.asMap().equals(spec().sourceOptions().asMap());
+    }
+
     /** Lets the publishers finish first, so that the sources can acknowledge their records. */
     final void closeSources(
             List<InboundPublisher> publishers,
@@ -269,7 +288,7 @@ public sealed class InboundMapping extends RunningMapping permits SourceRelease 
 
     @Override
     protected String inputError() {
-        if (!context.isRoutingReady().getAsBoolean()) {
+        if (isWaitingForStartup || !context.isRoutingReady().getAsBoolean()) {
             return "waiting for the router to start";
         }
         return Stream.concat(

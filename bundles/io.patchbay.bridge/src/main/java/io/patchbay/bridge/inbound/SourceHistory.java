@@ -15,6 +15,9 @@ public interface SourceHistory {
     /** Returns the options of the last source on this node that used the shard's state. */
     Optional<ConfigReader> previousOptions(LinkSpec link, MappingSpec mapping, int shard);
 
+    /** Returns whether the mappings may include edits of a file that will not be applied. */
+    boolean isProvisional();
+
     /** Records that the shard's source has been opened. */
     void recordOpened(LinkSpec link, MappingSpec mapping, int shard);
 }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 
 /**
  * Runs one shard of a former mapping until it has published the records that the broker holds for
@@ -24,6 +25,8 @@ public final class SourceRelease extends InboundMapping {
     private static final long POLL_NANOS = 100_000_000;
 
     private final int shard;
+    private final Callable<Boolean> usageCheck;
+    private volatile boolean isInUse;
     private volatile boolean isDone;
 
     /**
@@ -31,6 +34,7 @@ public final class SourceRelease extends InboundMapping {
      *
      * @param spec the former mapping
      * @param successor the running mapping of the same name, which gets the counts and dead letters
+     * @param usageCheck returns whether a mapping uses the state through another address; blocks
      */
     public SourceRelease(
             MappingSpec spec,
@@ -38,7 +42,8 @@ public final class SourceRelease extends InboundMapping {
             ConnectionSupervisor link,
             BridgeContext context,
             SourceHistory history,
-            @Nullable RunningMapping successor)
+            @Nullable RunningMapping successor,
+            Callable<Boolean> usageCheck)
             throws IOException {
         super(
                 spec.withPaused(false),
@@ -48,6 +53,12 @@ public final class SourceRelease extends InboundMapping {
                 history,
                 successor == null ? null : successor.deadLetters);
         this.shard = shard;
+        this.usageCheck = usageCheck;
+    }
+
+    /** Returns whether the release has ended without an effect, because the state is in use. */
+    public boolean isInUse() {
+        return isInUse;
     }
 
     public boolean isDone() {
@@ -61,7 +72,10 @@ public final class SourceRelease extends InboundMapping {
 
     @Override
     protected void processConnection(SupervisedConnection connection) throws Exception {
-        if (drain(connection)) {
+        if (usageCheck.call()) {
+            isInUse = true;
+            isDone = true;
+        } else if (drain(connection)) {
             connection.release(this, shard, spec().sourceOptions());
             isDone = true;
         }
@@ -69,6 +83,9 @@ public final class SourceRelease extends InboundMapping {
 
     /** Returns whether the broker has no further records, or false if the link must be released. */
     private boolean drain(SupervisedConnection connection) throws Exception {
+        if (!canUseLink()) {
+            return false;
+        }
         var converter = new InboundConverter(spec(), conversionContext(connection));
         try (RealmSessionTracker tracker = newSessionTracker(converter)) {
             InboundPublisher publisher = newPublisher(converter, tracker);

@@ -323,7 +323,9 @@ final class AdminRequest {
         if (successMessage == null || invocation.has(Option.JSON)) {
             print(invocation, result);
         } else {
-            values.put("result", Values.text(result));
+            if (!(result instanceof Map<?, ?> members && members.containsKey("result"))) {
+                values.put("result", Values.text(result));
+            }
             String message =
                     nextSteps == null || invocation.has(FILE)
                             ? successMessage
