@@ -156,7 +156,8 @@ final class CalleeSide {
         RouterSession callee = state.session();
         PendingCall call = state.invocations().findForProgress(message.request());
         if (call == null) {
-            return; // the call has already ended
+            callee.counters().resultsDropped.increment(); // the call has already ended
+            return;
         }
         if (call.receivesProgress) {
             Dict details = custom.isEmpty() ? PROGRESS : custom.with("progress", true);

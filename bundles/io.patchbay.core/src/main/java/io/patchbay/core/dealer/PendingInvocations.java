@@ -65,10 +65,16 @@ public final class PendingInvocations {
         return pending.get(id) != null || abandoned.get(id) != null;
     }
 
-    /** Returns the call for a progressive result, or {@code null} if the result must be dropped. */
+    /**
+     * Returns the call for a progressive result, or {@code null} if the result must be dropped. The
+     * final response may have overtaken it, because AutobahnJS sends long-poll requests in
+     * parallel.
+     */
     @Nullable PendingCall findForProgress(long id) {
         PendingCall call = pending.get(id);
-        checkKnown(id, call);
+        if (id > lastId) {
+            checkKnown(id, call);
+        }
         return call;
     }
 

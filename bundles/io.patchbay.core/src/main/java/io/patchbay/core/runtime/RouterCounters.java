@@ -42,7 +42,7 @@ public final class RouterCounters {
     public final LongAdder resultsDropped =
             counter(
                     "patchbay_results_dropped_total",
-                    "Progressive results dropped because the caller did not request them");
+                    "Progressive results dropped because the call had ended or the caller did not request them");
     public final LongAdder eventsDropped =
             counter(
                     "patchbay_events_dropped_total",

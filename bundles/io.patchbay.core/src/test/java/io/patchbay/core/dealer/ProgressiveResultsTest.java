@@ -186,6 +186,21 @@ class ProgressiveResultsTest {
     }
 
     @Test
+    void dropsProgressiveResultThatFinalResultHasOvertaken() {
+        TestClient callee = kit.join(1);
+        callee.register(PROCEDURE);
+        TestClient caller = kit.join();
+        caller.call(PROCEDURE, RECEIVE, emptyPayload());
+        long invocation = callee.next(Message.Invocation.class).request();
+
+        callee.yield(invocation);
+        callee.yieldProgress(invocation);
+
+        assertThat(caller.received()).hasSize(1);
+        assertThat(callee.received()).isEmpty();
+    }
+
+    @Test
     void abortsOnProgressiveResultForUnknownInvocation() {
         TestClient callee = kit.join();
 

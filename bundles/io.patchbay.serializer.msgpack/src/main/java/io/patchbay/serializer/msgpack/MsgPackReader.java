@@ -51,6 +51,24 @@ import java.math.BigInteger;
 final class MsgPackReader extends BinaryReader {
     private static final int UNDEFINED_LENGTH = 3;
 
+    private final boolean allowsTrailingEmptyString;
+
+    MsgPackReader() {
+        this(false);
+    }
+
+    MsgPackReader(boolean allowsTrailingEmptyString) {
+        this.allowsTrailingEmptyString = allowsTrailingEmptyString;
+    }
+
+    @Override
+    public void end() {
+        if (allowsTrailingEmptyString && pos == end - 1 && formatByte() == FIXSTR) {
+            pos++;
+        }
+        super.end();
+    }
+
     @Override
     public ValueKind peek() {
         int first = formatByte();

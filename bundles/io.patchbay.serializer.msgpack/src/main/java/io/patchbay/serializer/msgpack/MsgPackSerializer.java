@@ -1,6 +1,7 @@
 package io.patchbay.serializer.msgpack;
 
 import io.patchbay.api.serializer.Serializer;
+import io.patchbay.wamp.format.Format;
 import io.patchbay.wamp.format.ValueReader;
 import io.patchbay.wamp.format.ValueWriter;
 
@@ -34,5 +35,10 @@ public final class MsgPackSerializer implements Serializer {
     @Override
     public ValueWriter newWriter() {
         return new MsgPackWriter();
+    }
+
+    @Override
+    public Format lenientVariant() {
+        return LenientMsgPack.INSTANCE;
     }
 }

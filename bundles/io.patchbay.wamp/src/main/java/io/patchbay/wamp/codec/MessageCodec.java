@@ -131,7 +131,7 @@ public final class MessageCodec {
             case Message.WELCOME -> expectEnd(new Message.Welcome(id(), dict()));
             case Message.ABORT -> new Message.Abort(attributes(), uri(), payload());
             case Message.CHALLENGE -> expectEnd(new Message.Challenge(string(), dict()));
-            case Message.AUTHENTICATE -> expectEnd(new Message.Authenticate(string(), dict()));
+            case Message.AUTHENTICATE -> expectEnd(new Message.Authenticate(string(), extra()));
             case Message.GOODBYE -> expectEnd(new Message.Goodbye(dict(), uri()));
             case Message.ERROR -> error();
             case Message.PUBLISHED -> expectEnd(new Message.Published(id(), id()));
@@ -249,6 +249,13 @@ public final class MessageCodec {
     private Dict dict() {
         expectNext("a dictionary");
         return dictValue();
+    }
+
+    /** Reads the extra of AUTHENTICATE, which is null if a Go client's handler returns no map. */
+    private Dict extra() {
+        String field = "AUTHENTICATE.Extra";
+        expectNext(field);
+        return skipNull(ValueKind.MAP, field) ? Dict.EMPTY : dictValue();
     }
 
     /** Reads the options or details of a message that can have a payload. */
