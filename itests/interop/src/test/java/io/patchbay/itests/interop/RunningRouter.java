@@ -60,8 +60,7 @@ final class RunningRouter extends RouterLauncher {
                 "host = 127.0.0.1\nport = 0\n" + certificate.settings());
         Path core = etc("io.patchbay.core.cfg");
         Files.writeString(core, Files.readString(core) + "\nslow.consumer.timeout = 3s\n");
-        // AutobahnJS treats status 202 as a failure.
-        write("io.patchbay.transport.longpoll", "success.status = 204\npoll.timeout = 2s\n");
+        write("io.patchbay.transport.longpoll", "poll.timeout = 2s\n");
         // Disable login throttling, because the tests fail many logins on purpose.
         write(
                 "io.patchbay.security",

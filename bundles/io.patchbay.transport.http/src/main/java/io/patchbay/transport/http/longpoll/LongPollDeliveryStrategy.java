@@ -29,9 +29,9 @@ record LongPollDeliveryStrategy(
         @Setting(key = "reconnect.timeout", byDefault = "30s", min = "1ms")
                 @Description("Maximum time between polls before the session is closed.")
                 Duration reconnectTimeout,
-        @Setting(key = "success.status", byDefault = "202")
+        @Setting(key = "success.status", byDefault = "204")
                 @Description(
-                        "HTTP status of a successful send or close: 202, or 204 for AutobahnJS.")
+                        "HTTP status of a successful send or close: 204, which AutobahnJS needs, or 202 as in the specification.")
                 int successStatus)
         implements DeliveryStrategy {
 

@@ -138,7 +138,7 @@ class LongPollDeliveryStrategyTest {
             client.send(bytes("[3]\u001e[4]\u001e"));
             assertThat(peer.nextMessage()).asString().isEqualTo("[3]");
             assertThat(peer.nextMessage()).asString().isEqualTo("[4]");
-            assertThat(client.nextStatus()).isEqualTo(202);
+            assertThat(client.nextStatus()).isEqualTo(204);
         }
     }
 
@@ -254,7 +254,7 @@ class LongPollDeliveryStrategyTest {
         router.nextHandler().awaitClosed();
         assertThat(exchange("POST", client.path() + "/receive", "").status()).isEqualTo(404);
         assertThat(exchange("POST", client.path() + "/send", "[1]").status()).isEqualTo(404);
-        assertThat(exchange("POST", client.path() + "/close", "").status()).isEqualTo(202);
+        assertThat(exchange("POST", client.path() + "/close", "").status()).isEqualTo(204);
     }
 
     @Test
@@ -271,11 +271,11 @@ class LongPollDeliveryStrategyTest {
 
     @Test
     void usesConfiguredSuccessStatus() throws Exception {
-        restart("success.status", "204");
+        restart("success.status", "202");
         try (LongPollClient client = connect("wamp.2.json")) {
             client.send(bytes("[1]"));
 
-            assertThat(client.nextStatus()).isEqualTo(204);
+            assertThat(client.nextStatus()).isEqualTo(202);
         }
     }
 
@@ -351,7 +351,7 @@ class LongPollDeliveryStrategyTest {
             assertThat(http.exchange("POST", send, message).status()).isEqualTo(401);
             assertThat(http.exchange("POST", send, message, cookies).status()).isEqualTo(403);
             assertThat(http.exchange("POST", send, message, cookies, "X-CSRF-Token: c1").status())
-                    .isEqualTo(202);
+                    .isEqualTo(204);
             assertThat(peer.nextMessage()).asString().isEqualTo("[1]");
         }
     }
@@ -363,7 +363,7 @@ class LongPollDeliveryStrategyTest {
         LongPollClient client = connect("wamp.2.json");
         RecordingConnectionHandler peer = router.nextHandler();
         client.send(bytes("[1]"));
-        assertThat(client.nextStatus()).isEqualTo(202);
+        assertThat(client.nextStatus()).isEqualTo(204);
 
         var senders = new ArrayList<RawHttpConnection>();
         for (int i = 0; i < 4; i++) {
