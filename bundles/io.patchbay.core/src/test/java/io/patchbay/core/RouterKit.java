@@ -395,9 +395,14 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
 
     /** Joins a client with the given identity. */
     public TestClient joinAs(int loop, String authid, String authrole) {
+        return joinAs(loop, authid, authrole, TestClient.ALL_ROLES);
+    }
+
+    /** Joins a client with the given identity and {@code HELLO.Details}. */
+    public TestClient joinAs(int loop, String authid, String authrole, Dict details) {
         addAuthMethod("ticket", ScriptedAuth.accepting(authid, authrole));
         TestClient client = connect(loop, MSGPACK);
-        client.join(REALM, TestClient.ALL_ROLES.with("authmethods", List.of("ticket")));
+        client.join(REALM, details.with("authmethods", List.of("ticket")));
         return client;
     }
 

@@ -22,6 +22,7 @@ import io.patchbay.spi.realm.DisclosurePolicy;
 import io.patchbay.spi.realm.Feature;
 import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.spi.traffic.TraceStep;
+import io.patchbay.support.client.RelayOptions;
 import io.patchbay.support.concurrent.HybridLogicalClock;
 import io.patchbay.support.trace.Span;
 import io.patchbay.wamp.Dict;
@@ -166,6 +167,7 @@ public final class Broker {
             return;
         }
         boolean getsRetained = message.options().bool("get_retained", false);
+        boolean isRelay = message.options().bool(RelayOptions.REQUEST, false);
         String key = shardKey(message.options());
         Subscription subscription = subscriptions.find(match, topic);
         Subscriber existing =
@@ -199,6 +201,7 @@ public final class Broker {
             return;
         }
         Subscriber subscriber = existing == null ? join(state, topic, match) : existing;
+        subscriber.isRelay = isRelay;
         if (!Objects.equals(subscriber.shardKey, key)) {
             setShardKey(subscriber, key);
         }

@@ -63,16 +63,25 @@ final class PerLoopSubscribers {
             if (subscriber == null) {
                 continue;
             }
-            if (event.matchesShard(subscriber.shardKey)
-                    && publication.isEligible(subscriber.session)) {
+            if (event.matchesShard(subscriber.shardKey) && isEligible(subscriber, publication)) {
+                EncodedEvent delivered =
+                        subscriber.isRelay
+                                ? RelayedEvent.of(subscriber.session, event, publication)
+                                : event;
                 subscriber
                         .session
                         .queue()
-                        .deliver(event, publication.publisher(), publication.trace);
+                        .deliver(delivered, publication.publisher(), publication.trace);
             } else {
                 publication.trace.step(
                         TraceStep.Kind.DROPPED, subscriber.session, EXCLUDED, Payload.EMPTY);
             }
         }
+    }
+
+    private static boolean isEligible(Subscriber subscriber, Publication publication) {
+        return subscriber.isRelay
+                ? RelayedEvent.isEligible(subscriber.session, publication)
+                : publication.isEligible(subscriber.session);
     }
 }

@@ -27,7 +27,11 @@ import java.util.function.Consumer;
 final class Publication implements Consumer<Subscription> {
     final long id;
     private final FlowControlled publisher;
-    private final SubscriberFilter filter;
+    final SubscriberFilter filter;
+
+    /** The options of the PUBLISH message. */
+    final Dict options;
+
     final Uri topic;
     private final Dict details;
     private Payload payload;
@@ -64,6 +68,7 @@ final class Publication implements Consumer<Subscription> {
         this.id = id;
         this.publisher = publisher;
         this.filter = filter;
+        this.options = message.options();
         this.topic = message.topic();
         this.details = details;
         this.payload = message.payload();

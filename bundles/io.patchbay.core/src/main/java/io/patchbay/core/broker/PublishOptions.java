@@ -53,8 +53,8 @@ record PublishOptions(
      */
     static final String RETAINED_RESTORE = "_retained_restore";
 
-    private static final Set<String> FORWARDED =
-            Set.of(RETAIN, RESOURCE_KEY, RETAINED_TTL, RETAINED_CLEAR);
+    /** The options besides the subscriber lists that other nodes and relays need. */
+    static final Set<String> FORWARDED = Set.of(RETAIN, RESOURCE_KEY, RETAINED_TTL, RETAINED_CLEAR);
 
     static final PublishOptions NONE =
             new PublishOptions(

@@ -12,6 +12,9 @@ public final class Subscriber {
     boolean isReplaying;
     boolean isRemoved;
 
+    /** Whether the subscriber receives the routing options of events. */
+    boolean isRelay;
+
     /** The {@code nkey} option, or {@code null} if the subscriber receives all events. */
     @Nullable String shardKey;
 

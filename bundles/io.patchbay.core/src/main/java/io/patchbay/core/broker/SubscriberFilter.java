@@ -116,6 +116,15 @@ public record SubscriberFilter(List<FilterList> lists, long excludedSession) {
         return new SubscriberFilter(lists, session);
     }
 
+    /** Returns a copy that has only the exclusions. */
+    SubscriberFilter withoutEligibleLists() {
+        return lists.isEmpty()
+                ? this
+                : new SubscriberFilter(
+                        lists.stream().filter(list -> !list.isEligibleList).toList(),
+                        excludedSession);
+    }
+
     /** Returns whether the session passes the filter. Thread-safe. */
     boolean includes(RouterSession session) {
         return session.id() != excludedSession

@@ -14,6 +14,7 @@ import io.patchbay.wamp.InvalidOptionException;
 import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
+import java.util.Map;
 
 /**
  * Parsed {@code CALL.Options}, which apply to all chunks of a progressive call. Immutable.
@@ -113,6 +114,17 @@ record CallOptions(
         if (disclosesMe) {
             options.put("disclose_me", true);
         }
+        options.putAll(routingOptions(timeout));
+        return Dict.of(options);
+    }
+
+    /**
+     * Returns the options that the next dealer needs, but that a callee does not see.
+     *
+     * @param timeout in milliseconds, or 0 for none
+     */
+    Map<String, Object> routingOptions(long timeout) {
+        var options = new LinkedHashMap<String, Object>();
         if (timeout > 0) {
             options.put("timeout", timeout);
         }
@@ -122,7 +134,7 @@ record CallOptions(
         if (key != null) {
             options.put("rkey", key);
         }
-        return Dict.of(options);
+        return options;
     }
 
     private static long timeout(Dict options) {

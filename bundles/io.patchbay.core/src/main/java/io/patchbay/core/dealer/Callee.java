@@ -28,6 +28,9 @@ public class Callee implements CallTarget, Sender {
     /** Whether the callee requested the caller's full session details. */
     final boolean disclosesSession;
 
+    /** Whether the callee requested the routing options of calls. */
+    final boolean isRelay;
+
     private final boolean forwardsTimeout;
     private final boolean supportsReroute;
     private final @Nullable AtomicInteger load;
@@ -46,6 +49,7 @@ public class Callee implements CallTarget, Sender {
         this.state = state;
         this.disclosesCaller = options.disclosesCaller();
         this.disclosesSession = options.disclosesSession();
+        this.isRelay = options.isRelay();
         this.forwardsTimeout =
                 options.forwardsTimeout()
                         && state.session().supports(ClientRole.CALLEE, Feature.CALL_TIMEOUT);

@@ -4,6 +4,7 @@ import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.SessionDetails;
 import io.patchbay.spi.realm.DisclosurePolicy;
 import io.patchbay.spi.realm.Feature;
+import io.patchbay.support.client.RelayOptions;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 
@@ -56,6 +57,9 @@ final class InvocationDetails {
         }
         if (forwardsTimeout) {
             details.put("timeout", timeout);
+        }
+        if (callee.isRelay) {
+            details.put(RelayOptions.DETAIL, options.routingOptions(timeout));
         }
         return Dict.of(details);
     }

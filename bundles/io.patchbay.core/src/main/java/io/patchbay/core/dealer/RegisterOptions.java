@@ -1,6 +1,7 @@
 package io.patchbay.core.dealer;
 
 import io.patchbay.core.balance.InvocationPolicy;
+import io.patchbay.support.client.RelayOptions;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.MatchPolicy;
@@ -12,6 +13,7 @@ import io.patchbay.wamp.MatchPolicy;
  * @param disclosesCaller whether the callee requests caller disclosure
  * @param disclosesSession whether the callee requests the caller's full session details
  * @param forwardsTimeout whether the callee enforces call timeouts itself
+ * @param isRelay whether the callee receives the routing options of calls
  * @param isForced whether to replace a conflicting registration
  * @param concurrency the maximum number of concurrent calls, or 0 for no limit
  */
@@ -21,6 +23,7 @@ record RegisterOptions(
         boolean disclosesCaller,
         boolean disclosesSession,
         boolean forwardsTimeout,
+        boolean isRelay,
         boolean isForced,
         int concurrency) {
 
@@ -31,6 +34,7 @@ record RegisterOptions(
                 options.bool("disclose_caller", false),
                 options.bool("_disclose_session_info", false),
                 options.bool("forward_timeout", false),
+                options.bool(RelayOptions.REQUEST, false),
                 options.bool("force_reregister", false),
                 concurrency(options));
     }
@@ -43,6 +47,7 @@ record RegisterOptions(
                 disclosesCaller,
                 disclosesSession,
                 forwardsTimeout,
+                isRelay,
                 false,
                 concurrency);
     }

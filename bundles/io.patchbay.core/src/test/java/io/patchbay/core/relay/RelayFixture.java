@@ -30,7 +30,7 @@ import java.util.function.Function;
 final class RelayFixture implements AutoCloseable {
     private static final int LOOPS = 2;
 
-    private static int nodesPerRouter = 1;
+    private static int defaultNodes = 1;
 
     /** The nodes of each router. */
     private final List<List<RouterKit>> routers = new ArrayList<>();
@@ -39,6 +39,10 @@ final class RelayFixture implements AutoCloseable {
     private final Map<RealmLink, InMemoryTransport> transports = new HashMap<>();
 
     RelayFixture(int count) {
+        this(count, defaultNodes);
+    }
+
+    RelayFixture(int count, int nodesPerRouter) {
         List<ManualLoop> loops = ManualLoop.group(count * nodesPerRouter * LOOPS);
         for (int i = 0; i < count; i++) {
             var router = new ArrayList<RouterKit>();
@@ -58,7 +62,7 @@ final class RelayFixture implements AutoCloseable {
      * another.
      */
     static void setClustered(boolean clustered) {
-        nodesPerRouter = clustered ? 2 : 1;
+        defaultNodes = clustered ? 2 : 1;
     }
 
     /** Connects one router to another router or a fake. */
@@ -127,7 +131,12 @@ final class RelayFixture implements AutoCloseable {
     }
 
     TestClient client(int router) {
-        return routers.get(router).getLast().join();
+        return clientNode(router).join();
+    }
+
+    /** Returns the router's node that clients join. */
+    RouterKit clientNode(int router) {
+        return routers.get(router).getLast();
     }
 
     /** Returns a route in the format of a relay specification. */
@@ -198,6 +207,10 @@ final class RelayFixture implements AutoCloseable {
         settle();
     }
 
+    void stopAll() {
+        List.copyOf(links).forEach(this::stop);
+    }
+
     void settle() {
         router(0).settle();
     }
@@ -208,7 +221,7 @@ final class RelayFixture implements AutoCloseable {
 
     @Override
     public void close() {
-        List.copyOf(links).forEach(this::stop);
+        stopAll();
         settle();
         for (List<RouterKit> router : routers) {
             router.forEach(RouterKit::unlink);

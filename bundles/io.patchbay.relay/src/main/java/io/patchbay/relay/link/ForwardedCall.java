@@ -23,6 +23,7 @@ final class ForwardedCall implements WampClient.ResponseHandler, WampClient.Inte
     private final Executor loop;
     private long callId;
     private boolean isDone;
+    private boolean expectsChunks;
 
     /**
      * Creates a forwarded call.
@@ -44,6 +45,11 @@ final class ForwardedCall implements WampClient.ResponseHandler, WampClient.Inte
                     return new Message.Call(id, options, procedure, payload);
                 },
                 this);
+    }
+
+    /** Records whether the caller has announced another chunk. */
+    void setExpectsChunks(boolean expectsChunks) {
+        this.expectsChunks = expectsChunks;
     }
 
     /** Returns the CALL.Request ID on the target router, or 0 if the call has not been sent. */
@@ -72,18 +78,23 @@ final class ForwardedCall implements WampClient.ResponseHandler, WampClient.Inte
     }
 
     private void forwardResult(Message.Result result) {
-        Dict options = ForwardingOptions.forResponse(result.details());
-        if (!source.send(new Message.Yield(invocationId, options, result.payload()))) {
-            complete();
-            sendError(
+        Dict options = ForwardingOptions.forChunk(result.details());
+        if (!source.features().acceptsResponse(options)) {
+            abort(
+                    WampError.FEATURE_NOT_SUPPORTED,
+                    "the caller's router does not support payload passthru mode");
+        } else if (!source.send(new Message.Yield(invocationId, options, result.payload()))) {
+            abort(
                     WampError.PAYLOAD_SIZE_EXCEEDED,
                     "the result exceeds the maximum message size of the caller's router");
         }
     }
 
     private void forwardError(Message.Error error) {
-        Dict details = ForwardingOptions.forResponse(error.details());
-        if (!sendError(details, error.error(), error.payload())) {
+        Dict details = error.details().custom();
+        if (!source.features().acceptsResponse(details)) {
+            sendError(error.error(), "the caller's router does not support payload passthru mode");
+        } else if (!sendError(details, error.error(), error.payload())) {
             sendError(
                     error.error(),
                     "the error payload exceeds the maximum message size of the caller's router");
@@ -93,6 +104,17 @@ final class ForwardedCall implements WampClient.ResponseHandler, WampClient.Inte
     private void complete() {
         isDone = true;
         source.removeInvocation(invocationId);
+        if (expectsChunks) {
+            source.ignoreChunksOf(invocationId);
+        }
+    }
+
+    /** Fails the call, and cancels it if the callee is still working on it. */
+    void abort(Uri error, String message) {
+        if (!isDone) {
+            cancel();
+        }
+        reject(error, message);
     }
 
     /**
@@ -101,7 +123,7 @@ final class ForwardedCall implements WampClient.ResponseHandler, WampClient.Inte
      */
     @Override
     public void onInterrupt(Dict options) {
-        if (callId != 0 && target.supportsCancel()) {
+        if (canCancel()) {
             boolean isKill = KILL.equals(options.string("mode"));
             target.send(new Message.Cancel(callId, isKill ? Dict.of("mode", KILL) : KILL_NO_WAIT));
         } else {
@@ -116,11 +138,17 @@ final class ForwardedCall implements WampClient.ResponseHandler, WampClient.Inte
         sendError(WampError.UNAVAILABLE, "the connection to the remote router was lost");
     }
 
-    /** Cancels the call because the source router has disconnected. */
+    /** Cancels the call on the target router and ignores its response. */
     void cancel() {
         isDone = true;
         target.removeRequest(callId);
-        target.send(new Message.Cancel(callId, KILL_NO_WAIT));
+        if (canCancel()) {
+            target.send(new Message.Cancel(callId, KILL_NO_WAIT));
+        }
+    }
+
+    private boolean canCancel() {
+        return callId != 0 && target.features().hasDealer("call_canceling");
     }
 
     /**

@@ -87,7 +87,7 @@ final class MessageForwarder {
                 || isDuplicate(event.publication())) {
             return;
         }
-        Dict options = shared.options.forRequest(event.details(), "publisher");
+        Dict options = shared.options.forPublish(event.details());
         if (options == null) {
             shared.counters.looped.increment();
             return;
@@ -114,14 +114,23 @@ final class MessageForwarder {
         return isDuplicate;
     }
 
-    private void publish(Dict options, Uri topic, Payload payload) {
+    private void publish(Dict requested, Uri topic, Payload payload) {
+        if (ForwardingOptions.hasNoEligibleSubscriber(requested)) {
+            shared.counters.dropped.increment(); // Nexus would ignore the empty list
+            return;
+        }
+        Dict options = target.features().adaptPublish(requested);
+        if (options == null) {
+            onRejected(topic, WampError.FEATURE_NOT_SUPPORTED);
+            return;
+        }
         traffic.events.increment();
-        if (!target.publish(options, topic, payload, error -> onRejected(topic, error))) {
+        if (!target.publish(options, topic, payload, error -> onRejected(topic, error.error()))) {
             shared.counters.dropped.increment();
         }
     }
 
-    private void onRejected(Uri topic, Message.Error error) {
+    private void onRejected(Uri topic, Uri error) {
         shared.counters.rejected.increment();
         shared.rejections.add("publishing to " + topic, error);
     }
@@ -134,9 +143,13 @@ final class MessageForwarder {
             continueProgressiveCall(existing, procedure, invocation);
             return;
         }
+        if (source.ignoresChunksOf(invocation.request())) {
+            return;
+        }
         var call = new ForwardedCall(source, invocation.request(), target, shared.loop);
+        call.setExpectsChunks(details.bool("progress", false));
         source.addInvocation(invocation.request(), call);
-        Dict options = shared.options.forRequest(details, "caller");
+        Dict options = shared.options.forCall(details);
         if (procedure == null || options == null) {
             if (options == null) {
                 shared.counters.looped.increment();
@@ -146,14 +159,12 @@ final class MessageForwarder {
                     "the procedure is not registered on either side of the relay");
             return;
         }
-        Dict forwarded =
-                copyFlag("progress", details, copyFlag("receive_progress", details, options));
         if (!offlineBuffer.isBuffering()) {
-            sendCall(call, forwarded, procedure, invocation.payload());
+            sendCall(call, options, procedure, invocation.payload());
         } else {
             Payload detached = invocation.payload().detach();
             if (!offlineBuffer.offer(
-                    detached.length(), () -> sendCall(call, forwarded, procedure, detached))) {
+                    detached.length(), () -> sendCall(call, options, procedure, detached))) {
                 call.reject(
                         WampError.UNAVAILABLE,
                         "the remote router is not connected and the relay buffer is full");
@@ -161,14 +172,17 @@ final class MessageForwarder {
         }
     }
 
-    /** Copies a flag from the details to the options if it is set. */
-    private static Dict copyFlag(String flag, Dict details, Dict options) {
-        return details.bool(flag, false) ? options.with(flag, true) : options;
-    }
-
-    private void sendCall(ForwardedCall call, Dict options, Uri procedure, Payload payload) {
+    private void sendCall(ForwardedCall call, Dict requested, Uri procedure, Payload payload) {
         if (call.isDone()) {
             return; // canceled while buffered
+        }
+        Dict options = target.features().adaptCall(requested);
+        if (options == null) {
+            shared.counters.rejected.increment();
+            call.reject(
+                    WampError.FEATURE_NOT_SUPPORTED,
+                    "the remote router does not support an option of the call");
+            return;
         }
         traffic.calls.increment();
         if (!call.send(options, procedure, payload)) {
@@ -180,12 +194,18 @@ final class MessageForwarder {
 
     private void continueProgressiveCall(
             ForwardedCall call, @Nullable Uri procedure, Message.Invocation invocation) {
+        call.setExpectsChunks(invocation.details().bool("progress", false));
         // Only the first chunk of a call can be buffered.
         if (procedure == null || call.callId() == 0) {
-            call.reject(WampError.UNAVAILABLE, "the remote router is not connected");
-        } else {
-            Dict options = copyFlag("progress", invocation.details(), Dict.EMPTY);
-            target.send(new Message.Call(call.callId(), options, procedure, invocation.payload()));
+            call.abort(WampError.UNAVAILABLE, "the remote router is not connected");
+            return;
+        }
+        Dict options = ForwardingOptions.forChunk(invocation.details());
+        if (!target.send(
+                new Message.Call(call.callId(), options, procedure, invocation.payload()))) {
+            call.abort(
+                    WampError.PAYLOAD_SIZE_EXCEEDED,
+                    "the call exceeds the remote router's maximum message size");
         }
     }
 }

@@ -1,49 +1,48 @@
 package io.patchbay.relay.link;
 
+import io.patchbay.wamp.IntegerCoercion;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * Tracks the registrations or subscriptions of other clients through a router's meta API.
  * Specification: Advanced Profile, "Registration Meta API" and "Subscription Meta API". Confined to
  * the link's event loop.
+ *
+ * <p>An answer that cannot be understood affects only its entry. Routers differ in their IDs: Bondy
+ * gives each member of an entry its own ID and cannot list members, whereas others share one ID
+ * among all members, including the relay.
  */
 final class MetaApiWatcher {
-
     private final RelayClient client;
     private final MirroredEntryKind kind;
     private final RejectionLog rejectionLog;
-    private final List<RouteMirror> mirrors;
-    private final Map<Long, MirroredEntry> entries = new HashMap<>();
+    private final RouteMirror mirror;
+
+    /** The entries that the mirror knows. */
+    private final Set<Long> trackedIds = new HashSet<>();
 
     /** Entries from the previous session that have not yet been found in the current one. */
     private final Set<Long> unconfirmedIds = new HashSet<>();
 
-    /** The number of IDs per entry. A router may assign a new ID during an outage. */
-    private final Map<MirroredEntry.Key, Integer> idCounts = new HashMap<>();
-
     private int pendingQueries;
     private boolean isRejected;
 
-    MetaApiWatcher(
-            RelayClient client,
-            MirroredEntryKind kind,
-            List<RouteMirror> mirrors,
-            RejectionLog rejectionLog) {
-        this.mirrors = mirrors;
+    MetaApiWatcher(RelayClient client, RouteMirror mirror, RejectionLog rejectionLog) {
         this.client = client;
-        this.kind = kind;
+        this.mirror = mirror;
+        this.kind = mirror.kind();
         this.rejectionLog = rejectionLog;
     }
 
@@ -51,36 +50,38 @@ final class MetaApiWatcher {
         return client;
     }
 
-    /** Subscribes to the meta events and lists the existing entries in a new session. */
+    /** Starts watching in a new session. */
     void open() {
-        isRejected = false;
-        unconfirmedIds.clear();
-        unconfirmedIds.addAll(entries.keySet());
         pendingQueries = 0;
-        subscribe("on_create", this::onCreate);
-        subscribe(kind.joinEvent, this::onMemberAdded);
-        subscribe(kind.leaveEvent, this::onMemberRemoved);
-        subscribe("on_delete", this::onDelete);
-        pendingQueries++;
-        client.callProcedure(kind.metaPrefix + "list", Payload.EMPTY, this::onListResponse);
+        synchronize();
     }
 
-    /** Restarts the watcher if a request was rejected. */
+    /** Synchronizes again if a request was rejected. */
     void retry() {
         if (isRejected && client.isOpen()) {
-            open();
+            synchronize();
         }
     }
 
+    /** Subscribes to the meta events and lists the existing entries. */
+    private void synchronize() {
+        isRejected = false;
+        subscribe("on_create", this::onCreate);
+        subscribe(kind.joinEvent, args -> withIdOfOtherSession(args, this::onMemberAdded));
+        subscribe(kind.leaveEvent, args -> withIdOfOtherSession(args, this::onMemberRemoved));
+        subscribe("on_delete", args -> withId(args.get(1), this::remove));
+        query("list", Payload.EMPTY, this::onListed);
+    }
+
     /** Subscribes to a meta event, whose arguments are a session ID and the entry or its ID. */
-    private void subscribe(String name, BiConsumer<Boolean, Object> handler) {
+    private void subscribe(String name, Consumer<List<Object>> handler) {
         var onEvent =
                 new RelayClient.EntryHandler() {
                     @Override
                     public void onEvent(Message.Event event) {
                         List<Object> args = event.payload().args();
                         if (args.size() > 1) {
-                            handler.accept(!args.get(0).equals(client.sessionId()), args.get(1));
+                            handler.accept(args);
                         }
                     }
                 };
@@ -90,126 +91,149 @@ final class MetaApiWatcher {
     private void checkResponse(Message response) {
         if (response instanceof Message.Error error) {
             isRejected = true;
-            rejectionLog.add(kind.metaPrefix, error);
+            rejectionLog.add(kind.metaPrefix, error.error());
         }
     }
 
-    private void onCreate(boolean isOtherSession, Object entry) {
-        if (isOtherSession && entry instanceof Map<?, ?> map && map.get("id") instanceof Long id) {
-            addEntry(id, MirroredEntry.of(map));
+    private boolean isOtherSession(@Nullable Object session) {
+        Long id = IntegerCoercion.toLong(session);
+        return id == null || id != client.sessionId();
+    }
+
+    private static void withId(@Nullable Object value, LongConsumer action) {
+        Long id = IntegerCoercion.toLong(value);
+        if (id != null) {
+            action.accept(id);
         }
     }
 
-    /**
-     * Fetches an untracked entry, because another session may have joined one that only the relay
-     * held.
-     */
-    private void onMemberAdded(boolean isOtherSession, Object entry) {
-        if (isOtherSession && entry instanceof Long id && !entries.containsKey(id)) {
-            fetchEntry(id);
+    private void withIdOfOtherSession(List<Object> args, LongConsumer action) {
+        if (isOtherSession(args.getFirst())) {
+            withId(args.get(1), action);
         }
     }
 
-    /** Treats an entry as removed if the relay is its only remaining member. */
-    private void onMemberRemoved(boolean isOtherSession, Object entry) {
-        if (isOtherSession && entry instanceof Long id && entries.containsKey(id)) {
-            query(kind.listMembersProcedure, id, members -> onMembersListed(id, members));
-        }
-    }
-
-    private void onMembersListed(long id, List<Object> result) {
-        if (result.equals(List.of(List.of(client.sessionId())))) {
-            removeEntry(id);
+    private void onCreate(List<Object> args) {
+        if (isOtherSession(args.getFirst()) && args.get(1) instanceof Map<?, ?> details) {
+            withId(details.get("id"), id -> put(id, details));
         }
     }
 
     /**
-     * Calls a meta procedure for an entry. The callback receives no arguments if the call fails.
+     * The session may have joined an entry that only the relay held, or have forced another
+     * invocation policy on a registration.
      */
-    private void query(String procedure, long id, Consumer<List<Object>> onResult) {
-        client.callProcedure(
-                kind.metaPrefix + procedure,
-                Payload.of(id),
-                response -> onResult.accept(resultArgs(response)));
-    }
-
-    private static List<Object> resultArgs(Message response) {
-        return response instanceof Message.Result result ? result.payload().args() : List.of();
-    }
-
-    private void onDelete(boolean isOtherSession, Object entry) {
-        if (entry instanceof Long id) {
-            removeEntry(id);
+    private void onMemberAdded(long id) {
+        if (kind == MirroredEntryKind.REGISTRATION || !trackedIds.contains(id)) {
+            refresh(id);
         }
     }
 
-    private void onListResponse(Message response) {
-        if (response instanceof Message.Result result) {
-            rejectionLog.remove(kind.metaPrefix);
-            for (Object list : result.payload().args()) {
-                if (list instanceof Map<?, ?> byPolicy) {
-                    byPolicy.values().forEach(this::fetchEntries);
+    private void onMemberRemoved(long id) {
+        if (trackedIds.contains(id)) {
+            refresh(id);
+        }
+    }
+
+    private void onListed(Message response) {
+        checkResponse(response);
+        if (firstResult(response) instanceof Map<?, ?> byPolicy) {
+            if (!isRejected) {
+                rejectionLog.remove(kind.metaPrefix);
+            }
+            unconfirmedIds.addAll(trackedIds);
+            for (Object list : byPolicy.values()) {
+                if (list instanceof List<?> ids) {
+                    ids.forEach(id -> withId(id, this::refresh));
                 }
             }
-            onQueryCompleted();
+        }
+    }
+
+    /** Tracks the entry if it exists and has a member other than the relay. */
+    private void refresh(long id) {
+        query("get", Payload.of(id), response -> onFetched(id, response));
+    }
+
+    private void onFetched(long id, Message response) {
+        if (response instanceof Message.Error error && !isNoSuchEntry(error.error())) {
+            unconfirmedIds.remove(id);
+            checkResponse(error);
+        } else if (!(firstResult(response) instanceof Map<?, ?> details)) {
+            remove(id);
+        } else if (isHeldByRelay(id)) {
+            query(kind.listMembersProcedure, Payload.of(id), it -> onMembers(id, details, it));
         } else {
-            checkResponse(response);
+            put(id, details);
         }
     }
 
-    private void fetchEntries(Object ids) {
-        if (ids instanceof List<?> list) {
-            list.stream().filter(Long.class::isInstance).forEach(id -> fetchEntry((Long) id));
+    private static boolean isNoSuchEntry(Uri error) {
+        return error.equals(WampError.NO_SUCH_REGISTRATION)
+                || error.equals(WampError.NO_SUCH_SUBSCRIPTION);
+    }
+
+    private boolean isHeldByRelay(long id) {
+        return kind == MirroredEntryKind.REGISTRATION
+                ? client.hasRegistration(id)
+                : client.hasSubscription(id);
+    }
+
+    private void onMembers(long id, Map<?, ?> details, Message response) {
+        if (firstResult(response) instanceof List<?> members
+                && members.stream().anyMatch(this::isOtherSession)) {
+            put(id, details);
+        } else if (response instanceof Message.Error error
+                && trackedIds.contains(id)
+                && !isNoSuchEntry(error.error())) {
+            unconfirmedIds.remove(id); // it had other members, and may still have them
+            checkResponse(error);
+        } else {
+            remove(id);
         }
     }
 
-    private void fetchEntry(long id) {
-        pendingQueries++;
-        query("get", id, result -> onEntryFetched(id, result));
-    }
-
-    private void onEntryFetched(long id, List<Object> result) {
-        if (!result.isEmpty() && result.getFirst() instanceof Map<?, ?> map) {
-            addEntry(id, MirroredEntry.of(map));
-        }
-        onQueryCompleted();
+    private static @Nullable Object firstResult(Message response) {
+        List<Object> args =
+                response instanceof Message.Result result ? result.payload().args() : List.of();
+        return args.isEmpty() ? null : args.getFirst();
     }
 
     /**
-     * Removes the unconfirmed entries after the last query, because they were deleted during the
-     * outage.
+     * Calls a meta procedure. After the last response, removes the unconfirmed entries, because
+     * they were deleted during the outage.
      */
-    private void onQueryCompleted() {
-        pendingQueries--;
-        if (pendingQueries == 0) {
-            List.copyOf(unconfirmedIds).forEach(this::removeEntry);
-            unconfirmedIds.clear();
+    private void query(String procedure, Payload arguments, Consumer<Message> handler) {
+        pendingQueries++;
+        client.callProcedure(
+                kind.metaPrefix + procedure,
+                arguments,
+                response -> {
+                    handler.accept(response);
+                    pendingQueries--;
+                    if (pendingQueries == 0) {
+                        List.copyOf(unconfirmedIds).forEach(this::remove);
+                    }
+                });
+    }
+
+    private void put(long id, Map<?, ?> details) {
+        MirroredEntry entry = MirroredEntry.parse(details).orElse(null);
+        if (entry != null && isForwardable(entry.key().uri()) && mirror.put(id, entry)) {
+            unconfirmedIds.remove(id);
+            trackedIds.add(id);
+        } else {
+            remove(id);
         }
     }
 
-    private void addEntry(long id, MirroredEntry entry) {
+    private static boolean isForwardable(Uri uri) {
+        return !uri.isReserved() && !uri.equals(RelayElection.TOPIC);
+    }
+
+    private void remove(long id) {
         unconfirmedIds.remove(id);
-        boolean isTracked = false;
-        if (!entry.uri().isReserved() && !entry.uri().equals(RelayElection.TOPIC)) {
-            for (RouteMirror mirror : mirrors) {
-                isTracked |= mirror.onEntryAdded(entry);
-            }
-        }
-        if (isTracked) {
-            idCounts.merge(entry.key(), 1, Integer::sum);
-            release(entries.put(id, entry));
-        }
-    }
-
-    private void removeEntry(long id) {
-        release(entries.remove(id));
-    }
-
-    /** Reports an entry as removed once no ID refers to it. */
-    private void release(@Nullable MirroredEntry entry) {
-        if (entry != null && idCounts.merge(entry.key(), -1, Integer::sum) == 0) {
-            idCounts.remove(entry.key());
-            mirrors.forEach(mirror -> mirror.onEntryRemoved(entry));
-        }
+        trackedIds.remove(id);
+        mirror.remove(id);
     }
 }

@@ -30,6 +30,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -45,6 +46,9 @@ public final class RealmLink {
     private static final Logger LOG = LoggerFactory.getLogger(RealmLink.class);
     private static final String NO_SERIALIZER = "no JSON, MessagePack or CBOR serializer is active";
     private static final Duration SERIALIZER_POLL_INTERVAL = Duration.ofMillis(200);
+
+    /** A session that ends sooner counts as a failed attempt, so that the backoff keeps growing. */
+    private static final Duration STABLE_SESSION_TIME = Duration.ofSeconds(10);
 
     private final RelaySpec relay;
     private final RealmSpec realm;
@@ -65,6 +69,7 @@ public final class RealmLink {
     private @Nullable Timer retryTimer;
     private @Nullable Timer outageTimer;
     private int attempts;
+    private OptionalLong joinedAtNanos = OptionalLong.empty();
     private boolean isForwarding;
     private boolean isReadingPaused;
     private boolean isStopped;
@@ -216,8 +221,7 @@ public final class RealmLink {
      * @param welcome {@code WELCOME.Details}
      */
     void onRemoteJoined(Dict welcome) {
-        Dict features = welcome.dict("roles").dict("dealer").dict("features");
-        remoteClient.setSupportsCancel(features.bool("call_canceling", false));
+        remoteClient.setFeatures(RouterFeatures.of(welcome));
         counters.connects.increment();
         cancel(outageTimer);
         outageTimer = null;
@@ -226,7 +230,7 @@ public final class RealmLink {
             restart("realm " + realm.uri() + " does not exist on the local router");
             return;
         }
-        attempts = 0;
+        joinedAtNanos = OptionalLong.of(loop.nanoTime());
         if (isReadingPaused && remoteSession != null) {
             remoteSession.setReading(false);
         }
@@ -376,6 +380,11 @@ public final class RealmLink {
         }
         currentError = reason;
         state = State.DISCONNECTED;
+        if (joinedAtNanos.isPresent()
+                && loop.nanoTime() - joinedAtNanos.getAsLong() >= STABLE_SESSION_TIME.toNanos()) {
+            attempts = 0;
+        }
+        joinedAtNanos = OptionalLong.empty();
         if (relay.reconnect().enabled()) {
             attempts++;
             if (attempts == relay.reconnect().maxRetries()) {

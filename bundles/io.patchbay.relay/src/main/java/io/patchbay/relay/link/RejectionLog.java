@@ -1,7 +1,7 @@
 package io.patchbay.relay.link;
 
 import io.patchbay.support.log.LogThrottle;
-import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Uri;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,8 +25,8 @@ final class RejectionLog {
         this.linkName = linkName;
     }
 
-    void add(String subject, Message.Error error) {
-        String reason = error.error().toString();
+    void add(String subject, Uri error) {
+        String reason = error.toString();
         if (!reason.equals(rejections.get(subject)) && rejections.size() < MAX_ENTRIES) {
             rejections.put(subject, reason);
             if (LOG_THROTTLE.tryAcquire(linkName, System.nanoTime())) {

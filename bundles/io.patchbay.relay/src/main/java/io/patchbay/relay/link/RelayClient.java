@@ -6,7 +6,9 @@ import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -15,7 +17,13 @@ import java.util.function.Consumer;
  * link's event loop.
  */
 final class RelayClient extends WampClient {
-    private boolean supportsCancel = true;
+    private static final int MAX_ENDED_INVOCATIONS = 1024;
+
+    /** The progressive invocations that ended before their last chunk, oldest first. */
+    private final SequencedSet<Long> endedInvocations = new LinkedHashSet<>();
+
+    private RouterFeatures features = RouterFeatures.ALL;
+    private long generation;
     private boolean isPublishAckPending;
 
     RelayClient(Executor loop) {
@@ -25,7 +33,26 @@ final class RelayClient extends WampClient {
     @Override
     public List<ResponseHandler> close() {
         isPublishAckPending = false;
+        generation++;
+        endedInvocations.clear();
         return super.close();
+    }
+
+    /** Returns a number that changes with each session. */
+    long generation() {
+        return generation;
+    }
+
+    /** Records that chunks of an invocation may still arrive, and must not start a new call. */
+    void ignoreChunksOf(long invocation) {
+        endedInvocations.add(invocation);
+        if (endedInvocations.size() > MAX_ENDED_INVOCATIONS) {
+            endedInvocations.removeFirst();
+        }
+    }
+
+    boolean ignoresChunksOf(long invocation) {
+        return !endedInvocations.isEmpty() && endedInvocations.contains(invocation);
     }
 
     /** Returns the calls forwarded to this router that have not completed. */
@@ -36,12 +63,12 @@ final class RelayClient extends WampClient {
                 .toList();
     }
 
-    boolean supportsCancel() {
-        return supportsCancel;
+    RouterFeatures features() {
+        return features;
     }
 
-    void setSupportsCancel(boolean supportsCancel) {
-        this.supportsCancel = supportsCancel;
+    void setFeatures(RouterFeatures features) {
+        this.features = features;
     }
 
     /** Calls a procedure, such as a meta procedure, on the relay's own behalf. */

@@ -2,6 +2,7 @@ package io.patchbay.relay.link;
 
 import io.patchbay.relay.spec.RealmSpec;
 import io.patchbay.relay.spec.RelayRoute;
+import io.patchbay.relay.spec.RelayRoute.Direction;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.List;
  */
 final class RouteMirrors {
     private final RelayClient remoteClient;
-    private final List<RouteMirror> mirrors = new ArrayList<>();
+    private final List<RouteMirror> mirrors;
     private final List<MetaApiWatcher> watchers = new ArrayList<>();
 
     /**
@@ -23,37 +24,32 @@ final class RouteMirrors {
      */
     RouteMirrors(RealmSpec realm, MessageForwarder out, MessageForwarder in) {
         this.remoteClient = in.source();
-        realm.procedures().forEach(route -> addMirrors(route, in, out));
+        var registration = MirroredEntryKind.REGISTRATION;
+        var subscription = MirroredEntryKind.SUBSCRIPTION;
         // Events and calls flow in opposite directions: an exported topic sends events out, while
         // an exported procedure receives calls.
-        realm.topics().forEach(route -> addMirrors(route, out, in));
-        for (MirroredEntryKind kind : MirroredEntryKind.values()) {
-            for (RelayClient client : List.of(out.source(), remoteClient)) {
-                List<RouteMirror> following =
-                        mirrors.stream().filter(mirror -> mirror.follows(kind, client)).toList();
-                if (!following.isEmpty()) {
-                    watchers.add(new MetaApiWatcher(client, kind, following, in.rejections()));
-                }
+        var exported = new RouteMirror(registration, select(realm.procedures(), Direction.OUT), in);
+        var imported = new RouteMirror(registration, select(realm.procedures(), Direction.IN), out);
+        exported.pair(imported);
+        this.mirrors =
+                List.of(
+                        exported,
+                        imported,
+                        new RouteMirror(subscription, select(realm.topics(), Direction.OUT), out),
+                        new RouteMirror(subscription, select(realm.topics(), Direction.IN), in));
+        for (RouteMirror mirror : mirrors) {
+            if (mirror.isDynamic()) {
+                RelayClient watched = mirror.client() == remoteClient ? out.source() : remoteClient;
+                watchers.add(new MetaApiWatcher(watched, mirror, in.rejections()));
             }
         }
     }
 
-    /**
-     * Adds a mirror for each enabled direction of a route.
-     *
-     * @param outward the forwarder for the route's {@code out} direction
-     */
-    private void addMirrors(RelayRoute route, MessageForwarder outward, MessageForwarder inward) {
-        var outboundMirror = new RouteMirror(route, outward);
-        var inboundMirror = new RouteMirror(route, inward);
-        switch (route.direction()) {
-            case OUT -> mirrors.add(outboundMirror);
-            case IN -> mirrors.add(inboundMirror);
-            case BOTH -> {
-                mirrors.addAll(List.of(outboundMirror, inboundMirror));
-                outboundMirror.pair(inboundMirror);
-            }
-        }
+    private static List<RelayRoute> select(List<? extends RelayRoute> routes, Direction direction) {
+        return routes.stream()
+                .filter(it -> it.direction() == direction || it.direction() == Direction.BOTH)
+                .map(RelayRoute.class::cast)
+                .toList();
     }
 
     /**

@@ -77,6 +77,38 @@ public sealed interface RelayRoute {
         };
     }
 
+    /** Returns whether there is a URI that both this route and the given pattern match. */
+    default boolean overlaps(Uri pattern, MatchPolicy policy) {
+        if (policy == MatchPolicy.EXACT) {
+            return match().matches(uri(), pattern);
+        }
+        return switch (match()) {
+            case EXACT -> policy.matches(pattern, uri());
+            case PREFIX ->
+                    policy == MatchPolicy.PREFIX
+                            ? pattern.startsWith(uri()) || uri().startsWith(pattern)
+                            : overlapsWildcard(pattern, uri(), match());
+            case WILDCARD -> overlapsWildcard(uri(), pattern, policy);
+        };
+    }
+
+    private static boolean overlapsWildcard(Uri wildcard, Uri pattern, MatchPolicy policy) {
+        String[] left = wildcard.toString().split("\\.", -1);
+        String[] right = pattern.toString().split("\\.", -1);
+        boolean isPrefix = policy == MatchPolicy.PREFIX;
+        if (isPrefix ? right.length > left.length : right.length != left.length) {
+            return false;
+        }
+        for (int i = 0; i < right.length; i++) {
+            boolean isPartial = isPrefix && i == right.length - 1;
+            boolean isMatch = isPartial ? left[i].startsWith(right[i]) : left[i].equals(right[i]);
+            if (!isMatch && !left[i].isEmpty() && !right[i].isEmpty()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     private static void requirePattern(Uri uri) {
         boolean isValid = uri.isValidPattern(UriRule.LOOSE) && !uri.isReserved();
         require(isValid, "uri", "a valid, non-reserved URI or pattern");

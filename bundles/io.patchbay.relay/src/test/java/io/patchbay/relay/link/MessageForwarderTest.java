@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** Tests the forwarding between two clients, whose routers are lists of messages. */
 class MessageForwarderTest {
@@ -85,6 +86,38 @@ class MessageForwarderTest {
     }
 
     @Test
+    void ignoresChunkThatCrossesTheEndOfItsCall() {
+        invoke(Dict.of("progress", true));
+        target.receive(new Message.Error(Message.CALL, 1, Dict.EMPTY, URI, PAYLOAD));
+
+        invoke(Dict.EMPTY);
+
+        assertThat(toTarget).hasSize(1);
+    }
+
+    @Test
+    void abortsCallWhoseChunkIsTooLarge() {
+        target.open(2, message -> toTarget.add(message) && toTarget.size() != 2);
+        invoke(Dict.of("progress", true));
+
+        invoke(Dict.of("progress", true));
+
+        assertThat(toTarget.getLast()).isInstanceOf(Message.Cancel.class);
+        assertThat(errors()).containsExactly(WampError.PAYLOAD_SIZE_EXCEEDED);
+    }
+
+    @Test
+    void takesOnlyRoutingOptionsFromTheRemoteRouter() {
+        publish(
+                1,
+                Dict.of("forward_options", Map.of("retain", true, "exclude_me", false))
+                        .with("_retained_restore", true));
+
+        assertThat(((Message.Publish) toTarget.getFirst()).options().asMap())
+                .containsOnlyKeys("retain", "acknowledge", "x_relay_path");
+    }
+
+    @Test
     void forwardsInterruptAndError() {
         invoke(Dict.EMPTY);
 
@@ -97,7 +130,7 @@ class MessageForwarderTest {
 
     @Test
     void cancelsLocallyIfTargetCannotCancel() {
-        target.setSupportsCancel(false);
+        target.setFeatures(RouterFeatures.of(Dict.EMPTY));
         invoke(Dict.EMPTY);
 
         source.receive(new Message.Interrupt(INVOCATION, Dict.EMPTY));

@@ -245,6 +245,14 @@ public class WampClient {
         };
     }
 
+    public final boolean hasSubscription(long id) {
+        return subscriptions.containsKey(id);
+    }
+
+    public final boolean hasRegistration(long id) {
+        return registrations.containsKey(id);
+    }
+
     public final int subscriptionCount() {
         return subscriptions.size();
     }
