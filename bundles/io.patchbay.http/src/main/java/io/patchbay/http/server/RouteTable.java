@@ -55,13 +55,17 @@ final class RouteTable {
     }
 
     Optional<HttpUpgrade> upgrade(String path) {
-        return Optional.ofNullable(upgrades.get(path));
+        return find(upgrades.asMap(), path);
     }
 
-    /** Finds the route with the exact path, or else the one with the longest matching prefix. */
     Optional<HttpRoute> route(String path) {
         Map<String, HttpRoute> byPath = routes.asMap();
-        HttpRoute exact = byPath.get(path);
+        return find(byPath, path).or(() -> Optional.ofNullable(byPath.get(HttpRoute.FALLBACK)));
+    }
+
+    /** Finds the handler with the exact path, or else the one with the longest matching prefix. */
+    private static <T> Optional<T> find(Map<String, T> byPath, String path) {
+        T exact = byPath.get(path);
         if (exact != null) {
             return Optional.of(exact);
         }
@@ -71,7 +75,7 @@ final class RouteTable {
                 longest = pattern;
             }
         }
-        return Optional.ofNullable(byPath.get(longest.isEmpty() ? HttpRoute.FALLBACK : longest));
+        return Optional.ofNullable(byPath.get(longest));
     }
 
     /** Returns the fallback route if the matched route declines the request, else that route. */

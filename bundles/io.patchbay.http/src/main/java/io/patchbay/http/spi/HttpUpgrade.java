@@ -18,7 +18,10 @@ import java.util.Map;
  */
 @ConsumerType
 public interface HttpUpgrade {
-    /** Returns the exact request path, such as {@code /ws}. */
+    /**
+     * Returns an exact path such as {@code /ws}, or a prefix that ends with {@code /*} and matches
+     * all paths below it.
+     */
     String path();
 
     /**

@@ -22,7 +22,8 @@ record WebSocketSettings(
                         "Listener name that sources and session details use for this endpoint. If"
                                 + " empty, it is `http-<listener>`.")
                 Optional<String> listenerAlias,
-        @Setting(key = "path", byDefault = "/ws") @Description("URL path of the endpoint.")
+        @Setting(key = "path", byDefault = "/ws")
+                @Description("URL path of the endpoint. A final `/*` matches all paths below it.")
                 String path,
         AllowedOrigins origins,
         @Setting(key = "message.limit", byDefault = "16MiB", min = "128B", max = "1GiB")
