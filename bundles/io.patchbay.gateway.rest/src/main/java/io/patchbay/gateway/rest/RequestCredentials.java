@@ -48,7 +48,7 @@ record RequestCredentials(HttpCredentials credentials, ConnectionInfo connection
         }
         return new RequestCredentials(
                 credentials.orElseThrow(() -> unauthorized(realm, security)),
-                security.type().equals("oidc") ? withCookies(request) : connection);
+                connectionOf(security, request));
     }
 
     static GatewayException unauthorized(Uri realm, SecurityScheme security) {
@@ -97,13 +97,17 @@ record RequestCredentials(HttpCredentials credentials, ConnectionInfo connection
                 + realm.toString().toLowerCase(Locale.ROOT);
     }
 
-    private static ConnectionInfo withCookies(HttpRequest request) {
-        var cookies = new HashMap<>(request.cookies());
-        cookies.keySet().removeIf(name -> !name.startsWith(ConnectionInfo.COOKIE_PREFIX));
+    private static ConnectionInfo connectionOf(SecurityScheme security, HttpRequest request) {
         ConnectionInfo original = request.connection();
+        boolean usesCookies = security.type().equals("oidc");
+        if (!usesCookies && security.listenerSuffix().isEmpty()) {
+            return original;
+        }
+        var cookies = new HashMap<>(usesCookies ? request.cookies() : original.cookies());
+        cookies.keySet().removeIf(name -> !name.startsWith(ConnectionInfo.COOKIE_PREFIX));
         return new ConnectionInfo(
                 original.transport(),
-                original.listener(),
+                original.listener() + security.listenerSuffix(),
                 original.remote(),
                 original.secure(),
                 original.peerCertificates(),

@@ -33,8 +33,8 @@ import javax.crypto.Mac;
 
 /**
  * A pool of authenticated sessions that avoids a login per request. Requests with the same realm,
- * credentials, client address and event loop share a session for a limited time; the session runs
- * on that event loop.
+ * credentials, listener, client address and event loop share a session for a limited time; the
+ * session runs on that event loop.
  *
  * <p>A session is not reused once its realm has closed it, its permissions have changed or its
  * token has expired. Tokens are also verified again after one second, because an issuer's keys or a
@@ -58,7 +58,11 @@ final class SessionPool implements AutoCloseable {
 
     /** Identifies a pooled session. Holds an HMAC of the credentials instead of the secret. */
     private record PoolKey(
-            Uri realm, String address, String digest, Optional<EventLoopExecutor> loop) {}
+            Uri realm,
+            String listener,
+            String address,
+            String digest,
+            Optional<EventLoopExecutor> loop) {}
 
     SessionPool(LocalSessions sessions, Duration ttl, LongSupplier clock) {
         this.sessions = sessions;
@@ -82,7 +86,13 @@ final class SessionPool implements AutoCloseable {
                 isToken(credentials) || credentials.secret().isEmpty()
                         ? digest
                         : digest(credentials, "", connection);
-        var poolKey = new PoolKey(realm, String.valueOf(connection.address()), entry, loop);
+        var poolKey =
+                new PoolKey(
+                        realm,
+                        connection.listener(),
+                        String.valueOf(connection.address()),
+                        entry,
+                        loop);
         PooledSession existing = pool.get(poolKey);
         if (existing != null && existing.key.equals(digest) && existing.tryRetain()) {
             inUse.increment();

@@ -50,6 +50,7 @@ final class FieldNameValidator {
                             Set.of(
                                     "type",
                                     "header_name",
+                                    "listener_suffix",
                                     "scopes",
                                     "flow",
                                     "token_path",

@@ -19,10 +19,15 @@ import java.util.TreeSet;
  *     api_key} or {@code tls}
  * @param header the lower-case name of the API key header
  * @param scopeSets at least one set of scopes; a session needs all scopes of any one set
+ * @param listenerSuffix what is appended to the listener name that sources see; may be empty
  * @param settings the complete {@code security} object
  */
 public record SecurityScheme(
-        String type, String header, List<List<String>> scopeSets, Map<String, Object> settings) {
+        String type,
+        String header,
+        List<List<String>> scopeSets,
+        String listenerSuffix,
+        Map<String, Object> settings) {
     private static final Set<String> TYPES =
             Set.of("none", "basic", "oauth2", "oidc", "ticket", "api_key", "tls");
     private static final String EXPECTED_SCOPES =
@@ -46,10 +51,15 @@ public record SecurityScheme(
             }
             scopeSets.add(names.stream().map(String::valueOf).toList());
         }
+        String listenerSuffix = node.get("listener_suffix").asString("");
+        if (!listenerSuffix.isEmpty() && !listenerSuffix.startsWith("/")) {
+            throw node.invalid("listener_suffix", "a path such as /publish");
+        }
         return new SecurityScheme(
                 type,
                 node.get("header_name").asString("authorization").toLowerCase(Locale.ROOT),
                 List.copyOf(scopeSets),
+                listenerSuffix,
                 node.asMap());
     }
 
