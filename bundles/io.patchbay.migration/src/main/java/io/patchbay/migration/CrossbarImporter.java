@@ -103,11 +103,16 @@ final class CrossbarImporter {
                 realms.put(name, new CrossbarRealm(config, result));
             }
         }
+        var httpBridge = new CrossbarHttpBridge(realms, result);
         List<CrossbarListener> listeners =
                 CrossbarTransports.translate(
-                        Documents.items(router, "transports"), nodeDirectory, result);
+                        Documents.items(router, "transports"), nodeDirectory, httpBridge, result);
+        httpBridge.finish();
         listeners.forEach(new CrossbarLogins(realms, environment, result)::translate);
         CrossbarComponents.translate(Documents.items(router, "components"), realms, result);
         realms.values().forEach(realm -> result.realms.add(realm.toJson()));
+        result.report(
+                router.path(),
+                "Patchbay has limits that Crossbar does not have: messages of 16 MiB unless max_message_size was set, 10 s for a login, throttling of failed logins, and disconnection of clients that do not read. See docs/reference/limits.md, and docs/guides/migrating-from-crossbar.md for differences in permissions and routing.");
     }
 }

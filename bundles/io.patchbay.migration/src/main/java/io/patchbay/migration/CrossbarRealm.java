@@ -24,7 +24,7 @@ final class CrossbarRealm {
     private static final Set<String> RESERVED_NAMES =
             Set.of("all", ANONYMOUS, "any", "from", "on", "to", TRUSTED, Identity.TRUSTED);
 
-    private static final List<String> ANY_ADDRESS = List.of("0.0.0.0/0", "::/0");
+    static final List<String> ANY_ADDRESS = List.of("0.0.0.0/0", "::/0");
     private static final List<String> LOOPBACK = List.of("127.0.0.0/8", "::1/128");
 
     /** Procedures that have no function in Crossbar but manage the realm in Patchbay. */
@@ -39,12 +39,17 @@ final class CrossbarRealm {
     /** A dynamic authenticator. Its realm and default role may be empty. */
     record Authenticator(String method, String procedure, String realm, String defaultRole) {}
 
+    /**
+     * The role of the anonymous clients of a listener, and the networks that they may come from.
+     */
+    private record AnonymousLogin(String role, List<String> networks) {}
+
     final String uri;
     private final ConfigReader config;
     private final ImportResult result;
     private final Map<String, List<PermissionRule>> roles = new LinkedHashMap<>();
     private final Map<String, String> authorizers = new LinkedHashMap<>();
-    private final Map<String, String> anonymousRoleByListener = new LinkedHashMap<>();
+    private final Map<String, AnonymousLogin> anonymousByListener = new LinkedHashMap<>();
     private final Map<Login, Set<String>> listenersByLogin = new LinkedHashMap<>();
     private final Map<Authenticator, Set<String>> listenersByAuthenticator = new LinkedHashMap<>();
     private final List<Login> components = new ArrayList<>();
@@ -128,8 +133,12 @@ final class CrossbarRealm {
     }
 
     void addAnonymous(String listener, String role) {
+        addAnonymous(listener, role, ANY_ADDRESS);
+    }
+
+    void addAnonymous(String listener, String role, List<String> networks) {
         useRole(role);
-        anonymousRoleByListener.put(listener, role);
+        anonymousByListener.put(listener, new AnonymousLogin(role, networks));
     }
 
     /** Adds a login on a listener, or returns false if it conflicts with an earlier one. */
@@ -175,7 +184,7 @@ final class CrossbarRealm {
 
     Map<String, Object> toJson() {
         var methods = new TreeSet<String>();
-        if (!anonymousRoleByListener.isEmpty()) {
+        if (!anonymousByListener.isEmpty()) {
             methods.add(ANONYMOUS);
         }
         logins().forEach(login -> methods.add(login.method()));
@@ -361,12 +370,13 @@ final class CrossbarRealm {
 
     private List<Map<String, Object>> sources() {
         var sources = new ArrayList<Map<String, Object>>();
-        anonymousRoleByListener.forEach(
-                (listener, role) -> {
-                    for (Map<String, Object> source :
-                            sources(ANONYMOUS, ANONYMOUS, Set.of(listener))) {
-                        if (!role.equals(ANONYMOUS)) {
-                            source.put("role", group(role));
+        anonymousByListener.forEach(
+                (listener, login) -> {
+                    for (String network : login.networks) {
+                        Map<String, Object> source = source(ANONYMOUS, ANONYMOUS, network);
+                        source.put("listener", listener);
+                        if (!login.role.equals(ANONYMOUS)) {
+                            source.put("role", group(login.role));
                         }
                         sources.add(source);
                     }

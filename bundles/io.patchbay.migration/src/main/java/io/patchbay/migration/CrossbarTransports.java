@@ -9,11 +9,24 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Translates the transports of a Crossbar router into listeners, endpoints and static paths. */
 final class CrossbarTransports {
     private static final int CROSSBAR_CACHE_TIMEOUT_S = 12 * 60 * 60;
+    private static final int CROSSBAR_HSTS_MAX_AGE_S = 365 * 24 * 60 * 60;
+    private static final int DEFAULT_MESSAGE_LIMIT = 1 << 24;
+
+    /** The longest timeout, which stands for one that is turned off. */
+    private static final String NO_TIMEOUT = "24d";
+
+    private static final String UNREACHABLE =
+            "Crossbar never routes a request to this path, so it was omitted. Move it to a path that is not below a websocket, publisher, caller or webhook service, and import again.";
+
+    /** The services that handle all paths below their own, even those of other services. */
+    private static final Set<String> LEAF_SERVICES =
+            Set.of("websocket", "publisher", "caller", "webhook");
 
     /**
      * A WAMP service of one transport.
@@ -23,19 +36,29 @@ final class CrossbarTransports {
     private record WampEndpoint(ConfigReader auth, List<Map<String, Object>> webSockets) {}
 
     private final Path nodeDirectory;
+    private final CrossbarHttpBridge httpBridge;
     private final ImportResult result;
+
+    /** The listener name and path prefix of each static directory that is not at the root. */
+    private final List<String> staticPrefixes = new ArrayList<>();
+
     private final List<CrossbarListener> listeners = new ArrayList<>();
     private final Map<String, Integer> instanceCounts = new HashMap<>();
 
-    private CrossbarTransports(Path nodeDirectory, ImportResult result) {
+    private CrossbarTransports(
+            Path nodeDirectory, CrossbarHttpBridge httpBridge, ImportResult result) {
         this.nodeDirectory = nodeDirectory;
+        this.httpBridge = httpBridge;
         this.result = result;
     }
 
     /** Adds the configuration files to the result and returns the listeners that serve WAMP. */
     static List<CrossbarListener> translate(
-            List<ConfigReader> transports, Path nodeDirectory, ImportResult result) {
-        var translator = new CrossbarTransports(nodeDirectory, result);
+            List<ConfigReader> transports,
+            Path nodeDirectory,
+            CrossbarHttpBridge httpBridge,
+            ImportResult result) {
+        var translator = new CrossbarTransports(nodeDirectory, httpBridge, result);
         transports.forEach(translator::transport);
         for (String feature : List.of("websocket", "rawsocket")) {
             result.feature(feature, translator.instanceCounts.containsKey("transport." + feature));
@@ -73,25 +96,32 @@ final class CrossbarTransports {
         if (type.equals("rawsocket")) {
             listener = "rawsocket-" + nextInstanceName("transport.rawsocket");
             settings = result.settings("transport." + listener);
-            int limit =
-                    transport
-                            .getSection("options")
-                            .getInt("max_message_size", 0, 0, Integer.MAX_VALUE);
-            if (limit > 0) {
-                settings.put(
-                        "message.limit",
-                        Integer.highestOneBit(Math.clamp(limit, 512, 1 << 24)) + "B");
-            }
+            rawSocketLimit(transport.getSection("options"), settings);
             endpoints.add(wampEndpoint(transport, List.of()));
         } else {
             int number = instanceCounts.merge("http", 1, Integer::sum);
             String name = number == 1 ? "public" : "public" + number;
             listener = "http-" + name;
             settings = result.settings(listener);
+            httpOptions(transport, settings);
             httpRoutes(transport, name, endpoints);
         }
         bind(endpoint, settings);
         addListeners(listener, endpoints);
+    }
+
+    private void rawSocketLimit(ConfigReader options, Map<String, Object> settings) {
+        int limit = options.getInt("max_message_size", 0, 0, Integer.MAX_VALUE);
+        if (limit == 0) {
+            return;
+        }
+        int rounded = Integer.highestOneBit(Math.clamp(limit, 512, DEFAULT_MESSAGE_LIMIT) * 2 - 1);
+        settings.put("message.limit", rounded + "B");
+        if (rounded != limit) {
+            result.report(
+                    options.get("max_message_size"),
+                    "The limit was rounded up to a power of two, of at most 16 MiB.");
+        }
     }
 
     /** If the paths of a listener authenticate differently, gives each WebSocket its own name. */
@@ -125,6 +155,7 @@ final class CrossbarTransports {
         if (endpoint.getString("type").equals("unix")) {
             settings.put("port", -1);
             settings.put("unix.path", path(endpoint.get("path")));
+            settings.put("unix.permissions", "rw-rw-rw-");
             return;
         }
         String host = endpoint.getString("interface", "");
@@ -163,20 +194,26 @@ final class CrossbarTransports {
         return nodeDirectory.resolve(value.asString()).normalize();
     }
 
+    private static void httpOptions(ConfigReader transport, Map<String, Object> settings) {
+        settings.put("allowed.hosts", "*");
+        settings.put("header.x.frame.options", "");
+        ConfigReader options = transport.getSection("options");
+        int maxAge = options.getInt("hsts_max_age", 0, 0, 10 * CROSSBAR_HSTS_MAX_AGE_S);
+        if (options.getBoolean("hsts", false)) {
+            settings.put(
+                    "header.strict.transport.security",
+                    (maxAge == 0 ? CROSSBAR_HSTS_MAX_AGE_S : maxAge) + "s");
+        }
+    }
+
     private void httpRoutes(ConfigReader transport, String listener, List<WampEndpoint> endpoints) {
         switch (transport.getString("type")) {
-            case "websocket" -> {
-                webSocket(transport, listener, List.of("/", "/ws"), endpoints);
-                result.report(
-                        transport.path(),
-                        "Crossbar accepts any path on a websocket transport; Patchbay serves / and /ws. Add an io.patchbay.transport.websocket-<name>.cfg for each other path that clients use.");
-            }
+            case "websocket" -> webSocket(transport, listener, "/", true, endpoints);
             case "web" -> services(transport.get("paths"), listener, "", endpoints);
             default -> {
                 for (var path : Documents.fields(transport.get("websocket")).entrySet()) {
                     path.getValue().get("type");
-                    webSocket(
-                            path.getValue(), listener, List.of(join("", path.getKey())), endpoints);
+                    universalWebSocket(path.getValue(), listener, path.getKey(), endpoints);
                 }
                 transport.getSection("web").get("type");
                 services(transport.getSection("web").get("paths"), listener, "", endpoints);
@@ -189,30 +226,64 @@ final class CrossbarTransports {
         }
     }
 
+    /** A universal transport selects a WebSocket by the first segment of the request path. */
+    private void universalWebSocket(
+            ConfigReader service, String listener, String segment, List<WampEndpoint> endpoints) {
+        if (segment.contains("/")) {
+            result.report(service, UNREACHABLE);
+        } else if (segment.isEmpty()) {
+            webSocket(service, listener, "/", false, endpoints);
+        } else {
+            webSocket(service, listener, "/" + segment, true, endpoints);
+        }
+    }
+
     private static String join(String parent, String name) {
         return (parent + "/" + name).replaceAll("/+", "/").replaceFirst("(?<=.)/$", "");
     }
 
     private void services(
             ConfigReader paths, String listener, String parent, List<WampEndpoint> endpoints) {
-        for (var entry : Documents.fields(paths).entrySet()) {
-            String path = join(parent, entry.getKey());
-            ConfigReader service = entry.getValue();
-            String type = service.getString("type");
-            switch (type) {
-                case "websocket" -> webSocket(service, listener, List.of(path), endpoints);
-                case "static" -> staticFiles(service, listener, path);
-                case "path" -> services(service.get("paths"), listener, path, endpoints);
-                case "longpoll" -> longPoll(service, listener, path, endpoints);
-                default -> result.report(service, adviceForService(type));
-            }
+        Map<String, ConfigReader> services = Documents.fields(paths);
+        ConfigReader root = services.remove("/");
+        if (root != null) {
+            service(root, listener, join(parent, ""), endpoints);
+        }
+        if (root != null && LEAF_SERVICES.contains(root.getString("type"))) {
+            services.values().forEach(service -> result.report(service, UNREACHABLE));
+        } else {
+            services.forEach(
+                    (name, service) -> service(service, listener, join(parent, name), endpoints));
+        }
+    }
+
+    private void service(
+            ConfigReader service, String listener, String path, List<WampEndpoint> endpoints) {
+        String type = service.getString("type");
+        switch (type) {
+            case "websocket" -> webSocket(service, listener, path, true, endpoints);
+            case "static" -> staticFiles(service, listener, path);
+            case "path" -> services(service.get("paths"), listener, path, endpoints);
+            case "longpoll" -> longPoll(service, listener, path, endpoints);
+            case "publisher", "caller" -> gatewayApi(service, listener, path);
+            default -> result.report(service, adviceForService(type));
+        }
+    }
+
+    private void gatewayApi(ConfigReader service, String listener, String path) {
+        if (staticPrefixes.stream().anyMatch((listener + path)::startsWith)) {
+            result.report(
+                    service,
+                    "A static directory that is not at / takes precedence over gateway APIs, so this service was omitted. Move one of them and import again.");
+        } else {
+            httpBridge.translate(service, listener, path);
         }
     }
 
     private static String adviceForService(String type) {
         return switch (type) {
-            case "caller", "publisher", "webhook" ->
-                    "The HTTP bridge is not translated. Declare an API with wamp_call or wamp_publish actions in etc/apis.json; see docs/guides/gateway.md.";
+            case "webhook" ->
+                    "Webhooks are not translated. Declare an API with a wamp_publish action in etc/apis.json; see docs/guides/gateway.md.";
             case "json", "redirect", "reverseproxy" ->
                     "Declare this path as an API with a static or forward action in etc/apis.json; see docs/guides/gateway.md.";
             case "archive" ->
@@ -237,7 +308,10 @@ final class CrossbarTransports {
         }
         Map<String, Object> settings = newInstance("transport.longpoll");
         settings.putAll(Documents.object("listener", listener, "path", path));
-        settings.putAll(Documents.object("origins", "*", "success.status", 204));
+        settings.put("origins", "*");
+        ConfigReader options = service.getSection("options");
+        settings.put("poll.timeout", timeout(options, "request_timeout", 10, "s"));
+        settings.put("reconnect.timeout", timeout(options, "session_timeout", 30, "s"));
         endpoints.add(wampEndpoint(service, List.of()));
     }
 
@@ -252,6 +326,17 @@ final class CrossbarTransports {
         Map<String, Object> settings = newInstance("staticfiles");
         settings.putAll(Documents.object("listener", listener, "path", path));
         settings.put("directory", path(service.get("directory")));
+        if (!path.equals("/")) {
+            staticPrefixes.add(listener + path + "/");
+        }
+        result.report(
+                service.path(),
+                "Dot files and links out of the directory are not served, and only index.html is an index file. Rename or copy such files.");
+        if (options.getBoolean("allow_cross_origin", true)) {
+            result.report(
+                    service.path(),
+                    "Static files have no CORS headers, which Crossbar sends by default. If pages of other origins fetch them, add the headers in a reverse proxy.");
+        }
         int defaultTimeout =
                 options.value() instanceof Map<?, ?> map && map.containsKey("cache_timeout")
                         ? 0
@@ -277,30 +362,51 @@ final class CrossbarTransports {
     private void webSocket(
             ConfigReader service,
             String listener,
-            List<String> paths,
+            String path,
+            boolean includesSubpaths,
             List<WampEndpoint> endpoints) {
-        ConfigReader options = service.getSection("options");
-        var settings = Documents.object("listener", listener, "origins", origins(options));
-        copyIfPositive(options, "auto_ping_interval", settings, "ping.interval");
-        copyIfPositive(options, "auto_ping_timeout", settings, "ping.timeout");
-        copyIfPositive(options, "max_frame_size", settings, "frame.limit");
-        copyIfPositive(options, "max_message_size", settings, "message.limit");
-        var instances = new ArrayList<Map<String, Object>>();
-        for (String path : paths) {
-            Map<String, Object> instance = newInstance("transport.websocket");
-            instance.put("path", path);
-            instance.putAll(settings);
-            instances.add(instance);
+        Map<String, Object> settings = webSocketSettings(service.getSection("options"));
+        settings.put("listener", listener);
+        String component = "transport.websocket-" + nextInstanceName("transport.websocket");
+        var paths = Documents.object(component, path);
+        if (includesSubpaths) {
+            paths.put(component + "-subpaths", join(path, "*"));
         }
+        var instances = new ArrayList<Map<String, Object>>();
+        paths.forEach(
+                (name, pattern) -> {
+                    Map<String, Object> instance = result.settings(name);
+                    instance.put("path", pattern);
+                    instance.putAll(settings);
+                    instances.add(instance);
+                });
         endpoints.add(wampEndpoint(service, instances));
     }
 
-    private static void copyIfPositive(
-            ConfigReader options, String key, Map<String, Object> settings, String target) {
-        int value = options.getInt(key, 0, 0, Integer.MAX_VALUE);
-        if (value > 0) {
-            settings.put(target, value + (target.endsWith(".limit") ? "B" : "ms"));
-        }
+    /** Crossbar neither pings nor compresses unless it is told to. */
+    private Map<String, Object> webSocketSettings(ConfigReader options) {
+        var settings = Documents.object("origins", origins(options));
+        int pingInterval = options.getInt("auto_ping_interval", 0, 0, Integer.MAX_VALUE);
+        settings.put("ping.interval", Documents.duration(pingInterval));
+        settings.put("ping.timeout", timeout(options, "auto_ping_timeout", 0, "ms"));
+        ConfigReader compression = options.getSection("compression");
+        compression.getSection("deflate"); // its parameters are reported
+        settings.put("compression", compression.has("deflate"));
+        int messageLimit = sizeLimit(options, "max_message_size", DEFAULT_MESSAGE_LIMIT);
+        settings.put("message.limit", messageLimit + "B");
+        settings.put("frame.limit", sizeLimit(options, "max_frame_size", messageLimit) + "B");
+        return settings;
+    }
+
+    /** Reads a timeout, which 0 turns off. */
+    private static String timeout(ConfigReader options, String key, int byDefault, String unit) {
+        int value = options.getInt(key, byDefault, 0, Integer.MAX_VALUE);
+        return value == 0 ? NO_TIMEOUT : value + unit;
+    }
+
+    private static int sizeLimit(ConfigReader options, String key, int byDefault) {
+        int bytes = options.getInt(key, 0, 0, 1 << 30);
+        return bytes == 0 ? byDefault : Math.max(bytes, 128);
     }
 
     /** Crossbar matches its patterns against the origin with an explicit port. */
@@ -329,7 +435,12 @@ final class CrossbarTransports {
     }
 
     private WampEndpoint wampEndpoint(ConfigReader service, List<Map<String, Object>> webSockets) {
-        if (service.has("serializers")) {
+        if (!service.has("serializers")) {
+            result.feature("ubjson", true);
+            result.report(
+                    service.path(),
+                    "Crossbar also accepts FlatBuffers by default. Clients that use it must change to CBOR or MessagePack.");
+        } else {
             List<String> serializers = service.getStringList("serializers");
             if (serializers.contains("ubjson")) {
                 result.feature("ubjson", true);

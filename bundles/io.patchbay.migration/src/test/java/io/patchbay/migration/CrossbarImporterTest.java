@@ -105,6 +105,63 @@ class CrossbarImporterTest {
     }
 
     @Test
+    void keepsCrossbarsDefaults() throws IOException {
+        ImportResult result =
+                translate(
+                        """
+                {type: web, endpoint: {type: unix, path: a}, paths: {a: {type: websocket}, b: {type: websocket,
+                  options: {auto_ping_interval: 5000, max_message_size: 20000000, compression: {deflate: {}}}}}}""");
+
+        assertThat(result.settings("transport.websocket-default"))
+                .containsEntry("ping.interval", "0s")
+                .containsEntry("compression", false);
+        assertThat(result.settings("transport.websocket-2"))
+                .containsEntry("ping.interval", "5s")
+                .containsEntry("ping.timeout", "24d")
+                .containsEntry("frame.limit", "20000000B")
+                .containsEntry("compression", true);
+        assertThat(result.settings("http-public"))
+                .containsEntry("allowed.hosts", "*")
+                .containsEntry("header.x.frame.options", "")
+                .containsEntry("unix.permissions", "rw-rw-rw-");
+        assertThat(result.report()).contains("16 MiB").doesNotContain("compression");
+    }
+
+    @Test
+    void omitsServicesThatAWebSocketAtTheRootHides() throws IOException {
+        ImportResult result =
+                translate(
+                        """
+                {type: web, endpoint: %s, paths: {
+                  hidden: {type: websocket, auth: {anonymous: {type: static, role: trusted}}}, /: {type: websocket}}}"""
+                                .formatted(PUBLIC));
+
+        assertThat(result.settings("transport.websocket-default-subpaths"))
+                .containsEntry("path", "/*");
+        assertThat(sources(result)).containsExactly("http-public anonymous anonymous");
+        assertThat(result.report()).contains("/paths/hidden");
+    }
+
+    @Test
+    void givesEachHttpServiceItsRoleOrOmitsIt() throws IOException {
+        ImportResult result =
+                translate(
+                        """
+                {type: web, endpoint: %s, paths: {
+                  pub: {type: publisher, realm: app, role: user, options: {require_ip: [10.0.0.1]}},
+                  signed: {type: caller, realm: app, options: {key: a, secret: b}},
+                  lost: {type: caller, realm: app, role: unknown},
+                  app: {type: path, paths: {call: {type: caller, realm: app}, /: {type: static, directory: www}}}}}"""
+                                .formatted(PUBLIC),
+                        "{type: web, endpoint: {type: tcp, port: 2}, paths: {pub: {type: caller, realm: app}}}");
+
+        assertThat(sources(result)).containsExactly("http-public/pub anonymous anonymous user");
+        assertThat(field(result, "sources")).contains("10.0.0.1/32").doesNotContain("/0");
+        assertThat(result.report())
+                .contains("/signed", "/lost", "/paths/call", "/transports/1/paths/pub");
+    }
+
+    @Test
     void refusesToOverwriteFiles() throws IOException {
         ImportResult result = translate();
 

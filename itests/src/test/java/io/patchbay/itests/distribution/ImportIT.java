@@ -11,6 +11,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.InputStream;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.WebSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,12 +51,10 @@ class ImportIT {
                   ws: {type: websocket, auth: {anonymous: {type: static, role: clerk}}}
                   internal: {type: websocket, auth: {anonymous: {type: static, role: trusted}}}
                   lp: {type: longpoll}
-            """;
-    private static final String API =
-            """
-            [{"id": "shop", "name": "shop", "host": "_", "realm_uri": "shop", "versions": {"1": {"base_path": "/api",
-              "paths": {"/status": {"get": {"action": {"type": "static", "body": "open"},
-                "response": {"on_result": {"body": "open"}, "on_error": {"body": "error"}}}}}}}}]
+                  publish: {type: publisher, realm: shop}
+                  call: {type: caller, realm: shop, role: clerk}
+                  remote: {type: caller, realm: shop, role: trusted, options: {require_ip: [192.0.2.1]}}
+                  meta: {type: caller, realm: shop, role: trusted}
             """;
 
     @TempDir private Path folder;
@@ -72,7 +74,6 @@ class ImportIT {
             Process tool = command.start();
             assertThat(text(tool.getInputStream())).contains("shop.Backend", "component-1.env");
             assertThat(tool.waitFor()).isZero();
-            Files.writeString(base.resolve("etc/apis.json"), API);
             router.start();
 
             try (Caller client =
@@ -98,7 +99,44 @@ class ImportIT {
             }
             URI site = URI.create("http://127.0.0.1:" + router.port("http-public") + "/");
             assertThat(text(site.toURL().openStream())).isEqualTo("home");
-            assertThat(text(site.resolve("api/status").toURL().openStream())).contains("open");
+            try (HttpClient http = HttpClient.newHttpClient()) {
+                URI below = URI.create("ws://" + site.getAuthority() + "/ws/any/path");
+                http.newWebSocketBuilder()
+                        .subprotocols("wamp.2.json")
+                        .buildAsync(below, new WebSocket.Listener() {})
+                        .join()
+                        .abort();
+            }
+            checkHttpServices(site);
+        }
+    }
+
+    private static void checkHttpServices(URI site) throws Exception {
+        String event =
+                "{'topic': 'shop.news', 'args': [1], 'options': {'exclude_authid': ['joe']}}";
+        String orders = "{'procedure': 'shop.admin.orders', 'kwargs': {'a': 1}}";
+        assertThat(post(site, "publish", event)).matches("200 \\{'id':\\d+}");
+        assertThat(post(site, "publish/below", "{'topic': 'shop.news'}")).startsWith("200 {'id':");
+        assertThat(post(site, "publish", "{}")).startsWith("400");
+        assertThat(post(site, "call", orders))
+                .startsWith("200")
+                .contains("'error':'wamp.error.no_such_procedure'");
+        assertThat(post(site, "call", "{'procedure': 'shop.news'}")).contains(NOT_AUTHORIZED);
+        assertThat(post(site, "meta", "{'procedure': 'wamp.session.count'}"))
+                .matches("200 \\{'args':\\[\\d+]}");
+        assertThat(post(site, "remote", orders)).matches("40[13] .*");
+    }
+
+    /** Returns the status and body of the response. Single quotes stand for double quotes. */
+    private static String post(URI site, String path, String json) throws Exception {
+        HttpRequest request =
+                HttpRequest.newBuilder(site.resolve(path))
+                        .header("content-type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofString(json.replace('\'', '"')))
+                        .build();
+        try (HttpClient client = HttpClient.newHttpClient()) {
+            var response = client.send(request, HttpResponse.BodyHandlers.ofString());
+            return response.statusCode() + " " + response.body().replace('"', '\'');
         }
     }
 
