@@ -2,10 +2,15 @@ package io.patchbay.testsupport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.patchbay.spi.cluster.ProtocolVersions;
+import io.patchbay.spi.store.Change;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,6 +35,11 @@ public record FrozenSamples(String protocol) {
         Map<String, byte[]> record() throws Exception;
     }
 
+    /** Writes records with the current code. */
+    public interface Writer {
+        void write(MemoryStore store) throws Exception;
+    }
+
     /** Returns the samples of each supported version, in their recorded order, the newest last. */
     public List<Map<String, byte[]>> ofSupportedVersions() {
         return IntStream.rangeClosed(ProtocolVersions.SUPPORTED.oldest(), NEWEST)
@@ -47,6 +57,50 @@ public record FrozenSamples(String protocol) {
             Files.createDirectories(file(NEWEST).getParent());
             Files.write(file(NEWEST), lines);
         }
+    }
+
+    /** Returns the records of a store as samples, each named by its map and key. */
+    public static Map<String, byte[]> samplesOf(MemoryStore store) {
+        var samples = new TreeMap<String, byte[]>();
+        for (String map : store.maps()) {
+            store.map(map)
+                    .forEach(
+                            "",
+                            (key, value) ->
+                                    samples.put(map + " " + URLEncoder.encode(key, UTF_8), value));
+        }
+        return samples;
+    }
+
+    /** Reverses {@link #samplesOf}, and skips the samples whose name has no key. */
+    public static MemoryStore storeOf(Map<String, byte[]> samples) {
+        var changes = new ArrayList<Change>();
+        samples.forEach(
+                (name, value) -> {
+                    String[] parts = name.split(" ", 2);
+                    if (parts.length == 2) {
+                        changes.add(
+                                Change.put(parts[0], URLDecoder.decode(parts[1], UTF_8), value));
+                    }
+                });
+        var store = new MemoryStore();
+        store.commit(changes);
+        return store;
+    }
+
+    /**
+     * Returns a store with the records of each supported version.
+     *
+     * @param writer writes the newest records to an empty store, if an update was requested
+     */
+    public List<MemoryStore> stores(Writer writer) throws Exception {
+        updateOnRequest(
+                () -> {
+                    var store = new MemoryStore();
+                    writer.write(store);
+                    return samplesOf(store);
+                });
+        return ofSupportedVersions().stream().map(FrozenSamples::storeOf).toList();
     }
 
     /** Asserts that the current code produces exactly the newest samples. */

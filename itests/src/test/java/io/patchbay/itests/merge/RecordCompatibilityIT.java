@@ -7,17 +7,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Identity;
 import io.patchbay.security.record.UserRecord;
-import io.patchbay.spi.store.Change;
 import io.patchbay.testsupport.FrozenSamples;
-import io.patchbay.testsupport.MemoryStore;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.Test;
 
-import java.net.URLDecoder;
-import java.net.URLEncoder;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -81,32 +76,9 @@ class RecordCompatibilityIT {
                     REVOKED_TICKET,
                     node.await(node.browserLogin(REALM, "bob")).token().getBytes(UTF_8));
             node.await(node.users.remove(REALM, "bob"));
-            for (String map : node.disk.maps()) {
-                node.disk
-                        .map(map)
-                        .forEach(
-                                "",
-                                (key, value) ->
-                                        samples.put(
-                                                map + " " + URLEncoder.encode(key, UTF_8), value));
-            }
+            samples.putAll(FrozenSamples.samplesOf(node.disk));
             return samples;
         }
-    }
-
-    private static MemoryStore disk(Map<String, byte[]> samples) {
-        var changes = new ArrayList<Change>();
-        samples.forEach(
-                (name, value) -> {
-                    String[] parts = name.split(" ", 2);
-                    if (parts.length == 2) {
-                        changes.add(
-                                Change.put(parts[0], URLDecoder.decode(parts[1], UTF_8), value));
-                    }
-                });
-        var disk = new MemoryStore();
-        disk.commit(changes);
-        return disk;
     }
 
     private static boolean aliceMayCall(SimulatedNode node, String uri) {
@@ -122,7 +94,8 @@ class RecordCompatibilityIT {
         FROZEN.updateOnRequest(RecordCompatibilityIT::record);
         for (Map<String, byte[]> samples : FROZEN.ofSupportedVersions()) {
             try (SimulatedCluster cluster = newCluster()) {
-                SimulatedNode node = cluster.restart(cluster.nodes().getFirst(), disk(samples));
+                SimulatedNode node =
+                        cluster.restart(cluster.nodes().getFirst(), FrozenSamples.storeOf(samples));
                 node.await(node.users.update(REALM, "alice", Map.of("meta", Map.of("floor", 3))));
 
                 assertThat(node.isBootstrapped()).isTrue();
