@@ -27,6 +27,8 @@ import java.util.stream.Stream;
  * thread-safe.
  */
 final class ChaosCluster implements AutoCloseable {
+    static final int HTTP_PORT = 18_080;
+
     private static final int RAW_SOCKET_PORT = 18_082;
     private static final int CLUSTER_PORT = 18_086;
     private static final int MAX_CLOCK_OFFSET_S = 120;
@@ -35,19 +37,39 @@ final class ChaosCluster implements AutoCloseable {
     /** Longer than the heartbeat timeout, and well within the time in which a channel resumes. */
     private static final int SHORT_CUT_MS = 3000;
 
+    /** Longer than failure detection and the resume timeout together. */
+    private static final int LONG_CUT_MS = 20_000;
+
     private static final String REALMS =
             """
-            [{"uri": "realm1", "authmethods": ["anonymous", "trust"], "users": [{"username": "boss"}],
-              "groups": [{"name": "ops"}],
+            [{"uri": "realm1", "authmethods": ["anonymous", "trust", "password", "ticket", "oauth2"],
+              "password_opts": {"protocol": "cra", "params": {"kdf": "pbkdf2", "iterations": 4096}},
+              "users": [{"username": "boss"},
+                {"username": "app", "password": "secret", "groups": ["api_clients"]}],
+              "groups": [{"name": "ops"}, {"name": "api_clients"}, {"name": "resource_owners"}],
               "sources": [
                 {"usernames": ["anonymous"], "authmethod": "anonymous", "cidr": "0.0.0.0/0"},
+                {"usernames": "all", "authmethod": "password", "cidr": "0.0.0.0/0"},
+                {"usernames": "all", "authmethod": "ticket", "cidr": "0.0.0.0/0"},
+                {"usernames": "all", "authmethod": "oauth2", "cidr": "0.0.0.0/0"},
                 {"usernames": "all", "authmethod": "trust", "cidr": "0.0.0.0/0"}],
               "grants": [{"roles": ["anonymous", "boss"], "uri": "", "match": "prefix",
-                "permissions": ["wamp.register", "wamp.call", "wamp.subscribe", "wamp.publish"]}]}]
+                "permissions": ["wamp.register", "wamp.call", "wamp.subscribe", "wamp.publish",
+                  "wamp.unsubscribe"]},
+                {"roles": "all", "uri": "bondy.ticket.", "match": "prefix",
+                  "permissions": ["wamp.call", "bondy.issue", "bondy.revoke"]}]}]
+            """;
+
+    private static final String API =
+            """
+            {"id": "api", "realm_uri": "realm1", "defaults": {"security": {"type": "oauth2"}},
+              "versions": {"1": {"base_path": "/api",
+                "paths": {"/ping": {"get": {"action": {"type": "static"}}}}}}}
             """;
 
     private final VirtualHosts hosts;
     private final Random random;
+    private final History history;
     private final List<RouterProcess> routers = new ArrayList<>();
     private final List<SkewedClock> clocks = new ArrayList<>();
     private final Executor executor = task -> Thread.ofVirtual().start(task);
@@ -60,10 +82,17 @@ final class ChaosCluster implements AutoCloseable {
      *
      * @param initialBuild the distribution that each router runs until it is upgraded
      */
-    ChaosCluster(VirtualHosts hosts, int count, Path folder, Path initialBuild, Random random)
+    ChaosCluster(
+            VirtualHosts hosts,
+            int count,
+            Path folder,
+            Path initialBuild,
+            Random random,
+            History history)
             throws Exception {
         this.hosts = hosts;
         this.random = random;
+        this.history = history;
         Path certificates = certificates(folder.resolve("authority"));
         for (int i = 0; i < count; i++) {
             clocks.add(new SkewedClock(folder.resolve("clock" + i)));
@@ -107,9 +136,16 @@ final class ChaosCluster implements AutoCloseable {
                         .withEnv("PATCHBAY_CLUSTER_SEEDS", hosts.ip(0) + ", " + hosts.ip(1))
                         .withEnv("PATCHBAY_CLUSTER_HOST", "0.0.0.0")
                         .withEnv("PATCHBAY_CLUSTER_PORT", Integer.toString(CLUSTER_PORT))
+                        .withEnv("PATCHBAY_PUBLIC_HOST", "0.0.0.0")
+                        .withEnv("PATCHBAY_PUBLIC_PORT", Integer.toString(HTTP_PORT))
                         .withEnv("PATCHBAY_RAWSOCKET_HOST", "0.0.0.0")
                         .withEnv("PATCHBAY_RAWSOCKET_PORT", Integer.toString(RAW_SOCKET_PORT));
         Files.writeString(router.etc("realms.json"), REALMS);
+        Files.writeString(router.etc("apis.json"), API);
+        Files.writeString(router.etc("io.patchbay.auth.oauth2.cfg"), "oauth2.access.lifetime = 1d");
+        Files.writeString(
+                router.etc("io.patchbay.security.cfg"),
+                "login.failures.per.address.max = 0\nlogin.failures.per.authid.max = 0\n");
         Files.writeString(
                 router.etc("io.patchbay.cluster.cfg"),
                 """
@@ -171,6 +207,33 @@ final class ChaosCluster implements AutoCloseable {
             }
             awaitRecovery.run();
         }
+    }
+
+    /** Cuts a node off until the others have discarded the events that they buffered for it. */
+    void isolateBeyondResumeTimeout(int index) throws Exception {
+        partition(List.of(index));
+        Thread.sleep(LONG_CUT_MS);
+        hosts.heal();
+        log("Network healed");
+    }
+
+    /**
+     * Kills a node of a healthy cluster and starts it again.
+     *
+     * @param whileDown runs before the start
+     * @param whileStarting runs during the start
+     */
+    void restartAlone(int index, Runnable whileDown, Runnable whileStarting) {
+        log("n%d is killed while the network is healthy", index);
+        RouterProcess router = routers.get(index);
+        router.kill();
+        router.handle().onExit().join();
+        history.add(new History.Stop(index, System.nanoTime()));
+        whileDown.run();
+        history.add(new History.Rejoin(index, System.nanoTime()));
+        activeFaults.set(index, CompletableFuture.runAsync(() -> start(router), executor));
+        whileStarting.run();
+        activeFaults.get(index).join();
     }
 
     private void cutBriefly(Fault cut) throws Exception {
@@ -269,6 +332,7 @@ final class ChaosCluster implements AutoCloseable {
                 description,
                 () -> {
                     shutdown.apply(router);
+                    history.add(new History.Stop(index, System.nanoTime()));
                     log("n%d stopped", index);
                     start(router);
                     log("n%d restarted", index);

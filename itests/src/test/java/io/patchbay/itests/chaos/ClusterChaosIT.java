@@ -1,7 +1,12 @@
 package io.patchbay.itests.chaos;
 
+import static io.patchbay.itests.distribution.RouterProcess.eventually;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
 
 import io.patchbay.itests.brokers.Prerequisite;
 
@@ -16,14 +21,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
  * Verifies that resets, short cuts and clock steps lose no event. Under more severe faults, no
  * client receives duplicated or reordered messages, every call gets exactly one response, revoked
- * access does not return, and the cluster converges afterwards. The Maven profile {@code chaos}
- * runs five nodes for ten minutes.
+ * access does not return, and the cluster converges afterwards. The {@link HistoryChecker} verifies
+ * the logins, refreshes, revocations and events of all phases. The Maven profile {@code chaos} runs
+ * five nodes for ten minutes.
  */
 @Tag("extended")
 class ClusterChaosIT {
@@ -48,9 +56,13 @@ class ClusterChaosIT {
     void preservesDeliveryGuaranteesAndConvergesUnderFaults() throws Exception {
         var violations = new Violations();
         List<RoutingWorkload> workloads = new ArrayList<>();
+        var history = new History();
+        List<NumberedEventWorkload> subscribers = new ArrayList<>();
         try (VirtualHosts hosts = hosts();
                 ChaosCluster cluster =
-                        new ChaosCluster(hosts, NODES, folder, INITIAL_BUILD, new Random(SEED));
+                        new ChaosCluster(
+                                hosts, NODES, folder, INITIAL_BUILD, new Random(SEED), history);
+                Workers workers = new Workers();
                 GrantWorkload grants = new GrantWorkload(cluster.addresses());
                 RevocationWorkload revocations =
                         new RevocationWorkload(cluster.addresses(), violations)) {
@@ -63,15 +75,30 @@ class ClusterChaosIT {
                 workloads.add(new RoutingWorkload(node, procedures.get(i), targets, violations));
             }
 
+            var credentials = new CredentialWorkload(cluster.addresses(), history);
+            var retained = new RetainedWorkload(cluster.addresses(), history);
+            credentials.start(workers);
+            retained.start(workers);
+            for (int i = 0; i < NODES; i++) {
+                subscribers.add(new NumberedEventWorkload(cluster.addresses(), i, history));
+                subscribers.getLast().start(workers);
+            }
+
             try (var streams = new EventStreams(cluster.addresses(), violations)) {
                 streams.awaitDelivery();
                 cluster.injectTransientFaults(DURATION.dividedBy(3), streams::awaitDelivery);
             }
             assertThat(violations.all()).as("violations under transient faults").isEmpty();
+            revokeWhileNodeIsDown(cluster, credentials);
+            cluster.isolateBeyondResumeTimeout(NODES - 1);
+            try (var streams = new EventStreams(cluster.addresses(), new Violations())) {
+                streams.awaitDelivery();
+            }
             cluster.injectSevereFaults(DURATION.minus(DURATION.dividedBy(3)));
             cluster.heal();
 
             long healedAt = System.nanoTime();
+            workers.stop();
             grants.stop();
             revocations.stop();
             workloads.forEach(RoutingWorkload::stopSending);
@@ -91,9 +118,63 @@ class ClusterChaosIT {
             assertThat(grants.size()).isPositive();
             assertThat(revocations.size()).isPositive();
             assertThat(violations.all()).isEmpty();
+            checkHistory(history, credentials, retained);
         } finally {
+            subscribers.forEach(NumberedEventWorkload::close);
             workloads.forEach(RoutingWorkload::close);
         }
+    }
+
+    private static void revokeWhileNodeIsDown(ChaosCluster cluster, CredentialWorkload credentials)
+            throws IOException {
+        CredentialWorkload.Credential ticket = credentials.issueTicketOn(0);
+        eventually().until(() -> credentials.isAnswered(ticket, 1));
+        cluster.restartAlone(
+                0,
+                () -> eventually().until(() -> credentials.revoke(ticket, 1)),
+                () ->
+                        await().atMost(RECOVERY_TIMEOUT.multipliedBy(3))
+                                .pollInterval(Duration.ofMillis(20))
+                                .until(() -> credentials.isAnswered(ticket, 0)));
+    }
+
+    /** Repeats the final reads until the nodes have converged. Earlier violations remain. */
+    private static void checkHistory(
+            History history, CredentialWorkload credentials, RetainedWorkload retained)
+            throws IOException {
+        long deadline = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
+        List<History.Entry> entries;
+        List<HistoryChecker.Violation> found;
+        do {
+            entries = new ArrayList<>(credentials.observe());
+            entries.addAll(retained.observe());
+            entries.addAll(history.entries());
+            found = HistoryChecker.check(entries);
+        } while (!found.isEmpty() && System.nanoTime() - deadline < 0);
+        Map<String, Long> counts =
+                entries.stream()
+                        .collect(groupingBy(ClusterChaosIT::kind, TreeMap::new, counting()));
+        System.out.println("History: " + counts);
+        assertThat(found.stream().collect(groupingBy(HistoryChecker.Violation::guarantee)))
+                .isEmpty();
+        assertThat(counts)
+                .containsKeys(
+                        "TICKET_LOGIN ACCEPTED",
+                        "TICKET_LOGIN REFUSED",
+                        "TOKEN_LOGIN ACCEPTED",
+                        "TOKEN_LOGIN REFUSED",
+                        "REFRESH ACCEPTED",
+                        "RetainedUpdate",
+                        "SubscribeThenCall",
+                        "Gap");
+    }
+
+    private static String kind(History.Entry entry) {
+        return switch (entry) {
+            case History.Use use -> use.action() + " " + use.answer();
+            case History.Revocation done when done.isAcknowledged() -> done.method();
+            default -> entry.getClass().getSimpleName();
+        };
     }
 
     private static VirtualHosts hosts() {
