@@ -7,7 +7,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.patchbay.core.dealer.DealerSession;
 import io.patchbay.core.meta.SurrogateSession;
 import io.patchbay.core.realm.Realm;
-import io.patchbay.core.registry.LongMap;
 import io.patchbay.core.remote.RouteDigest;
 import io.patchbay.core.remote.RouteEntry;
 import io.patchbay.core.session.ClientInfo;
@@ -37,11 +36,12 @@ final class ChannelReader {
     private final PeerChannel channel;
 
     private final SymbolTable symbols;
-    private final LongMap<RemoteCallerSession> remoteCallers = new LongMap<>();
+    private final RemoteCallers remoteCallers;
 
     ChannelReader(PeerChannel channel, SymbolTable symbols) {
         this.channel = channel;
         this.symbols = symbols;
+        this.remoteCallers = new RemoteCallers(channel);
     }
 
     /**
@@ -64,7 +64,11 @@ final class ChannelReader {
                     readSessionFrame(frameType, data, offset, length);
             case FrameType.CALLER_CLOSE -> {
                 body.getInt(); // the realm
-                removeRemoteCaller(body.getLong());
+                remoteCallers.remove(body.getLong());
+                skipRest(body);
+            }
+            case FrameType.CALLER_IDLE -> {
+                channel.onCallerIdle(body.getLong(), body.getLong());
                 skipRest(body);
             }
             case FrameType.SYNC_COMPLETE -> {
@@ -184,8 +188,7 @@ final class ChannelReader {
                 ValueReader body = format.newReader();
                 body.reset(data, bodyOffset, bodyLength);
                 Dict details = Dict.of(body.readMap());
-                remoteCallers.put(
-                        session, new RemoteCallerSession(channel, realm, session, details));
+                remoteCallers.add(new RemoteCallerSession(channel, realm, session, details));
             }
             return;
         }
@@ -246,8 +249,12 @@ final class ChannelReader {
                 var publisher = new RemoteFlowControl(channel, realm, session);
                 realm.broker().receive(channel.counters(), publisher, m, channel.index == 0);
             }
-            case Message.Call m -> realm.dealer().receive(remoteCaller(session), m);
-            case Message.Cancel m -> realm.dealer().receive(remoteCaller(session), m);
+            case Message.Call m -> {
+                RemoteCallerSession caller = remoteCaller(session);
+                caller.receivedCalls++;
+                realm.dealer().receive(caller.dealerSession, m);
+            }
+            case Message.Cancel m -> realm.dealer().receive(remoteCaller(session).dealerSession, m);
             case Message.Result m -> {
                 DealerSession proxy = findAwaitingProxy(realm, m.request());
                 if (proxy != null) {
@@ -274,12 +281,12 @@ final class ChannelReader {
         }
     }
 
-    private DealerSession remoteCaller(long session) {
+    private RemoteCallerSession remoteCaller(long session) {
         RemoteCallerSession remoteCaller = remoteCallers.get(session);
         if (remoteCaller == null) {
             throw new ProtocolViolationException("unknown remote caller session " + session);
         }
-        return remoteCaller.dealerSession;
+        return remoteCaller;
     }
 
     /**
@@ -293,22 +300,13 @@ final class ChannelReader {
                 : proxy.dealerSession();
     }
 
-    private void removeRemoteCaller(long session) {
-        RemoteCallerSession remoteCaller = remoteCallers.remove(session);
-        if (remoteCaller != null) {
-            remoteCaller.close();
-        }
-    }
-
     /** Fails the pending calls of the peer's callers and interrupts their callees. */
     void abortCalls() {
-        remoteCallers
-                .values()
-                .forEach(caller -> caller.realm.dealer().abortCalls(caller.dealerSession));
+        remoteCallers.abortCalls();
     }
 
     /** Releases all remote caller sessions after the peer has disconnected. */
     void close() {
-        remoteCallers.drain(RemoteCallerSession::close);
+        remoteCallers.close();
     }
 }

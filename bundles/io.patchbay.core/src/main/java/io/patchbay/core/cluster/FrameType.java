@@ -97,5 +97,11 @@ final class FrameType {
     /** Lists the versions of some retained events. An empty list ends the exchange. */
     static final int RETAINED_OFFER = 20;
 
+    /**
+     * Asks for the {@link #CALLER_CLOSE} of a caller that has no pending call. Carries the session
+     * and the number of its CALL messages that have arrived, and no realm.
+     */
+    static final int CALLER_IDLE = 21;
+
     private FrameType() {}
 }

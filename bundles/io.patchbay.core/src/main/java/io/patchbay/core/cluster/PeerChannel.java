@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -50,12 +51,24 @@ final class PeerChannel implements ResumableChannelHandler {
     private final LongMap<AnnouncedCaller> announcedCallers = new LongMap<>();
     private boolean isSuspended;
 
-    /**
-     * A local caller whose session details have been sent to the peer.
-     *
-     * @param closeListener notifies the peer when the session ends
-     */
-    private record AnnouncedCaller(RouterSession caller, Runnable closeListener) {
+    /** A local caller whose session details have been sent to the peer. */
+    private final class AnnouncedCaller {
+        final Realm realm;
+        final RouterSession caller;
+        final Runnable closeListener = () -> loop().execute(this::withdraw);
+        long forwardedCalls;
+
+        AnnouncedCaller(Realm realm, RouterSession caller) {
+            this.realm = realm;
+            this.caller = caller;
+        }
+
+        void withdraw() {
+            if (announcedCallers.remove(caller.id(), this)) {
+                writer.sendControl(FrameType.CALLER_CLOSE, realm, caller.id());
+            }
+        }
+
         void removeListener() {
             caller.loop().execute(() -> caller.removeCloseListener(closeListener));
         }
@@ -132,21 +145,30 @@ final class PeerChannel implements ResumableChannelHandler {
         }
     }
 
-    /** Sends a caller's session details to the peer, once per session. */
+    /** Counts a CALL message that was sent for an announced caller. */
+    void onCallForwarded(RouterSession caller) {
+        Objects.requireNonNull(announcedCallers.get(caller.id())).forwardedCalls++;
+    }
+
+    /** Sends a caller's session details, unless the peer has them. */
     void announceCaller(Realm realm, RouterSession caller) {
         if (announcedCallers.get(caller.id()) != null) {
             return;
         }
-        Runnable closeListener = () -> loop().execute(() -> onCallerClosed(realm, caller));
-        announcedCallers.put(caller.id(), new AnnouncedCaller(caller, closeListener));
+        var announced = new AnnouncedCaller(realm, caller);
+        announcedCallers.put(caller.id(), announced);
         writer.sendCallerOpen(
                 realm.clusterName(), caller.id(), RemoteCallerSession.callerDetails(caller));
-        caller.loop().execute(() -> caller.addCloseListener(closeListener));
+        caller.loop().execute(() -> caller.addCloseListener(announced.closeListener));
     }
 
-    private void onCallerClosed(Realm realm, RouterSession caller) {
-        announcedCallers.remove(caller.id());
-        writer.sendControl(FrameType.CALLER_CLOSE, realm, caller.id());
+    /** Withdraws a caller that the peer has found idle, unless a call has crossed that report. */
+    void onCallerIdle(long session, long receivedCalls) {
+        AnnouncedCaller announced = announcedCallers.get(session);
+        if (announced != null && announced.forwardedCalls == receivedCalls) {
+            announced.withdraw();
+            announced.removeListener();
+        }
     }
 
     @Override

@@ -50,6 +50,9 @@ final class PeerForwardingSession extends ChannelSession implements RemoteDealer
     public boolean forward(RouterSession caller, Call call) {
         channel.announceCaller(realm, caller);
         boolean sent = channel.writer.send(realm.clusterName(), caller.id(), call);
+        if (sent) {
+            channel.onCallForwarded(caller);
+        }
         session.queue().onQueued(call.payload());
         if (channel.isSuspended()) {
             channel.loop().execute(this::abortInvocations); // was routed just before the outage

@@ -35,7 +35,10 @@ final class RemoteCallerSession extends ChannelSession implements RemoteCallerNo
                     Feature.PROGRESSIVE_CALL_RESULTS,
                     Feature.PROGRESSIVE_CALL_INVOCATIONS);
 
-    private static final int PROXY_BYTES = 3 * 1024;
+    static final int PROXY_BYTES = 3 * 1024;
+
+    /** The number of CALL messages that have arrived. */
+    long receivedCalls;
 
     private int pauseCount;
 
@@ -130,7 +133,8 @@ final class RemoteCallerSession extends ChannelSession implements RemoteCallerNo
 
     /** Applies or releases back-pressure from the remote caller. Pauses are reference-counted. */
     void setPaused(boolean paused) {
-        pauseCount += paused ? 1 : -1;
+        // A RESUME can belong to the PAUSE of an earlier proxy of the same caller.
+        pauseCount = Math.max(0, pauseCount + (paused ? 1 : -1));
         if (pauseCount == 0) {
             session.queue().onDrained();
         }

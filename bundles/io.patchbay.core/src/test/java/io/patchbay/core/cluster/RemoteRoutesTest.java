@@ -19,9 +19,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Tests what the first node knows about the routes of the others, and what that costs it. */
 class RemoteRoutesTest {
@@ -110,6 +112,47 @@ class RemoteRoutesTest {
         }
 
         assertThat(node.realm().dealer().registry().size()).isBetween(16, 200);
+    }
+
+    @Test
+    void closesOnlyIdleProxiesOfRemoteCallers() {
+        memory.setLimit(4 << 20);
+        near.register(URI);
+        nodes.settle();
+        far.call(URI);
+        long pending = near.next(Message.Invocation.class).request();
+        List<TestClient> callers = Stream.generate(() -> nodes.client(2)).limit(300).toList();
+
+        for (int i = 0; i < 2 * callers.size(); i++) {
+            TestClient caller = callers.get(i % callers.size());
+            caller.call(URI);
+            near.yield(near.next(Message.Invocation.class).request());
+            caller.next(Message.Result.class);
+        }
+
+        assertThat(node.realm().policy().memory().used())
+                .isLessThan(100L * RemoteCallerSession.PROXY_BYTES);
+        near.yield(pending);
+        far.next(Message.Result.class);
+    }
+
+    @Test
+    void keepsCallerWhoseCallCrossesTheIdleReport() {
+        near.register(URI);
+        nodes.settle();
+        far.call(URI);
+        long invocation = near.next(Message.Invocation.class).request();
+        ByteBuffer report =
+                ByteBuffer.allocate(17)
+                        .put((byte) FrameType.CALLER_IDLE)
+                        .putLong(far.session())
+                        .putLong(0);
+
+        node.channels().forEach(channel -> channel.sendLater(report.array()));
+
+        assertThat(near.received()).isEmpty();
+        near.yield(invocation);
+        far.next(Message.Result.class);
     }
 
     @ParameterizedTest

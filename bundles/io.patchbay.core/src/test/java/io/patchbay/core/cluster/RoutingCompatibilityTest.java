@@ -156,6 +156,7 @@ class RoutingCompatibilityTest {
         writer.sendControl(FrameType.RESUME, sender.realm(), 1);
         writer.sendDigest(sender.realm(), new RouteDigest.Snapshot(1, 2));
         writer.sendNumbers(FrameType.SYNC_BARRIER);
+        writer.sendNumbers(FrameType.CALLER_IDLE, 1, 2);
         Uri realm = sender.realm().clusterName();
         writer.sendRetainedDigest(sender.realm(), 1);
         writer.sendRetainedOffer(realm, List.of(new RetainedVersion(Uri.of(RETAINED), 1, 2, true)));

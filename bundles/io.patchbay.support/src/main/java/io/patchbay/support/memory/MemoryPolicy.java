@@ -81,6 +81,9 @@ public enum MemoryPolicy {
     /** The routes of all other nodes. It is the part of the node budget that no realm can use. */
     REMOTE_ROUTES(Kind.CHARGED, 1, 8),
 
+    /** The proxies of callers on other nodes. Above this, idle ones are closed. */
+    REMOTE_CALLERS(Kind.CHARGED, 1, 16),
+
     /** The tasks queued for all event loops. Senders are paused above this. */
     LOOP_QUEUES(Kind.CHARGED, 1, 8),
 

@@ -1,0 +1,81 @@
+package io.patchbay.core.cluster;
+
+import io.patchbay.core.registry.LongMap;
+import io.patchbay.support.memory.MemoryPolicy;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+
+/**
+ * The proxies of the callers that a peer has announced on one channel. If there are too many, the
+ * peer is asked to withdraw idle ones, which it announces again with their next call. Confined to
+ * the channel's event loop.
+ */
+final class RemoteCallers {
+    private static final int MIN_LIMIT = 16;
+
+    /** More than one, so that the number also falls while callers are added. */
+    private static final int CHECKS_PER_ADDITION = 2;
+
+    private final PeerChannel channel;
+    private final LongMap<RemoteCallerSession> byId = new LongMap<>();
+
+    /** The proxies in the order in which they are checked for idleness. */
+    private final SequencedSet<RemoteCallerSession> rotation = new LinkedHashSet<>();
+
+    RemoteCallers(PeerChannel channel) {
+        this.channel = channel;
+    }
+
+    @Nullable RemoteCallerSession get(long session) {
+        return byId.get(session);
+    }
+
+    void add(RemoteCallerSession caller) {
+        if (rotation.size() >= limit()) {
+            for (int i = 0; i < CHECKS_PER_ADDITION; i++) {
+                reportOldestIfIdle();
+            }
+        }
+        byId.put(caller.session.id(), caller);
+        rotation.add(caller);
+    }
+
+    private long limit() {
+        long bytes = MemoryPolicy.REMOTE_CALLERS.of(channel.protocol.host.memory().limit());
+        int dataChannels =
+                (channel.peerNode.channelCount() - 1) * channel.protocol.peerNodes.count();
+        return Math.max(
+                MIN_LIMIT, bytes / RemoteCallerSession.PROXY_BYTES / Math.max(1, dataChannels));
+    }
+
+    private void reportOldestIfIdle() {
+        RemoteCallerSession oldest = rotation.removeFirst();
+        rotation.add(oldest);
+        if (oldest.dealerSession.calls().size() == 0) {
+            channel.writer.sendNumbers(
+                    FrameType.CALLER_IDLE, oldest.session.id(), oldest.receivedCalls);
+        }
+    }
+
+    /** Closes a proxy and cancels its calls. */
+    void remove(long session) {
+        RemoteCallerSession caller = byId.remove(session);
+        if (caller != null) {
+            rotation.remove(caller);
+            caller.close();
+        }
+    }
+
+    /** Fails the pending calls and interrupts their callees. */
+    void abortCalls() {
+        byId.values().forEach(caller -> caller.realm.dealer().abortCalls(caller.dealerSession));
+    }
+
+    void close() {
+        rotation.clear();
+        byId.drain(RemoteCallerSession::close);
+    }
+}
