@@ -30,24 +30,6 @@ initialize
 
 # ---- processes
 
-declare -A parent_pid first_port
-base_offset=$((1000 + RANDOM % 60 * 200))
-
-# The nodes of a cluster share a dedicated parent process, because the load generator sums the usage of its children.
-# The ports of each node are 10 higher than those of the previous one.
-start_cluster() { # NAME DISTRIBUTION PORT_OFFSET
-    create_base "$1" "$2"
-    # shellcheck disable=SC2016 # expanded by the inner shell
-    start_process "$1" ' ready in ' env PATCHBAY_BASE="$work_dir/$1" bash -c '
-        "$1/bin/patchbay" run --name n1 --port-offset "$2" &
-        for node in $(seq 2 "$3"); do
-            "$1/bin/patchbay" run --name "n$node" --port-offset "$(($2 + 10 * (node - 1)))" --seeds "127.0.0.1:$((18086 + $2))" &
-        done
-        wait' nodes "$2" "$3" "$nodes"
-    await_log "$1" ' ready in ' "$nodes"
-    parent_pid[$1]=${pids[-1]} first_port[$1]=$((18082 + $3))
-}
-
 # While a node waits for its peer, other processes take its core and pollute the CPU caches, which inflates the cost of clustering.
 # The measured processes therefore get real-time priority, and busy loops that access no memory fill the idle time.
 occupy_cores() {
@@ -92,10 +74,10 @@ run() { # CASE CLUSTER FAR_NODE SECONDS: prints the metric
         field "$(metric "$1")"
 }
 
-start_cluster router "$router" $base_offset
+start_cluster router "$router" "$nodes"
 reference=(router 1) reference_label='one node' label='two nodes'
 if [ -n "$baseline" ]; then
-    start_cluster baseline "$baseline" $((base_offset + 100))
+    start_cluster baseline "$baseline" "$nodes"
     reference=(baseline 2) reference_label=baseline label=router
 fi
 occupy_cores

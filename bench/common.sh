@@ -104,6 +104,38 @@ start_router() { # NAME DISTRIBUTION [VARIABLE=VALUE]...
         "${@:3}" "$2/bin/patchbay" run
 }
 
+declare -A parent_pid first_port
+cluster_offset=$((1000 + RANDOM % 36 * 300))
+
+# Starts a cluster, and sets ${parent_pid[NAME]} and the RawSocket port ${first_port[NAME]}.
+# The nodes share a dedicated parent process, because the load generator sums the usage of its children.
+# The ports of each node are 10 higher than those of the previous one.
+start_cluster() { # NAME DISTRIBUTION NODES
+    create_base "$1" "$2"
+    # shellcheck disable=SC2016 # expanded by the inner shell
+    start_process "$1" ' INFO ' env PATCHBAY_BASE="$work_dir/$1" bash -c '
+        "$1/bin/patchbay" run --name n1 --port-offset "$2" &
+        for node in $(seq 2 "$3"); do
+            "$1/bin/patchbay" run --name "n$node" --port-offset "$(($2 + 10 * (node - 1)))" --seeds "127.0.0.1:$((18086 + $2))" &
+        done
+        wait' nodes "$2" "$cluster_offset" "$3"
+    await_log "$1" ' ready in ' "$3"
+    parent_pid[$1]=${pids[-1]} first_port[$1]=$((18082 + cluster_offset))
+    cluster_offset=$((cluster_offset + 100))
+}
+
+# Kills a started process and its children before the script exits.
+stop_process() { # PID
+    local pid remaining=()
+    # shellcheck disable=SC2046 # word splitting is intended
+    kill -KILL $(ps -o pid= --ppid "$1") "$1" || true
+    wait "$1" || true
+    for pid in "${pids[@]}"; do
+        [ "$pid" = "$1" ] || remaining+=("$pid")
+    done
+    pids=("${remaining[@]}")
+} 2>/dev/null
+
 # Creates $certificate and $key, a self-signed P-256 certificate, unless they exist.
 create_certificate() {
     certificate=$work_dir/tls.crt key=$work_dir/tls.key

@@ -13,7 +13,9 @@ import picocli.CommandLine.Command;
             IdleCommand.class,
             LoginsCommand.class,
             StormCommand.class,
+            SubscriptionsCommand.class,
             MqttCommand.class
         },
-        synopsisSubcommandLabel = "(rpc | pubsub | publish | idle | logins | storm | mqtt)")
+        synopsisSubcommandLabel =
+                "(rpc | pubsub | publish | idle | logins | storm | subscriptions | mqtt)")
 public final class LoadCommand {}

@@ -128,7 +128,7 @@ final class LoadOptions {
         }
     }
 
-    private Target target(String url) {
+    Target target(String url) {
         if (warmupSeconds + seconds > MAX_RUN_SECONDS || connectSeconds > MAX_RUN_SECONDS) {
             throw usageError(
                     "--warmup plus --seconds, and --connect-seconds, must not exceed "

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -41,6 +42,10 @@ final class RouterProcess {
 
     /** Returns the PID of the first monitored Java process, if any. */
     OptionalLong jvmPid() {
+        return jvmPids().findFirst();
+    }
+
+    LongStream jvmPids() {
         return pids.stream()
                 .filter(
                         pid ->
@@ -48,8 +53,7 @@ final class RouterProcess {
                                         .flatMap(p -> p.info().command())
                                         .orElse("")
                                         .endsWith("/java"))
-                .mapToLong(Long::longValue)
-                .findFirst();
+                .mapToLong(Long::longValue);
     }
 
     /** Returns the cumulative CPU time and the current resident memory. */

@@ -48,7 +48,7 @@ final class SessionGroup implements LoadSession.Listener {
         return open(run, run.receiverTarget(), format, count);
     }
 
-    private static List<LoadSession> open(LoadRun run, Target target, Format format, int count) {
+    static List<LoadSession> open(LoadRun run, Target target, Format format, int count) {
         SessionGroup group = new SessionGroup(run, target, format);
         if (!group.open(count)) {
             throw new LoadRunException(

@@ -55,6 +55,15 @@ class LoadCommandTest {
     }
 
     @Test
+    void reachesSampleOfDistinctSubscriptions() throws IOException {
+        JsonNode result = load("subscriptions", "--per-node", "2500");
+
+        assertThat(result.get("subscriptions").asInt()).isEqualTo(2500);
+        assertThat(result.get("events").asInt()).isPositive();
+        assertThat(result.get("lost").asInt()).isZero();
+    }
+
+    @Test
     void maintainsOpenLoopRate() throws IOException {
         JsonNode result = load("rpc", "--rate", "200");
 
