@@ -1,5 +1,8 @@
 package io.patchbay.migration;
 
+import io.patchbay.support.uri.UriPatterns;
+import io.patchbay.wamp.Uri;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -187,6 +190,7 @@ final class GrantTranslator {
         return !MATCH_ALL_ALIASES.contains(uri)
                 && !uri.startsWith(".")
                 && !uri.contains("..")
+                && UriPatterns.findForeignWildcard(Uri.of(uri)).isEmpty()
                 && uri.matches("[^\\s#]*")
                 && (isPrefix || !(uri.isEmpty() || uri.endsWith(".")));
     }

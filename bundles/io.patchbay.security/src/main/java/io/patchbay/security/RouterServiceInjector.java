@@ -4,6 +4,7 @@ import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.SessionTerminator;
 import io.patchbay.security.dynamic.AuthProcedureClient;
+import io.patchbay.spi.realm.AuthorizerPlugins;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.realm.RealmSecurity;
 
@@ -22,6 +23,7 @@ import java.util.Collection;
         immediate = true,
         service = {})
 public final class RouterServiceInjector implements RealmDirectory.Listener {
+    private final SecurityComponent security;
     private final AuthProcedureClient procedureClient;
     private final SessionRevoker revoker;
     private final ListenerRegistration registration;
@@ -30,12 +32,15 @@ public final class RouterServiceInjector implements RealmDirectory.Listener {
     public RouterServiceInjector(
             @Reference SecurityComponent security,
             @Reference LocalSessions localSessions,
-            @Reference SessionTerminator terminator) {
+            @Reference SessionTerminator terminator,
+            @Reference AuthorizerPlugins plugins) {
+        this.security = security;
         this.procedureClient = security.procedureClient();
         this.revoker = security.revoker();
         this.registration = security.watch(this);
         procedureClient.connect(localSessions);
         revoker.setTerminator(terminator);
+        security.setPlugins(plugins);
     }
 
     @Override
@@ -54,5 +59,6 @@ public final class RouterServiceInjector implements RealmDirectory.Listener {
         registration.close();
         procedureClient.disconnect();
         revoker.setTerminator(null);
+        security.setPlugins(null);
     }
 }

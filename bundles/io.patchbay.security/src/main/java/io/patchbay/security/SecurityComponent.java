@@ -23,6 +23,7 @@ import io.patchbay.security.procedure.SecurityProcedures;
 import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.repository.SecurityRepository;
 import io.patchbay.security.token.StoredTokenAuthority;
+import io.patchbay.spi.realm.AuthorizerPlugins;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.store.MergeRule;
 import io.patchbay.spi.store.Store;
@@ -53,6 +54,7 @@ import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -84,6 +86,10 @@ import java.util.concurrent.TimeUnit;
 public final class SecurityComponent
         implements RealmDirectory, ManagementProcedures, MetricSource, ReadyCheck {
     private static final Logger LOG = LoggerFactory.getLogger(SecurityComponent.class);
+    private static final AuthorizerPlugins NO_CORE =
+            (session, action, uri, match) ->
+                    new AuthorizerPlugins.Veto(
+                            true, "the plug-ins cannot be asked while the core starts");
     static final String PID = "io.patchbay.security";
     private static final int POLL_INTERVAL_S = 1;
     private static final int CLEANUP_INTERVAL_S = 10;
@@ -111,6 +117,8 @@ public final class SecurityComponent
     private final AdminBootstrap adminBootstrap;
     private final TokenAuthority tokenAuthority;
     private volatile RealmFileWatcher watcher;
+
+    private volatile AuthorizerPlugins plugins = NO_CORE;
 
     @Reference(
             cardinality = ReferenceCardinality.OPTIONAL,
@@ -153,7 +161,9 @@ public final class SecurityComponent
                         executor,
                         authentication.passwordHasher,
                         authentication::throttle,
-                        directory);
+                        directory,
+                        (session, action, uri, match) ->
+                                plugins.findVeto(session, action, uri, match));
         executor.addListener(this::publish);
         this.revoker = new SessionRevoker(directory, repository, executor);
         this.adminBootstrap =
@@ -265,6 +275,11 @@ public final class SecurityComponent
     @Override
     public Optional<String> unmetCondition() {
         return watcher.unmetCondition().or(adminBootstrap::unmetCondition);
+    }
+
+    /** Sets the core's access to the plug-ins, or {@code null} when the core stops. */
+    void setPlugins(@Nullable AuthorizerPlugins bound) {
+        plugins = Objects.requireNonNullElse(bound, NO_CORE);
     }
 
     SessionRevoker revoker() {

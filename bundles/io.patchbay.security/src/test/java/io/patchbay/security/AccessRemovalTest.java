@@ -123,11 +123,27 @@ class AccessRemovalTest {
         "app..admin, wildcard, true",
         "*, prefix, true"
     })
-    void acceptsOnlyDenialsThatCanMatch(String uri, String match, boolean isAccepted) {
-        Map<String, Object> denial = grant("deny", uri, "wamp.publish");
-        denial.put("match", match);
+    void acceptsOnlyGrantsThatCanMatch(String uri, String match, boolean isAccepted) {
+        for (String effect : List.of("allow", "deny")) {
+            Map<String, Object> grant = grant(effect, uri, "wamp.publish");
+            grant.put("match", match);
 
-        assertThat(create(admin, denial).isPresent()).isEqualTo(isAccepted);
+            assertThat(create(admin, grant).isPresent()).as(effect).isEqualTo(isAccepted);
+        }
+    }
+
+    @Test
+    void refusesSourceWithUnknownMethodAndWarnsIfTheRealmDoesNotAcceptIt() {
+        assertThat(addSource("passwd")).isEmpty();
+        assertThat(addSource("tls").orElseThrow().kwargs().get("message"))
+                .asString()
+                .contains("no effect until 'tls'");
+        assertThat(addSource("trust").orElseThrow().kwargs()).isEmpty();
+    }
+
+    private Optional<Payload> addSource(String method) {
+        var source = Map.of("usernames", "all", "authmethod", method, "cidr", "10.0.0.0/8");
+        return node.call(admin, "source.add", Map.of("data", source));
     }
 
     @Test

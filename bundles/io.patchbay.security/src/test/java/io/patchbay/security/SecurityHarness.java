@@ -24,6 +24,7 @@ import io.patchbay.security.operation.SessionCloser;
 import io.patchbay.security.password.DummyPasswordRecords;
 import io.patchbay.security.procedure.SecurityProcedures;
 import io.patchbay.security.realm.TokenSessionCloser;
+import io.patchbay.spi.realm.AuthorizerPlugins;
 import io.patchbay.spi.realm.JoinDecision;
 import io.patchbay.spi.realm.LoginAttempt;
 import io.patchbay.spi.token.FederatedLogins.Login;
@@ -66,6 +67,8 @@ final class SecurityHarness implements SessionTerminator, AutoCloseable {
     private final Map<String, ManagementProcedure> procedures = new HashMap<>();
     private long lastSessionId;
 
+    AuthorizerPlugins plugins = (session, action, uri, match) -> null;
+
     SecurityHarness(String json) {
         realms = new RealmFixture(json, fixture);
         executor = new OperationExecutor(realms.repository());
@@ -92,7 +95,9 @@ final class SecurityHarness implements SessionTerminator, AutoCloseable {
                                 executor,
                                 new RealmPasswordHasher(fixture.hashExecutor()),
                                 logins::throttle,
-                                directory),
+                                directory,
+                                (session, action, uri, match) ->
+                                        plugins.findVeto(session, action, uri, match)),
                         new TicketProcedures(tickets).procedures(),
                         tokens.procedures())
                 .flatMap(Collection::stream)

@@ -164,7 +164,12 @@ final class SimulatedNode implements AutoCloseable {
     /** Returns the management procedures by name. They do not wait for tokens in transit. */
     Map<String, ManagementProcedure> procedures() {
         return Stream.of(
-                        SecurityProcedures.all(executor, CLEAR_TEXT, () -> null, directory),
+                        SecurityProcedures.all(
+                                executor,
+                                CLEAR_TEXT,
+                                () -> null,
+                                directory,
+                                (session, action, uri, match) -> null),
                         new TicketProcedures(
                                         new TicketIssuer(impatientAuthority, tickets.settings()))
                                 .procedures(),

@@ -52,6 +52,7 @@ public record PluginVetoes(SessionContext context) implements AuthorizerPlugins 
                         .formatted(
                                 PluginGuard.describe(authorizer),
                                 decision == Decision.DENY ? "denies" : "could not check");
-        return new Veto(decision, reason.isEmpty() ? verdict : verdict + ": " + reason);
+        return new Veto(
+                decision == Decision.FAILED, reason.isEmpty() ? verdict : verdict + ": " + reason);
     }
 }

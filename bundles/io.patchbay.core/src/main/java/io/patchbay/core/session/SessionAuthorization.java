@@ -91,9 +91,9 @@ public final class SessionAuthorization {
         }
         Veto veto = findVeto(action, uri, match);
         if (veto != null) {
-            reportDenial(
-                    action, uri, denialReason(veto.decision(), true), veto::explanation, trace);
-            return veto.decision();
+            Decision refusal = veto.isFailure() ? Decision.FAILED : Decision.DENY;
+            reportDenial(action, uri, denialReason(refusal, true), veto::explanation, trace);
+            return refusal;
         }
         if (trace.isActive()) {
             trace.decision(TraceStep.Kind.ALLOWED, () -> current.explain(action, uri, match));

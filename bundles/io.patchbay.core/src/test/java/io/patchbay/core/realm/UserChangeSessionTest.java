@@ -37,7 +37,8 @@ class UserChangeSessionTest {
     private static final Uri SSO = Uri.of("com.sso");
     private static final String REALMS =
             """
-            [{"uri": "realm1", "authmethods": ["anonymous", "ticket"], "sso_realm_uri": "com.sso",
+            [{"uri": "realm1", "authmethods": ["anonymous", "ticket", "test"],
+              "sso_realm_uri": "com.sso",
               "password_opts": {"params": {"iterations": 1, "memory": 8}},
               "groups": [{"name": "ops"}, {"name": "staff"}],
               "users": [{"username": "joe", "groups": ["ops"], "password": "correct horse"},

@@ -495,7 +495,7 @@ public final class RealmReader {
                 usernames.size() * (1 + metaKib),
                 "one per username, and again per KiB of meta");
         List<SourceRecord> parsed = SourceRecord.read(item);
-        AuthMethodNames.warnIfMisspelled(item.get("authmethod"), item.getString("authmethod", ""));
+
         for (int i = 0; i < parsed.size(); i++) {
             String name = parsed.get(i).username();
             if (!isBuiltInRole(name) && !hasUser(realm, name)) {
@@ -503,7 +503,22 @@ public final class RealmReader {
                         usernames.get(i), "a user of this realm", Reason.NO_SUCH_USERS);
             }
         }
+        if (!parsed.isEmpty()) {
+            AuthMethodNames.requireKnown(item.get("authmethod"), listedMethods(realm));
+        }
         return parsed;
+    }
+
+    /** Returns the methods that a realm or its prototype lists. */
+    private List<String> listedMethods(Uri uri) {
+        Optional<RealmRecord> own = realm(uri);
+        return own.map(found -> found.inheritable().authmethods())
+                .or(
+                        () ->
+                                own.map(RealmRecord::prototypeUri)
+                                        .flatMap(this::realm)
+                                        .map(found -> found.inheritable().authmethods()))
+                .orElse(List.of());
     }
 
     /** Counts the records that a definition expands to, before they are created. */

@@ -10,7 +10,6 @@ import io.patchbay.security.repository.RecordTransaction;
 import io.patchbay.spi.management.Outcome;
 import io.patchbay.wamp.Uri;
 
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -91,7 +90,9 @@ public record GrantOperations(OperationExecutor executor) {
                 .max(
                         Comparator.comparingLong((GrantRecord grant) -> equalFields(grant, missing))
                                 .thenComparingInt(
-                                        grant -> commonPrefixLength(grant.uri(), missing.uri())))
+                                        grant ->
+                                                GrantRecord.commonPrefixLength(
+                                                        grant.uri(), missing.uri())))
                 .map(nearest -> message + "; the nearest " + describe(nearest))
                 .orElse(message);
     }
@@ -105,12 +106,6 @@ public record GrantOperations(OperationExecutor executor) {
                         !Collections.disjoint(first.permissions(), second.permissions()))
                 .filter(isEqual -> isEqual)
                 .count();
-    }
-
-    private static int commonPrefixLength(Uri first, Uri second) {
-        int length =
-                Arrays.mismatch(first.toString().toCharArray(), second.toString().toCharArray());
-        return length < 0 ? Integer.MAX_VALUE : length;
     }
 
     private static String describe(GrantRecord grant) {

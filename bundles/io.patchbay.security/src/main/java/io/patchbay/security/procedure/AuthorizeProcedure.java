@@ -6,19 +6,27 @@ import static io.patchbay.security.procedure.SourceAndGrantProcedures.invalid;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.permission.AuthorizationRequest;
+import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Identity;
+import io.patchbay.api.session.Session;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.security.procedure.PermissionReport.Objection;
 import io.patchbay.security.realm.Account;
 import io.patchbay.security.realm.GrantEvaluation;
 import io.patchbay.security.realm.StoredRealmSecurity;
 import io.patchbay.security.record.GrantRecord;
 import io.patchbay.security.record.PrincipalNames;
+import io.patchbay.spi.realm.AuthorizerPlugins;
 import io.patchbay.spi.realm.JoinDecision;
+import io.patchbay.support.uri.UriPatterns;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +40,8 @@ import java.util.concurrent.CompletionStage;
  * session of a user would currently have a permission. The context may restrict the roles and set
  * the resource's match policy.
  */
-record AuthorizeProcedure(StoredRealmSecurity security, ManagementCall call) {
+record AuthorizeProcedure(
+        StoredRealmSecurity security, AuthorizerPlugins plugins, ManagementCall call) {
     private static final String CONTEXT = "context";
     private static final String ROLES = "x_authroles";
     private static final String MATCH = "match";
@@ -65,11 +74,11 @@ record AuthorizeProcedure(StoredRealmSecurity security, ManagementCall call) {
             return CompletableFuture.completedStage(Payload.of(report.userDisabled()));
         }
         GrantEvaluation evaluation = security.evaluate(identity, permission, resource, match);
-        CompletionStage<Boolean> decision =
+        CompletionStage<Optional<Objection>> objection =
                 evaluation.outcome().isAllowed()
-                        ? authorize(identity, permission, resource, match)
-                        : CompletableFuture.completedStage(false);
-        return decision.thenApply(isAllowed -> Payload.of(report.of(evaluation, isAllowed)));
+                        ? findObjection(identity, permission, resource, match)
+                        : CompletableFuture.completedStage(Optional.empty());
+        return objection.thenApply(found -> Payload.of(report.of(identity, evaluation, found)));
     }
 
     private String permission() {
@@ -89,20 +98,63 @@ record AuthorizeProcedure(StoredRealmSecurity security, ManagementCall call) {
 
     private CompletionStage<Boolean> authorize(
             Identity identity, String permission, Uri resource, MatchPolicy match) {
-        Optional<Action> action = GrantRecord.action(permission);
-        return action.isPresent()
-                ? authorize(identity, action.get(), resource, match)
-                : CompletableFuture.completedStage(
-                        security.evaluate(identity, permission, resource, match)
-                                .outcome()
-                                .isAllowed());
+        boolean isGranted =
+                GrantRecord.action(permission)
+                        .map(
+                                action ->
+                                        security.permissions(identity)
+                                                .isGranted(action, resource, match))
+                        .orElseGet(
+                                () ->
+                                        security.evaluate(identity, permission, resource, match)
+                                                .outcome()
+                                                .isAllowed());
+        return isGranted
+                ? findObjection(identity, permission, resource, match).thenApply(Optional::isEmpty)
+                : CompletableFuture.completedStage(false);
     }
 
-    /** Authorizes an action as for a WAMP message, including any dynamic authorizer. */
-    private CompletionStage<Boolean> authorize(
-            Identity identity, Action action, Uri resource, MatchPolicy match) {
-        return security.permissions(identity)
-                .check(new AuthorizationRequest(action, resource, match, Dict.EMPTY, 0, null));
+    /**
+     * Asks the dynamic authorizers and then the plug-ins about a granted action, as for a message.
+     */
+    private CompletionStage<Optional<Objection>> findObjection(
+            Identity identity, String permission, Uri resource, MatchPolicy match) {
+        Action action = GrantRecord.action(permission).orElse(null);
+        if (action == null) {
+            return CompletableFuture.completedStage(Optional.empty());
+        }
+        var session = new CheckedSession(security.uri(), identity, security.permissions(identity));
+        return session.permissions()
+                .check(new AuthorizationRequest(action, resource, match, Dict.EMPTY, 0, null))
+                .thenApply(
+                        isAllowed -> {
+                            if (!isAllowed) {
+                                return Optional.of(
+                                        new Objection(
+                                                "authorizer",
+                                                "a dynamic authorizer denies the request or has failed: "
+                                                        + session.permissions()
+                                                                .explain(action, resource, match)));
+                            }
+                            return Optional.ofNullable(
+                                            plugins.findVeto(session, action, resource, match))
+                                    .map(veto -> new Objection("plugin", veto.explanation()));
+                        });
+    }
+
+    /** The session that plug-ins are asked about. It has no client. */
+    private record CheckedSession(Uri realm, Identity identity, SessionPermissions permissions)
+            implements Session {
+        @Override
+        public long id() {
+            return 0;
+        }
+
+        @Override
+        public ConnectionInfo connection() {
+            var loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+            return new ConnectionInfo(ConnectionInfo.LOCAL, "", loopback, false, List.of());
+        }
     }
 
     private static Dict context(Map<String, Object> context) {
@@ -116,7 +168,7 @@ record AuthorizeProcedure(StoredRealmSecurity security, ManagementCall call) {
 
     private static MatchPolicy match(Dict context, Uri resource) {
         if (!context.has(MATCH)) {
-            return GrantRecord.inferMatchPolicy(resource);
+            return UriPatterns.inferMatchPolicy(resource);
         }
         Object value = context.get(MATCH);
         for (MatchPolicy policy : MatchPolicy.values()) {

@@ -1,5 +1,6 @@
 package io.patchbay.security.procedure;
 
+import io.patchbay.api.session.Identity;
 import io.patchbay.security.operation.GrantOperations;
 import io.patchbay.security.realm.GrantEvaluation;
 import io.patchbay.security.realm.StoredRealmSecurity;
@@ -10,47 +11,36 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /** Builds the result of {@code bondy.rbac.explain}. */
 record PermissionReport(
         StoredRealmSecurity security, String authid, String permission, Uri resource) {
+    /** A refusal of what the grants allow. */
+    record Objection(String reason, String message) {}
+
     Map<String, Object> userDisabled() {
         String message = "user '" + authid + "' is disabled";
         return result(false, "user_disabled", message, List.of(), List.of());
     }
 
-    /**
-     * @param isAllowed the final decision, which includes any dynamic authorizers
-     */
-    Map<String, Object> of(GrantEvaluation evaluation, boolean isAllowed) {
-        boolean isVetoed = evaluation.outcome().isAllowed() && !isAllowed;
-        return result(
-                isAllowed,
-                isVetoed ? "authorizer" : evaluation.outcome().name().toLowerCase(Locale.ROOT),
-                isVetoed
-                        ? "the grants allow " + action() + ", but a dynamic authorizer does not"
-                        : message(evaluation),
-                evaluation.roles(),
-                evaluation.grants());
-    }
-
-    private String message(GrantEvaluation evaluation) {
-        return switch (evaluation.outcome()) {
-            case SECURITY_DISABLED -> "security is disabled in this realm";
-            case DENY_GRANT -> describe(evaluation.grants().getFirst()) + " denies " + action();
-            case ALLOW_GRANT -> describe(evaluation.grants().getFirst()) + " allows " + action();
-            case IMPLICIT_GRANT -> action() + " needs no grant";
-            case NO_GRANT -> "no grant allows " + action() + " for '" + authid + "'";
-        };
-    }
-
-    private String action() {
-        return permission + " on '" + resource + "'";
-    }
-
-    private static String describe(GrantRecord grant) {
-        return "the grant to %s on '%s' (%s)"
-                .formatted(grant.role(), grant.uri(), grant.match().wireName());
+    Map<String, Object> of(
+            Identity identity, GrantEvaluation evaluation, Optional<Objection> objection) {
+        Map<String, Object> result =
+                result(
+                        evaluation.outcome().isAllowed() && objection.isEmpty(),
+                        objection
+                                .map(Objection::reason)
+                                .orElse(evaluation.outcome().name().toLowerCase(Locale.ROOT)),
+                        objection
+                                .map(Objection::message)
+                                .orElseGet(() -> evaluation.describe(permission, resource)),
+                        security.effectiveRoles(identity),
+                        evaluation.grants());
+        if (evaluation.nearest() != null) {
+            result.put("nearest", view(evaluation.nearest().grant()));
+        }
+        return result;
     }
 
     private Map<String, Object> result(

@@ -11,6 +11,7 @@ import io.patchbay.security.operation.RealmOperations;
 import io.patchbay.security.operation.SourceOperations;
 import io.patchbay.security.operation.UserOperations;
 import io.patchbay.security.realm.StoredRealmDirectory;
+import io.patchbay.spi.realm.AuthorizerPlugins;
 
 import java.util.List;
 import java.util.function.Supplier;
@@ -23,12 +24,14 @@ public final class SecurityProcedures {
     /**
      * @param throttle supplies the current throttle, which is replaced on reconfiguration
      * @param directory the active realms
+     * @param plugins consulted by permission checks
      */
     public static List<ManagementProcedure> all(
             OperationExecutor executor,
             AsyncPasswordHasher hasher,
             Supplier<LoginThrottle> throttle,
-            StoredRealmDirectory directory) {
+            StoredRealmDirectory directory,
+            AuthorizerPlugins plugins) {
         var realms = new RealmOperations(executor, hasher);
         var users = new UserOperations(executor, hasher);
         var groups = new GroupOperations(executor);
@@ -38,7 +41,8 @@ public final class SecurityProcedures {
                         new RealmProcedures(realms, grants).procedures(),
                         new UserProcedures(users, grants, throttle).procedures(),
                         new GroupProcedures(groups, grants).procedures(),
-                        new SourceAndGrantProcedures(sources, grants, directory).procedures(),
+                        new SourceAndGrantProcedures(sources, grants, directory, plugins)
+                                .procedures(),
                         new OAuthProcedures(users, groups).procedures())
                 .flatMap(List::stream)
                 .map(SecurityProcedures::guard)

@@ -29,6 +29,7 @@ import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.realm.StoredRealmSecurity;
 import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.spi.management.Outcome;
+import io.patchbay.spi.realm.AuthorizerPlugins;
 import io.patchbay.support.net.Cidr;
 import io.patchbay.wamp.Uri;
 
@@ -41,7 +42,10 @@ import java.util.concurrent.CompletionStage;
 
 /** The {@code bondy.source.*}, {@code bondy.grant.*} and {@code bondy.rbac.*} procedures. */
 record SourceAndGrantProcedures(
-        SourceOperations sources, GrantOperations grants, StoredRealmDirectory directory) {
+        SourceOperations sources,
+        GrantOperations grants,
+        StoredRealmDirectory directory,
+        AuthorizerPlugins plugins) {
 
     private static final Schema REASON =
             enumOf(
@@ -51,14 +55,16 @@ record SourceAndGrantProcedures(
                     "implicit_grant",
                     "security_disabled",
                     "user_disabled",
-                    "authorizer");
+                    "authorizer",
+                    "plugin");
     private static final Schema PERMISSION_CHECK =
             object("PermissionCheck")
                     .required(BOOLEAN, "allowed")
                     .required(REASON, "reason")
                     .required(STRING, "message")
                     .required(STRING.list(), "roles")
-                    .required(GRANT.list(), "grants");
+                    .required(GRANT.list(), "grants")
+                    .optional(GRANT, "nearest");
 
     List<ManagementProcedure> procedures() {
         Parameter usernames = required("usernames", NAMES);
@@ -71,7 +77,7 @@ record SourceAndGrantProcedures(
                 inRealm("source.add", "Add a source for each named user", required("data", SOURCE))
                         .returns(anyOf(SOURCE, SOURCE.list()))
                         .route("POST /realms/{realm}/sources", 201)
-                        .runs(this::addSource),
+                        .handledBy(reporting(this::addSource)),
                 inRealm("source.get", "Get the sources for an address range", usernames, cidr)
                         .returns(SOURCE.list())
                         .readOnly()
@@ -140,9 +146,28 @@ record SourceAndGrantProcedures(
         return call.stringListArg("usernames");
     }
 
-    private CompletionStage<?> addSource(ManagementCall call) {
-        return sources.add(call.realm(), call.dictArg("data"))
-                .thenApply(added -> added.size() == 1 ? added.get(0) : added);
+    private CompletionStage<Outcome> addSource(ManagementCall call) {
+        Map<String, Object> data = call.dictArg("data");
+        return sources.add(call.realm(), data)
+                .thenApply(
+                        added ->
+                                new Outcome(
+                                        true,
+                                        warnIfNotAccepted(call.realm(), data.get("authmethod")),
+                                        List.of(added.size() == 1 ? added.get(0) : added)));
+    }
+
+    /** Such a source is not refused, because it is how a realm prepares for a new method. */
+    private String warnIfNotAccepted(Uri realm, @Nullable Object method) {
+        return directory
+                .find(realm)
+                .map(found -> found.policy().authmethods())
+                .filter(accepted -> !accepted.contains(String.valueOf(method)))
+                .map(
+                        accepted ->
+                                "the source has no effect until '%s' is added to the realm's authmethods %s"
+                                        .formatted(method, accepted))
+                .orElse("");
     }
 
     private CompletionStage<Outcome> createGrant(ManagementCall call) {
@@ -182,7 +207,7 @@ record SourceAndGrantProcedures(
         Uri realm = call.realm();
         StoredRealmSecurity security =
                 directory.find(realm).orElseThrow(() -> notFound("realm", realm));
-        return new AuthorizeProcedure(security, call);
+        return new AuthorizeProcedure(security, plugins, call);
     }
 
     static WampException invalid(String argument, Object value, String expected) {

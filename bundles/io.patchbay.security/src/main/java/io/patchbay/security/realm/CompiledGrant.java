@@ -50,11 +50,14 @@ record CompiledGrant(
 
     /** Returns whether this grant allows all, or denies any, of the URIs that a pattern matches. */
     boolean decides(String permission, Uri pattern, MatchPolicy policy) {
-        boolean hasPermission =
-                GrantRecord.action(permission)
-                        .map(action -> (actions & 1 << action.ordinal()) != 0)
-                        .orElseGet(() -> customPermissions.contains(permission));
-        return hasPermission && (denies ? intersects(pattern, policy) : covers(pattern, policy));
+        return hasPermission(permission)
+                && (denies ? intersects(pattern, policy) : covers(pattern, policy));
+    }
+
+    boolean hasPermission(String permission) {
+        return GrantRecord.action(permission)
+                .map(action -> (actions & 1 << action.ordinal()) != 0)
+                .orElseGet(() -> customPermissions.contains(permission));
     }
 
     boolean covers(Uri candidate) {

@@ -78,7 +78,7 @@ final class CompiledPermissions {
     }
 
     /** Returns the applicable grants. */
-    private List<CompiledGrant> grants(Predicate<CompiledGrant> filter) {
+    List<CompiledGrant> grants(Predicate<CompiledGrant> filter) {
         return Stream.concat(
                         active.stream().flatMap(index -> index.grants().stream()),
                         inactive.stream()

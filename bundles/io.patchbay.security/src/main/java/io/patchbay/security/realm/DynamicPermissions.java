@@ -47,6 +47,15 @@ record DynamicPermissions(
         return granted.isAllowed(action, uri, match);
     }
 
+    @Override
+    public String explain(Action action, Uri uri, MatchPolicy match) {
+        List<Uri> procedures = procedures(action, uri, match);
+        String grants = granted.explain(action, uri, match);
+        return procedures.isEmpty() || !isGranted(action, uri, match)
+                ? grants
+                : grants + ", subject to the dynamic authorizers " + procedures;
+    }
+
     /**
      * Returns the authorizers to ask. The realm's authorizer is not asked about its own
      * registration. Role authorizers have no such exemption, because their roles typically have

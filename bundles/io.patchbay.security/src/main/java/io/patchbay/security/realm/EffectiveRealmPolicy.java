@@ -14,6 +14,7 @@ import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RoleNameFormat;
 import io.patchbay.security.record.SourceRecord;
 import io.patchbay.spi.realm.RealmRules;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
@@ -220,7 +221,8 @@ public final class EffectiveRealmPolicy {
         return state.realm().passwordOptions(authmethods());
     }
 
-    private List<String> authmethods() {
+    /** Returns the authentication methods that the realm lists or inherits. */
+    public List<String> authmethods() {
         return Objects.requireNonNullElse(settings.authmethods(), List.of());
     }
 
@@ -368,6 +370,21 @@ public final class EffectiveRealmPolicy {
         if (ofRole != null) {
             target.add(indexes.computeIfAbsent(role, unused -> new GrantIndex(ofRole)));
         }
+    }
+
+    /** Returns how the grants decide a request of an identity with the given permissions. */
+    GrantEvaluation evaluate(
+            CompiledPermissions granted, String permission, Uri uri, MatchPolicy match) {
+        GrantEvaluation evaluation =
+                GrantEvaluation.of(isSecured(), granted.decidingGrants(permission, uri, match));
+        if (evaluation.outcome() != GrantEvaluation.Outcome.NO_GRANT) {
+            return evaluation;
+        }
+        Stream<CompiledGrant> all = grants.values().stream().flatMap(List::stream);
+        NearestGrant nearest =
+                NearestGrant.find(all, granted.grants(grant -> true), permission, uri, match)
+                        .orElse(null);
+        return new GrantEvaluation(evaluation.outcome(), List.of(), nearest);
     }
 
     boolean isCurrent() {

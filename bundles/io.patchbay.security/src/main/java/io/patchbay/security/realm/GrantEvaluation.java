@@ -1,6 +1,9 @@
 package io.patchbay.security.realm;
 
 import io.patchbay.security.record.GrantRecord;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.Comparator;
 import java.util.List;
@@ -9,10 +12,11 @@ import java.util.Objects;
 /**
  * How a realm's grants decide one permission of one identity. Immutable.
  *
- * @param roles the active groups of the identity, including their ancestors
  * @param grants the stored grants that match, with denials first
+ * @param nearest the grant that comes closest if none matches, or {@code null}
  */
-public record GrantEvaluation(Outcome outcome, List<String> roles, List<GrantRecord> grants) {
+public record GrantEvaluation(
+        Outcome outcome, List<GrantRecord> grants, @Nullable NearestGrant nearest) {
     /** The rule that decides. */
     public enum Outcome {
         SECURITY_DISABLED,
@@ -26,9 +30,9 @@ public record GrantEvaluation(Outcome outcome, List<String> roles, List<GrantRec
         }
     }
 
-    static GrantEvaluation of(boolean isSecured, List<String> roles, List<CompiledGrant> matching) {
+    static GrantEvaluation of(boolean isSecured, List<CompiledGrant> matching) {
         if (!isSecured) {
-            return new GrantEvaluation(Outcome.SECURITY_DISABLED, roles, List.of());
+            return new GrantEvaluation(Outcome.SECURITY_DISABLED, List.of(), null);
         }
         List<GrantRecord> stored =
                 matching.stream()
@@ -43,6 +47,33 @@ public record GrantEvaluation(Outcome outcome, List<String> roles, List<GrantRec
         } else {
             outcome = stored.getFirst().denies() ? Outcome.DENY_GRANT : Outcome.ALLOW_GRANT;
         }
-        return new GrantEvaluation(outcome, roles, stored);
+        return new GrantEvaluation(outcome, stored, null);
+    }
+
+    /** Returns a sentence for operators about the request that was evaluated. */
+    public String describe(String permission, Uri uri) {
+        String action = permission + " on '" + uri + "'";
+        return switch (outcome) {
+            case SECURITY_DISABLED -> "security is disabled in this realm";
+            case DENY_GRANT -> describe(grants.getFirst()) + " denies " + action;
+            case ALLOW_GRANT -> describe(grants.getFirst()) + " allows " + action;
+            case IMPLICIT_GRANT -> action + " needs no grant";
+            case NO_GRANT -> "no grant allows " + action + describeNearest();
+        };
+    }
+
+    private String describeNearest() {
+        return nearest == null
+                ? ""
+                : "; the nearest is %s with %s, which %s"
+                        .formatted(
+                                describe(nearest.grant()),
+                                String.join(",", nearest.grant().permissions()),
+                                String.join(" and ", nearest.differences()));
+    }
+
+    private static String describe(GrantRecord grant) {
+        return "the grant to %s on '%s' (%s)"
+                .formatted(grant.role(), grant.uri(), grant.match().wireName());
     }
 }

@@ -395,16 +395,20 @@ public final class StoredRealmSecurity implements RealmSecurity {
     public GrantEvaluation evaluate(
             Identity identity, String permission, Uri uri, MatchPolicy match) {
         EffectiveRealmPolicy policy = currentPolicy;
-        var roles = new TreeSet<>(activeRoles(policy, identity));
-        roles.addAll(policy.expandGroups(roles));
+
         CompiledPermissions granted =
                 identity.authprovider().equals(Identity.REALM_USER)
                         ? userPermissions(policy, identity)
                         : externalPermissions(policy, identity);
-        return GrantEvaluation.of(
-                policy.isSecured(),
-                List.copyOf(roles),
-                granted.decidingGrants(permission, uri, match));
+        return policy.evaluate(granted, permission, uri, match);
+    }
+
+    /** Returns the active groups of an identity, including their ancestors. */
+    public List<String> effectiveRoles(Identity identity) {
+        EffectiveRealmPolicy policy = currentPolicy;
+        var roles = new TreeSet<>(activeRoles(policy, identity));
+        roles.addAll(policy.expandGroups(roles));
+        return List.copyOf(roles);
     }
 
     /**
@@ -445,6 +449,13 @@ public final class StoredRealmSecurity implements RealmSecurity {
         }
 
         @Override
+        public String explain(Action action, Uri uri, MatchPolicy match) {
+            return policy.isSecured()
+                    ? "internal sessions need no grant"
+                    : "security is disabled in this realm";
+        }
+
+        @Override
         public boolean isCurrent() {
             return policy.isCurrent();
         }
@@ -472,6 +483,12 @@ public final class StoredRealmSecurity implements RealmSecurity {
         @Override
         public boolean isAllowed(Action action, Uri uri, MatchPolicy match) {
             return permissions.isAllowed(action, uri, match);
+        }
+
+        @Override
+        public String explain(Action action, Uri uri, MatchPolicy match) {
+            return policy.evaluate(permissions, action.permission(), uri, match)
+                    .describe(action.permission(), uri);
         }
 
         @Override

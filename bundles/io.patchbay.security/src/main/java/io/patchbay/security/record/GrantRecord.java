@@ -2,11 +2,13 @@ package io.patchbay.security.record;
 
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.permission.Action;
+import io.patchbay.support.uri.UriPatterns;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -136,30 +138,16 @@ public record GrantRecord(
                 throw grant.get("effect")
                         .error("is \"deny\", but there is no permission or resource to deny");
             }
-            resources(grant).forEach(GrantRecord::rejectUnmatchable);
         }
+        resources(grant).forEach(GrantRecord::rejectUnmatchable);
     }
 
-    /** The wildcards of other protocols are valid in a URI, but match only themselves. */
     private static void rejectUnmatchable(ConfigReader resource) {
         ConfigReader reader = resource.get("uri");
         Uri uri = uri(reader);
-        String text = uri.toString();
-        if (text.contains("*") || text.matches("(.*\\.)?[+>](\\..*)?")) {
-            throw reader.invalid(
-                    "no *, + or > in a denial (a prefix is written \"a.\", a wildcard \"a..c\")");
-        }
-        MatchPolicy match = match(resource.get("match"), uri);
-        boolean canMatch =
-                switch (match) {
-                    case EXACT -> uri.isValid(UriRule.LOOSE);
-                    case PREFIX -> !text.startsWith(".") && !text.contains("..");
-                    case WILDCARD -> true;
-                };
-        if (!canMatch) {
-            throw reader.invalid(
-                    "no empty component (this %s denial could never match)"
-                            .formatted(match.wireName()));
+        Optional<String> expected = UriPatterns.findMistake(uri, match(resource.get("match"), uri));
+        if (expected.isPresent()) {
+            throw reader.invalid(expected.get());
         }
     }
 
@@ -203,14 +191,18 @@ public record GrantRecord(
         if (!uri.isValidPattern(UriRule.LOOSE)
                 || text.length() > MAX_URI_LENGTH
                 || text.chars().anyMatch(Character::isISOControl)) {
-            throw reader.invalid("a URI or a pattern of up to " + MAX_URI_LENGTH + " characters");
+            String expected = "a URI or a pattern of up to " + MAX_URI_LENGTH + " characters";
+            throw reader.invalid(
+                    text.length() > MAX_URI_LENGTH
+                            ? expected
+                            : UriPatterns.findForeignWildcard(uri).orElse(expected));
         }
         return uri;
     }
 
     /** Parses the match policy. The pattern for all URIs is valid only as a prefix. */
     static MatchPolicy match(ConfigReader reader, Uri uri) {
-        MatchPolicy match = EnumNames.read(reader, inferMatchPolicy(uri));
+        MatchPolicy match = EnumNames.read(reader, UriPatterns.inferMatchPolicy(uri));
         if (uri.toString().isEmpty() && match != MatchPolicy.PREFIX) {
             throw reader.invalid(
                     "\"prefix\" or no value (a uri of \"\", \"*\" or \"any\" matches every URI)");
@@ -218,15 +210,11 @@ public record GrantRecord(
         return match;
     }
 
-    /** Returns the match policy of a URI or pattern that is given without one. */
-    public static MatchPolicy inferMatchPolicy(Uri uri) {
-        String text = uri.toString();
-        if (text.isEmpty() || text.endsWith(".")) {
-            return MatchPolicy.PREFIX;
-        }
-        return text.contains("..") || text.startsWith(".")
-                ? MatchPolicy.WILDCARD
-                : MatchPolicy.EXACT;
+    /** Returns the number of leading characters that two URIs share. */
+    public static int commonPrefixLength(Uri first, Uri second) {
+        int length =
+                Arrays.mismatch(first.toString().toCharArray(), second.toString().toCharArray());
+        return length < 0 ? Integer.MAX_VALUE : length;
     }
 
     /** Returns the actions as a bit mask indexed by {@link Action#ordinal}. */

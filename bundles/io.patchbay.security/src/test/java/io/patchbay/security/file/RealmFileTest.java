@@ -322,7 +322,7 @@ class RealmFileTest {
         String json =
                 """
                 [{"uri": "a", "authmethods": ["pasword", "ticket", "kerberos"],
-                  "sources": [{"usernames": "all", "authmethod": "wamp-cra", "cidr": "::1/128"}]}]
+                  "sources": [{"usernames": "all", "authmethod": "kerberos", "cidr": "::1/128"}]}]
                 """;
         Path file = Files.writeString(tempDir.resolve("realms.json"), json);
         var log = new ListAppender<ILoggingEvent>();
@@ -335,7 +335,7 @@ class RealmFileTest {
 
         assertThat(log.list)
                 .extracting(event -> event.getArgumentArray()[2])
-                .containsExactly("password", "wampcra");
+                .containsExactly("password");
     }
 
     @Test

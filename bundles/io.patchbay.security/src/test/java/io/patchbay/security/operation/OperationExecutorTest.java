@@ -433,7 +433,7 @@ class OperationExecutorTest {
         join(
                 sources.add(
                         REALM,
-                        Map.of("usernames", "joe", "authmethod", "x", "cidr", "10.0.0.0/8")));
+                        Map.of("usernames", "joe", "authmethod", "trust", "cidr", "10.0.0.0/8")));
 
         join(users.remove(REALM, "josef"));
 
@@ -548,7 +548,10 @@ class OperationExecutorTest {
     @Test
     void matchesMostSpecificSourceFirst() throws Exception {
         for (String cidr : List.of("0.0.0.0/0", "10.0.0.0/8", "10.1.0.0/16", "::/0")) {
-            join(sources.add(REALM, Map.of("usernames", "all", "authmethod", "x", "cidr", cidr)));
+            join(
+                    sources.add(
+                            REALM,
+                            Map.of("usernames", "all", "authmethod", "trust", "cidr", cidr)));
         }
 
         assertThat(sources.match(REALM, "joe", InetAddress.getByName("10.1.2.3")))

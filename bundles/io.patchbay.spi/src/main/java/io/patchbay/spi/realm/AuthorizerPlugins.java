@@ -1,6 +1,5 @@
 package io.patchbay.spi.realm;
 
-import io.patchbay.api.access.Decision;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Session;
 import io.patchbay.wamp.MatchPolicy;
@@ -21,7 +20,9 @@ public interface AuthorizerPlugins {
     /**
      * A plug-in's refusal.
      *
+     * @param isFailure whether the plug-in could not decide. This is not a {@code Decision},
+     *     because a bundle that imports its package must provide an authorizer
      * @param explanation names the plug-in and gives its reason, for an operator
      */
-    record Veto(Decision decision, String explanation) {}
+    record Veto(boolean isFailure, String explanation) {}
 }
