@@ -44,14 +44,15 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * REST front end for the management procedures. Each request joins the master realm with the
- * client's credentials, calls one procedure and leaves, so the user has the same permissions as
- * over WAMP.
+ * REST front end for the management procedures. Each request joins the master realm, or the realm
+ * that a tenant names in a header, with the client's credentials, calls one procedure and leaves,
+ * so the user has the same permissions as over WAMP.
  */
 @Component(service = AdminApi.class)
 public final class AdminApi implements HttpRoute {
     private static final Logger LOG = LoggerFactory.getLogger(AdminApi.class);
     private static final String VERSION_PREFIX = "/v1.0";
+    private static final String REALM_HEADER = "x-patchbay-realm";
     static final Dict DEFAULT_CALL_OPTIONS = Dict.of("timeout", 60_000L);
 
     /** Errors that occur while the bundle with a procedure or login method is being deployed. */
@@ -220,7 +221,7 @@ public final class AdminApi implements HttpRoute {
         return openSession(request)
                 .thenCompose(
                         session -> {
-                            request.exchange().markAuthenticated(RealmDirectory.MASTER);
+                            request.exchange().markAuthenticated(session.realm());
                             return CompletableFuture.completedStage(session)
                                     .thenCompose(task)
                                     .whenComplete((response, failure) -> session.close());
@@ -246,11 +247,20 @@ public final class AdminApi implements HttpRoute {
                         .or(() -> HttpCredentials.of(request))
                         .orElseThrow(() -> authenticationRequired(request));
         return sessions.join(
-                RealmDirectory.MASTER,
+                loginRealm(request),
                 credentials.hello(),
                 credentials.secret(),
                 request.connection(),
                 request.exchange().loop());
+    }
+
+    private static Uri loginRealm(HttpRequest request) {
+        List<String> named = request.header(REALM_HEADER);
+        if (named.size() > 1) {
+            throw AdminApiException.invalid(
+                    "header '" + REALM_HEADER + "' is specified more than once");
+        }
+        return named.isEmpty() ? RealmDirectory.MASTER : Uri.of(named.getFirst());
     }
 
     static HttpResponse response(AdminRoute route, HttpRequest request, Payload result) {

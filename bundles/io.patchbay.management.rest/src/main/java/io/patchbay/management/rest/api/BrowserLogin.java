@@ -5,6 +5,7 @@ import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;
 import io.patchbay.http.spi.HttpCredentials;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.support.crypto.RandomSecrets;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
@@ -79,7 +80,12 @@ final class BrowserLogin {
                                         issued.string("ticket", ""),
                                         issued.integer("expires_at", 0),
                                         LIFETIME))
-                .exceptionallyCompose(failure -> logInTemporarily(request, authid, failure));
+                // Tenants must not displace the few temporary logins of the operators.
+                .exceptionallyCompose(
+                        failure ->
+                                session.realm().equals(RealmDirectory.MASTER)
+                                        ? logInTemporarily(request, authid, failure)
+                                        : CompletableFuture.failedStage(failure));
     }
 
     private CompletionStage<HttpResponse> logInTemporarily(
