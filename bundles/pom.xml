@@ -54,6 +54,7 @@
     <module>io.patchbay.identity.oidcclient</module>
     <module>io.patchbay.gateway.outbound</module>
     <module>io.patchbay.management.wamp</module>
+    <module>io.patchbay.traffic</module>
     <module>io.patchbay.management.rest</module>
     <module>io.patchbay.console</module>
     <module>io.patchbay.gateway.rest</module>

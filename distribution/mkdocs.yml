@@ -68,6 +68,7 @@ nav:
           - Backup and upgrade: guides/backup-and-upgrade.md
           - Bundles and features: guides/deployment.md
           - Updating system bundles: guides/updating-system-bundles.md
+          - Diagnose traffic: guides/traffic.md
           - Troubleshooting: guides/troubleshooting.md
       - Plug-in development:
           - Writing a plug-in: guides/writing-a-plugin.md

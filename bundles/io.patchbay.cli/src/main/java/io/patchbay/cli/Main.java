@@ -6,6 +6,8 @@ import io.patchbay.cli.admin.ConfigApplyCommand;
 import io.patchbay.cli.admin.IntegrationCommands;
 import io.patchbay.cli.admin.NodeCommands;
 import io.patchbay.cli.admin.SecurityCommands;
+import io.patchbay.cli.admin.TraceCommand;
+import io.patchbay.cli.admin.TrafficCommands;
 import io.patchbay.cli.command.Command;
 import io.patchbay.cli.command.Environment;
 import io.patchbay.cli.command.Terminal;
@@ -95,6 +97,9 @@ public final class Main {
                         SecurityCommands.grant(),
                         SecurityCommands.source(),
                         SecurityCommands.session(),
+                        TrafficCommands.top(),
+                        TraceCommand.command(),
+                        TrafficCommands.failures(),
                         IntegrationCommands.api(),
                         IntegrationCommands.bridge(),
                         NodeCommands.cluster().subcommands(ToolCommands.certificates()),

@@ -110,6 +110,7 @@ class DependencyDirectionTest {
                     "io.patchbay.gateway.rest",
                     "io.patchbay.metrics",
                     "io.patchbay.tracing",
+                    "io.patchbay.traffic",
                     "io.patchbay.store",
                     "io.patchbay.cluster",
                     "io.patchbay.bridge",

@@ -22,7 +22,9 @@ public enum Action {
     /** A user revokes tickets of a given kind that were issued to other users. */
     REVOKE("bondy.revoke"),
     /** A user calls a management procedure that installs, removes or rolls back a bundle. */
-    DEPLOY("patchbay.deploy");
+    DEPLOY("patchbay.deploy"),
+    /** A user sees the arguments of other sessions' messages in a trace. */
+    READ_PAYLOADS("patchbay.read_payloads");
 
     private final String permission;
 

@@ -143,6 +143,9 @@ public final class AdminClient {
         http.setConnectTimeout(CONNECT_TIMEOUT_MS);
         http.setReadTimeout(timeoutMs);
         http.setRequestProperty("Accept", "application/json");
+        connection
+                .find(Connection.ADMIN_REALM)
+                .ifPresent(realm -> http.setRequestProperty("X-Patchbay-Realm", realm));
         authorization.ifPresent(value -> http.setRequestProperty("Authorization", value));
         http.setRequestProperty(
                 "Content-Type",

@@ -54,7 +54,7 @@ public final class SecurityCommands {
             Option.flag("--no-password", "Create the user without a password.");
     private static final Option SEARCH =
             Option.of("--search", "TEXT", "List only the entries that contain this text.");
-    private static final Option MATCH =
+    static final Option MATCH =
             Option.of(
                     "-m --match",
                     "POLICY",
@@ -240,7 +240,7 @@ public final class SecurityCommands {
                                 "Explain whether a user may perform an action.")
                         .example("alice call com.example.refund --realm com.example.shop")
                         .details(
-                                "Prints the decision and the grants that match. Exits with 0 if the action is allowed, and with 4 if it is denied.")
+                                "Prints the decision and the grants that match, or the nearest one that does not. Exits with 0 if the action is allowed, and with 4 if it is denied.")
                         .query(
                                 "authid",
                                 Option.parameter("USER", "Name of the user, or anonymous."))
@@ -382,7 +382,12 @@ public final class SecurityCommands {
                                 "transport=transport.type",
                                 "address=transport.peername",
                                 "agent"),
-                get("get", SESSIONS + "/{session}", "Print a session.").example("81283746501"),
+                get(
+                                "get",
+                                SESSIONS + "/{session}",
+                                "Print a session with its traffic, subscriptions and registrations.")
+                        .example("81283746501")
+                        .exchange(TrafficCommands::sessionWithTraffic),
                 delete("kill", SESSIONS + "/{session}", "Close a session.")
                         .example("81283746501 --message maintenance")
                         .query("message", Option.of("--message", "TEXT", "Message for the client."))

@@ -69,6 +69,11 @@ public final class Connection {
                     "--admin-user",
                     "NAME",
                     "User of the master realm. The account that runs the local router needs none.");
+    public static final Option ADMIN_REALM =
+            Option.of(
+                    "--admin-realm",
+                    "REALM",
+                    "Realm in which a tenant's administrator logs in, instead of the master realm.");
     public static final Option ADMIN_PASSWORD_FILE =
             Option.of(
                     "--admin-password-file",
@@ -107,6 +112,7 @@ public final class Connection {
                     LocalInstance.NODE,
                     ADMIN_URL,
                     ADMIN_USER,
+                    ADMIN_REALM,
                     ADMIN_PASSWORD_FILE,
                     ADMIN_TOKEN_FILE,
                     TLS_CA,
@@ -155,7 +161,8 @@ public final class Connection {
     }
 
     public String realm() {
-        return find(REALM).orElseThrow();
+        return (invocation.has(REALM) ? find(REALM) : find(ADMIN_REALM).or(() -> find(REALM)))
+                .orElseThrow();
     }
 
     public LocalInstance localInstance() {

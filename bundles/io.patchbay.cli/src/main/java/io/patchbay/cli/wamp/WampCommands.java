@@ -8,6 +8,8 @@ import io.patchbay.cli.command.Option;
 import io.patchbay.cli.command.Terminal;
 import io.patchbay.cli.command.Values;
 import io.patchbay.cli.connection.Connection;
+import io.patchbay.support.uri.UriPatterns;
+import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
@@ -271,7 +273,7 @@ public final class WampCommands {
 
     private static void subscribe(Invocation invocation, WampSession session)
             throws IOException, InterruptedException {
-        String topic = invocation.get(TOPIC);
+        String topic = checkPattern(invocation, TOPIC);
         var done = new CompletableFuture<Boolean>();
         Runnable counter = counter(invocation, done);
         session.subscribe(
@@ -287,12 +289,25 @@ public final class WampCommands {
         session.runUntil(done);
     }
 
+    /** Refuses the wildcards of other protocols, unless the URI is declared to be exact. */
+    private static String checkPattern(Invocation invocation, Option parameter) {
+        String uri = invocation.get(parameter);
+        Optional<String> expected = UriPatterns.findForeignWildcard(Uri.of(uri));
+        if (expected.isPresent() && !invocation.find(MATCH).equals(Optional.of("exact"))) {
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    "%s is \"%s\", expected %s".formatted(parameter.name(), uri, expected.get()),
+                    "Pass the policy with --match; use --match exact for a URI that contains these characters.");
+        }
+        return uri;
+    }
+
     private static void register(Invocation invocation, WampSession session)
             throws IOException, InterruptedException {
         if (Stream.of(ECHO, REPLY, COMMAND).filter(invocation::has).count() > 1) {
             throw CommandException.usage("--echo, --reply and --command are mutually exclusive");
         }
-        String procedure = invocation.get(PROCEDURE);
+        String procedure = checkPattern(invocation, PROCEDURE);
         Optional<Arguments> reply =
                 invocation.find(REPLY).map(text -> Arguments.of(Values.parse(text)));
         WampSession.Callee callee =

@@ -122,8 +122,6 @@ final class AuditLog {
             target.put(
                     "fields",
                     abbreviate(data.keySet().stream().map(String::valueOf).sorted().toList()));
-        } else if (name.equals("session") && value instanceof Long) {
-            target.put("target_session", value);
         } else {
             addIfIdentifying(target::put, name, value);
         }
@@ -131,6 +129,11 @@ final class AuditLog {
 
     private static void addIfIdentifying(
             BiConsumer<String, Object> target, String name, @Nullable Object value) {
+        if (name.equals("session") && value instanceof Long) {
+            target.accept("target_session", value);
+        } else if (name.equals("payloads") && value instanceof Boolean) {
+            target.accept(name, value);
+        }
         if (!IDENTIFYING_FIELDS.contains(name)) {
             return;
         }

@@ -1,0 +1,75 @@
+package io.patchbay.traffic;
+
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
+import io.patchbay.spi.traffic.TraceStep;
+import io.patchbay.support.uri.UriPatterns;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Ids;
+import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Uri;
+
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Selects the steps of a trace. The user and the session may be the sender or the receiver.
+ *
+ * @param authid the user, or an empty string for any
+ * @param session the session ID, or 0 for any
+ * @param uri the URI or pattern; the empty prefix also matches steps without a URI
+ */
+record TraceFilter(String authid, long session, Uri uri, MatchPolicy match) {
+    private static final String AUTHID = "authid";
+    private static final String SESSION = "session";
+    private static final String URI = "uri";
+    private static final String MATCH = "match";
+
+    /**
+     * Parses the document of a call or the output of {@link #toMap}.
+     *
+     * @throws ConfigException if the filter is invalid or could never match
+     */
+    static TraceFilter read(ConfigReader data) {
+        if (!data.has(AUTHID) && !data.has(SESSION) && !data.has(URI)) {
+            throw data.error(
+                    "needs an authid, a session or a uri; the uri \"*\" matches everything");
+        }
+        String text = data.getString(URI, "");
+        Uri uri = Uri.of(text.equals("*") ? "" : text);
+        MatchPolicy match =
+                data.has(MATCH) && !uri.toString().isEmpty()
+                        ? MatchPolicy.of(
+                                Dict.of(
+                                        MATCH,
+                                        data.getChoice(MATCH, "exact", "prefix", "wildcard")))
+                        : UriPatterns.inferMatchPolicy(uri);
+        Optional<String> expected = UriPatterns.findMistake(uri, match);
+        if (expected.isPresent()) {
+            throw data.invalid(URI, expected.get());
+        }
+        return new TraceFilter(
+                data.getString(AUTHID, ""), data.getLong(SESSION, 0, 0, Ids.MAX), uri, match);
+    }
+
+    Map<String, Object> toMap() {
+        return Map.of(
+                AUTHID, authid, SESSION, session, URI, uri.toString(), MATCH, match.wireName());
+    }
+
+    boolean matches(TraceStep step) {
+        TraceStep.Request request = step.request();
+        boolean involvesClient =
+                isClient(request.session(), request.authid())
+                        || (step.peer() instanceof TraceStep.SessionPeer peer
+                                && isClient(peer.session(), peer.authid()));
+        Uri target = request.uri();
+        return involvesClient
+                && (uri.toString().isEmpty() || (target != null && match.matches(uri, target)));
+    }
+
+    private boolean isClient(long id, String name) {
+        return (session == 0 || session == id)
+                && (authid.isEmpty() || authid.equalsIgnoreCase(name));
+    }
+}
