@@ -7,6 +7,7 @@ import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.core.connection.HandshakeService;
 import io.patchbay.core.connection.WampConnectionHandler;
 import io.patchbay.core.runtime.LoopState;
+import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.WampError;
 
@@ -14,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.List;
+import java.util.Iterator;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -84,8 +86,8 @@ final class ClientConnections implements ConnectionAcceptor {
     }
 
     /**
-     * Ends the matching sessions and blocks until their connections close, for at most the GOODBYE
-     * timeout plus one second.
+     * Ends the matching sessions and blocks until their connections close, or until they have made
+     * no progress for the GOODBYE timeout plus one second.
      */
     void close(Predicate<WampConnectionHandler> filter) {
         shutDown(filter, context.limits().goodbyeTimeout().plusSeconds(1));
@@ -94,25 +96,39 @@ final class ClientConnections implements ConnectionAcceptor {
     /** Ends all sessions, and stops waiting for their clients after the timeout. */
     void closeAll(Duration timeout) {
         shutDown(handler -> true, timeout);
-        handlers.forEach(handler -> handler.loop().execute(handler::closed));
+        IncrementalTaskQueue.forEachOnItsLoop(
+                handlers.iterator(), WampConnectionHandler::loop, WampConnectionHandler::closed);
         await(handlers::isEmpty, timeout);
     }
 
     private void shutDown(Predicate<WampConnectionHandler> filter, Duration timeout) {
-        List<WampConnectionHandler> closing;
+        Iterator<WampConnectionHandler> all;
         synchronized (this) { // includes a connection that is being accepted
-            closing = handlers.stream().filter(filter).toList();
+            all = handlers.iterator();
         }
-        for (WampConnectionHandler handler : closing) {
-            handler.loop().execute(() -> handler.shutDown(WampError.SYSTEM_SHUTDOWN));
+        var closing = new ArrayList<WampConnectionHandler>();
+        all.forEachRemaining(closing::add);
+        closing.removeIf(filter.negate());
+        IncrementalTaskQueue.forEachOnItsLoop(
+                closing.iterator(),
+                WampConnectionHandler::loop,
+                handler -> handler.shutDown(WampError.SYSTEM_SHUTDOWN));
+        // The sessions end in this order, so the timeout restarts for each batch.
+        int batchSize = IncrementalTaskQueue.BATCH_SIZE;
+        for (int start = 0; start < closing.size(); start += batchSize) {
+            var batch = closing.subList(start, Math.min(start + batchSize, closing.size()));
+            if (!await(() -> batch.stream().noneMatch(handlers::contains), timeout)) {
+                return;
+            }
         }
-        await(() -> closing.stream().noneMatch(handlers::contains), timeout);
     }
 
-    private static void await(BooleanSupplier condition, Duration timeout) {
+    /** Returns whether the condition became true before the timeout. */
+    private static boolean await(BooleanSupplier condition, Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (!condition.getAsBoolean() && System.nanoTime() - deadline < 0) {
             LockSupport.parkNanos(2_000_000);
         }
+        return condition.getAsBoolean();
     }
 }

@@ -125,14 +125,13 @@ final class DirectoryBinding {
 
     private void closeSuspendedSessions() {
         Dict details = Dict.of("message", "the security service is unavailable");
-        int closed =
-                realms.all().stream()
-                        .filter(Realm::isSuspended)
-                        .mapToInt(
-                                realm ->
-                                        realm.killSessions(
-                                                session -> true, WampError.UNAVAILABLE, details))
-                        .sum();
+        int closed = 0;
+        for (Realm realm : realms.all()) {
+            if (realm.isSuspended()) {
+                closed += realm.sessionCount();
+                realm.killAllSessions(WampError.UNAVAILABLE, details);
+            }
+        }
         if (closed > 0) {
             LOG.warn(
                     "The security bundle has been unavailable for {} ms; closing {} sessions",

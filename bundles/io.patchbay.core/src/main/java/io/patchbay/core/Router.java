@@ -281,10 +281,8 @@ public final class Router {
     private void closeIsolatedSessions() {
         for (Realm realm : realms.all()) {
             if (!realm.uri().equals(RealmDirectory.MASTER)) {
-                realm.killSessions(
-                        session -> true,
-                        WampError.UNAVAILABLE,
-                        Dict.of("message", ServingGate.ISOLATED));
+                realm.killAllSessions(
+                        WampError.UNAVAILABLE, Dict.of("message", ServingGate.ISOLATED));
             }
         }
     }

@@ -3,6 +3,7 @@ package io.patchbay.net;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
+import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.wamp.Uri;
 
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Tracks the open channels of a listener or transport so that they can be shut down together.
@@ -18,11 +20,16 @@ import java.util.concurrent.TimeUnit;
 public final class ChannelTracker {
     private static final Duration FORCED_CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
+    private final EventLoops loops;
     private final Set<Channel> open = ConcurrentHashMap.newKeySet();
     private final ChannelFutureListener onClose = this::onChannelClosed;
 
     private final CountDownLatch allClosed = new CountDownLatch(1);
     private volatile boolean isShutDown;
+
+    public ChannelTracker(EventLoops loops) {
+        this.loops = loops;
+    }
 
     /**
      * Tracks a channel until it closes. A channel added after {@link #shutDown} is closed
@@ -47,13 +54,16 @@ public final class ChannelTracker {
     public void shutDown(Uri reason, Duration gracePeriod) {
         isShutDown = true;
         var event = new ShutdownEvent(reason);
-        for (Channel channel : open) {
-            channel.eventLoop().execute(() -> channel.pipeline().fireUserEventTriggered(event));
-        }
+        forEach(channel -> channel.pipeline().fireUserEventTriggered(event));
         if (!awaitEmpty(gracePeriod)) {
-            open.forEach(NettyChannels::closeNow);
+            forEach(NettyChannels::closeNow);
             awaitEmpty(FORCED_CLOSE_TIMEOUT);
         }
+    }
+
+    private void forEach(Consumer<Channel> action) {
+        IncrementalTaskQueue.forEachOnItsLoop(
+                open.iterator(), channel -> loops.loop(channel.eventLoop()), action);
     }
 
     private boolean awaitEmpty(Duration timeout) {

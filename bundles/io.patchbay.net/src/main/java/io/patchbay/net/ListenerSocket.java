@@ -35,7 +35,7 @@ final class ListenerSocket {
     /** The address as configured. */
     final SocketAddress address;
 
-    final ChannelTracker connections = new ChannelTracker();
+    final ChannelTracker connections;
 
     private final EventLoops loops;
     private final BiConsumer<ListenerSocket, Channel> acceptor;
@@ -47,6 +47,7 @@ final class ListenerSocket {
     ListenerSocket(
             EventLoops loops, SocketAddress address, BiConsumer<ListenerSocket, Channel> acceptor) {
         this.loops = loops;
+        this.connections = new ChannelTracker(loops);
         this.address = address;
         this.acceptor = acceptor;
         this.port = address instanceof InetSocketAddress inet ? inet.getPort() : 0;

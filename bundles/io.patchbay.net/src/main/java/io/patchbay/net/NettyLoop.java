@@ -3,6 +3,7 @@ package io.patchbay.net;
 import io.netty.channel.EventLoop;
 import io.netty.channel.RecvByteBufAllocator;
 import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.support.concurrent.IncrementalTaskQueue;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ public final class NettyLoop implements EventLoopExecutor {
     private final FrameBufferPool frameBuffers = new FrameBufferPool();
     private final SharedReadBufferAllocator readBuffers = new SharedReadBufferAllocator();
     private final Runnable flush = this::flush;
+    private final IncrementalTaskQueue deferredFlushes = new IncrementalTaskQueue(this);
     private List<NettyConnection> dirty = new ArrayList<>();
     private List<NettyConnection> flushing = new ArrayList<>();
 
@@ -112,8 +114,14 @@ public final class NettyLoop implements EventLoopExecutor {
         List<NettyConnection> batch = dirty;
         dirty = flushing;
         flushing = batch;
-        for (int i = 0; i < batch.size(); i++) {
+        int immediate = Math.min(batch.size(), IncrementalTaskQueue.BATCH_SIZE);
+        for (int i = 0; i < immediate; i++) {
             batch.get(i).flush();
+        }
+        if (immediate < batch.size()) {
+            // After an event for many subscribers, the system calls would block the loop.
+            var remainder = new ArrayList<>(batch.subList(immediate, batch.size()));
+            deferredFlushes.addForEach(remainder.iterator(), NettyConnection::flush);
         }
         batch.clear();
     }

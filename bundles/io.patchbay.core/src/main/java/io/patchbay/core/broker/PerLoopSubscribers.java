@@ -8,7 +8,9 @@ import io.patchbay.wamp.Payload;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 
 /** The subscribers of one subscription that share an event loop. Confined to that event loop. */
 final class PerLoopSubscribers {
@@ -47,13 +49,15 @@ final class PerLoopSubscribers {
         }
     }
 
-    void visit(LongConsumer visitor) {
-        for (int i = 0; i < size; i++) {
-            Subscriber subscriber = subscribers[i];
-            if (subscriber != null) {
-                visitor.accept(subscriber.session.id());
-            }
-        }
+    void visit(LongConsumer visitor, Runnable onComplete) {
+        // A copy, because a removal reorders the array between two batches.
+        Stream<Subscriber> current = Arrays.stream(subscribers.clone()).filter(Objects::nonNull);
+        loopState
+                .incrementalTasks()
+                .addForEach(
+                        current.iterator(),
+                        subscriber -> visitor.accept(subscriber.session.id()),
+                        onComplete);
     }
 
     /** Delivers an event to the subscribers that match its shard key and subscriber filter. */

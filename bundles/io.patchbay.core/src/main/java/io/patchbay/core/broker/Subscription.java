@@ -121,12 +121,8 @@ public final class Subscription extends RegistryEntry {
             return;
         }
         PerLoopSubscribers group = groups[next];
-        Runnable visitGroup =
-                () -> {
-                    group.visit(visitor);
-                    visit(groups, next + 1, visitor, onComplete);
-                };
-        group.loopState.loop().execute(visitGroup);
+        Runnable visitRemaining = () -> visit(groups, next + 1, visitor, onComplete);
+        group.loopState.loop().execute(() -> group.visit(visitor, visitRemaining));
     }
 
     /** Returns the internal array, which must not be modified. */

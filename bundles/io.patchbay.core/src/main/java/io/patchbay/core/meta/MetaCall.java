@@ -140,6 +140,20 @@ final class MetaCall {
         respond(result);
     }
 
+    void respondWithIds(List<Long> ids) {
+        respondWithIds(ids, ids.size());
+    }
+
+    /** Responds with a listing of {@code count} IDs, unless it exceeds the limit. */
+    void respondWithIds(Object listing, int count) {
+        if (count > PageRequest.MAX_IDS) {
+            String text = "the result has more than %d IDs; request pages with 'limit' and 'after'";
+            reject(WampError.PAYLOAD_SIZE_EXCEEDED, text.formatted(PageRequest.MAX_IDS));
+        } else {
+            respond(listing);
+        }
+    }
+
     void respond(Object... results) {
         if (!caller.send(new Message.Result(validator.id(), Dict.EMPTY, Payload.of(results)))) {
             reject(WampError.PAYLOAD_SIZE_EXCEEDED, TOO_LARGE);

@@ -17,19 +17,23 @@ final class PageCollector {
 
     PageCollector(PageRequest page) {
         this.page = page;
-        this.isLimited = page.limit() < PageRequest.ALL.limit();
+        this.isLimited = page.limit() <= PageRequest.MAX_IDS;
         this.collected =
                 isLimited ? new PriorityQueue<>(Comparator.reverseOrder()) : new ArrayList<>();
     }
 
     void offer(long id) {
-        if (id <= page.after()) {
+        if (id <= page.after() || isTooLarge()) {
             return;
         }
         collected.add(id);
         if (collected instanceof PriorityQueue<Long> heap && heap.size() > page.limit()) {
             heap.remove(); // the largest ID
         }
+    }
+
+    private boolean isTooLarge() {
+        return collected.size() > PageRequest.MAX_IDS;
     }
 
     /** Returns the IDs, in ascending order if the page has a limit. */

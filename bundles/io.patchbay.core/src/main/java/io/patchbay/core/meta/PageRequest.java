@@ -3,6 +3,7 @@ package io.patchbay.core.meta;
 import static io.patchbay.core.meta.MetaCallException.invalidArgument;
 
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.IntegerCoercion;
 
@@ -16,8 +17,8 @@ import java.util.function.Predicate;
  * By default, all IDs are selected.
  */
 record PageRequest(int limit, long after) {
-    /** The number of entries processed per event-loop iteration. */
-    private static final int BATCH_SIZE = 1000;
+    /** The most IDs in a response of one node, which is encoded and merged in a single step. */
+    static final int MAX_IDS = 250_000;
 
     static final PageRequest ALL = new PageRequest(Integer.MAX_VALUE, 0);
 
@@ -64,7 +65,11 @@ record PageRequest(int limit, long after) {
 
                     @Override
                     public boolean getAsBoolean() {
-                        for (int i = 0; i < BATCH_SIZE && count < limit && entries.hasNext(); i++) {
+                        for (int i = 0;
+                                i < IncrementalTaskQueue.BATCH_SIZE
+                                        && count < limit
+                                        && entries.hasNext();
+                                i++) {
                             T entry = entries.next();
                             if (filter.test(entry)) {
                                 action.accept(entry);

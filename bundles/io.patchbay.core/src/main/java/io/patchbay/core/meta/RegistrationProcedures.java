@@ -55,7 +55,11 @@ final class RegistrationProcedures extends RegistryProcedures<Registration> {
     private void listCallees(MetaCall call) {
         Registration registration = find(call);
         var collector = new PageCollector(PageRequest.of(call));
-        registration.callees().forEach(callee -> collector.offer(callee.session().id()));
-        call.respond(collector.ids());
+        PageRequest.ALL.forEach(
+                call.caller(),
+                registration.callees().iterator(),
+                callee -> true,
+                callee -> collector.offer(callee.session().id()),
+                () -> call.respondWithIds(collector.ids()));
     }
 }

@@ -69,7 +69,7 @@ abstract class RegistryProcedures<E extends RegistryEntry> {
                 registry.from(page.firstId()),
                 entry -> !entry.isRemoteOnly(),
                 entry -> Objects.requireNonNull(ids.get(entry.match().wireName())).add(entry.id()),
-                () -> call.respond(ids));
+                () -> call.respondWithIds(ids, ids.values().stream().mapToInt(List::size).sum()));
     }
 
     /** Responds with the ID of the entry with the exact URI and match policy, or {@code null}. */

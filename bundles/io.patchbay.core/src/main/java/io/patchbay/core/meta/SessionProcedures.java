@@ -64,7 +64,7 @@ final class SessionProcedures {
                 PageRequest.of(call),
                 filter == null ? session -> !session.isTrusted() : filter,
                 session -> ids.add(session.id()),
-                () -> call.respond(ids));
+                () -> call.respondWithIds(ids));
     }
 
     private void forEach(

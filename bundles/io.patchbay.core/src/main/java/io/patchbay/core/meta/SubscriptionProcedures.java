@@ -100,7 +100,7 @@ final class SubscriptionProcedures extends RegistryProcedures<Subscription> {
                 collector::offer,
                 () -> {
                     resume.run();
-                    call.respond(collector.ids());
+                    call.respondWithIds(collector.ids());
                 });
     }
 }

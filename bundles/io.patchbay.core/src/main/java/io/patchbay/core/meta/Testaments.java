@@ -12,6 +12,7 @@ import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.realm.Feature;
+import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.wamp.Dict;
@@ -253,9 +254,10 @@ final class Testaments {
 
     /** Replicates all local testaments that have no reachable backup. */
     private void ensureBackup() {
-        for (SessionTestaments testaments : bySession.values()) {
-            testaments.session.loop().execute(() -> ensureBackup(testaments));
-        }
+        IncrementalTaskQueue.forEachOnItsLoop(
+                bySession.values().iterator(),
+                testaments -> testaments.session.loop(),
+                this::ensureBackup);
     }
 
     private void ensureBackup(SessionTestaments testaments) {

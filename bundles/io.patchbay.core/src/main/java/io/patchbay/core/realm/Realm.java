@@ -13,10 +13,12 @@ import io.patchbay.core.remote.RegistryEntry;
 import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.remote.RouteDigest;
 import io.patchbay.core.runtime.CopyOnWriteArrays;
+import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.session.RealmPolicy;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.realm.Feature;
 import io.patchbay.spi.realm.RealmSecurity;
+import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.support.memory.RealmMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
@@ -27,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -35,6 +38,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -52,7 +56,7 @@ public final class Realm implements RealmPeers {
     private final NavigableMap<Long, RealmSession> sessions = new ConcurrentSkipListMap<>();
     private final AtomicInteger trustedSessionCount = new AtomicInteger();
     private final Set<String> changedUsers = ConcurrentHashMap.newKeySet();
-    private final AtomicBoolean reauthorizationScheduled = new AtomicBoolean();
+    private final AtomicBoolean isScanningForUsers = new AtomicBoolean();
     private final long generation;
     private final Uri clusterName;
     private final Object advertisingLock = new Object();
@@ -178,15 +182,15 @@ public final class Realm implements RealmPeers {
             broker.clearRetained();
         }
         if (previous != newSecurity) {
+            // Not incrementally: the permissions of the replaced policy still appear to be current.
             sessions.values()
                     .forEach(member -> member.session().authorization().refreshPermissions());
-        } else {
-            sessions.values()
-                    .forEach(
-                            member ->
-                                    member.session().authorization().releaseOutdatedPermissions());
         }
-        sessions.values().forEach(ReauthorizationTask::start);
+        forEachSession(
+                member -> {
+                    member.session().authorization().releaseOutdatedPermissions();
+                    ReauthorizationTask.start(member, null);
+                });
         if (previous instanceof SuspendedSecurity suspended) {
             suspended.resumed().complete(null);
         }
@@ -194,7 +198,7 @@ public final class Realm implements RealmPeers {
 
     /** Revokes the subscriptions and registrations that a new authorizer denies. */
     public void reauthorize(Authorizer added) {
-        sessions.values().forEach(member -> ReauthorizationTask.start(member, added));
+        forEachSession(member -> ReauthorizationTask.start(member, added));
     }
 
     /** Queues the requests of untrusted sessions until the next {@link #update}. */
@@ -203,11 +207,14 @@ public final class Realm implements RealmPeers {
             return;
         }
         policy.update(new SuspendedSecurity(uri(), security().rules(), new CompletableFuture<>()));
-        for (RealmSession member : sessions.values()) {
-            // On the event loop, so that the permissions do not change while a message is handled.
-            RouterSession session = member.session();
-            session.loopState().loop().execute(session.authorization()::refreshPermissions);
-        }
+        // On the event loop, so that the permissions do not change while a message is handled.
+        forEachSession(member -> member.session().authorization().refreshPermissions());
+    }
+
+    /** Applies an action to each session on its event loop, incrementally. */
+    private void forEachSession(Consumer<RealmSession> action) {
+        IncrementalTaskQueue.forEachOnItsLoop(
+                sessions.values().iterator(), member -> member.session().loop(), action);
     }
 
     /** Returns whether the realm is waiting for a realm directory. */
@@ -223,28 +230,40 @@ public final class Realm implements RealmPeers {
         Map.Entry<Long, RealmSession> anySession = sessions.firstEntry();
         if (anySession != null) {
             changedUsers.add(username);
-            if (reauthorizationScheduled.compareAndSet(false, true)) {
-                anySession.getValue().session().loop().execute(this::reauthorizeChangedUsers);
+            if (isScanningForUsers.compareAndSet(false, true)) {
+                LoopState scanner = anySession.getValue().session().loopState();
+                scanner.loop().execute(() -> scanForChangedUsers(scanner));
             }
         }
     }
 
-    private void reauthorizeChangedUsers() {
-        reauthorizationScheduled.set(false);
+    private void scanForChangedUsers(LoopState scanner) {
         Set<String> changed = new HashSet<>(changedUsers);
         changedUsers.removeAll(changed);
-        for (RealmSession member : sessions.values()) {
-            RouterSession session = member.session();
-            Identity identity = session.identity();
-            if (identity.authprovider().equals(Identity.REALM_USER)
-                    && changed.contains(identity.authid())) {
-                if (session.permissions().isAccountReplaced()) {
-                    session.shutDown(
-                            WampError.KILLED, Dict.of("message", "the user account was replaced"));
-                } else {
-                    ReauthorizationTask.start(member);
-                }
-            }
+        Consumer<RealmSession> check =
+                member -> {
+                    Identity identity = member.session().identity();
+                    if (identity.authprovider().equals(Identity.REALM_USER)
+                            && changed.contains(identity.authid())) {
+                        member.session().loop().execute(() -> onUserChanged(member));
+                    }
+                };
+        Runnable repeatIfNeeded =
+                () -> {
+                    isScanningForUsers.set(false);
+                    if (!changedUsers.isEmpty() && isScanningForUsers.compareAndSet(false, true)) {
+                        scanForChangedUsers(scanner);
+                    }
+                };
+        scanner.incrementalTasks().addForEach(sessions.values().iterator(), check, repeatIfNeeded);
+    }
+
+    private static void onUserChanged(RealmSession member) {
+        RouterSession session = member.session();
+        if (session.permissions().isAccountReplaced()) {
+            session.shutDown(WampError.KILLED, Dict.of("message", "the user account was replaced"));
+        } else {
+            ReauthorizationTask.start(member, null);
         }
     }
 
@@ -261,26 +280,42 @@ public final class Realm implements RealmPeers {
         }
         meta.releaseMemory();
         sessions.values().forEach(member -> member.session().memory().account().close());
-        sessions.values()
-                .forEach(member -> member.session().shutDown(WampError.CLOSE_REALM, Dict.EMPTY));
+        forEachSession(
+                member -> member.session().shutDownOnLoop(WampError.CLOSE_REALM, Dict.EMPTY));
     }
 
     /**
-     * Kills all matching sessions except trusted ones.
+     * Kills all matching sessions except trusted ones. Applies the filter to all sessions before it
+     * returns, so it must not be called on an event loop.
      *
      * @param details the GOODBYE details
      * @return the number of sessions killed
      */
     public int killSessions(Predicate<? super RouterSession> filter, Uri reason, Dict details) {
-        int killed = 0;
-        for (RealmSession member : sessions.values()) {
-            RouterSession session = member.session();
-            if (!session.isTrusted() && filter.test(session)) {
-                session.shutDown(reason, details);
-                killed++;
-            }
-        }
-        return killed;
+        List<RouterSession> matching =
+                sessions.values().stream()
+                        .map(RealmSession::session)
+                        .filter(session -> !session.isTrusted() && filter.test(session))
+                        .toList();
+        IncrementalTaskQueue.forEachOnItsLoop(
+                matching.iterator(),
+                RouterSession::loop,
+                session -> session.shutDownOnLoop(reason, details));
+        return matching.size();
+    }
+
+    /**
+     * Kills all sessions except trusted ones, incrementally.
+     *
+     * @param details the GOODBYE details
+     */
+    public void killAllSessions(Uri reason, Dict details) {
+        forEachSession(
+                member -> {
+                    if (!member.session().isTrusted()) {
+                        member.session().shutDownOnLoop(reason, details);
+                    }
+                });
     }
 
     /** Adds a session and applies any realm change that happened since it was created. */

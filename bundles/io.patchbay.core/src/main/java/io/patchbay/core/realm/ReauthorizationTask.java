@@ -11,6 +11,7 @@ import io.patchbay.core.dealer.Registration;
 import io.patchbay.core.remote.RegistryEntry;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.realm.Feature;
+import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.WampError;
@@ -28,7 +29,6 @@ import java.util.Iterator;
  */
 final class ReauthorizationTask {
     private static final Logger LOG = LoggerFactory.getLogger(ReauthorizationTask.class);
-    private static final int BATCH_SIZE = 500;
 
     /** A pattern counts as this many entries, because it is compared with each grant. */
     private static final int PATTERN_WEIGHT = 50;
@@ -49,22 +49,21 @@ final class ReauthorizationTask {
         this.registrations = member.dealerSession().registrations().values().iterator();
     }
 
-    /** Schedules reauthorization of the session. Thread-safe. */
-    static void start(RealmSession member) {
-        start(member, null);
-    }
-
-    /** Asks the new authorizer, if there is one, instead of the grants. Thread-safe. */
+    /**
+     * Reauthorizes a session on its event loop. A typical session is checked at once, so that a
+     * change of the realm does not queue a task for each.
+     *
+     * @param added a new authorizer to ask instead of the grants, or {@code null}
+     */
     static void start(RealmSession member, @Nullable Authorizer added) {
         RouterSession session = member.session();
         if (!session.isTrusted()) {
-            session.loop().execute(() -> new ReauthorizationTask(member, added).schedule());
-        }
-    }
-
-    private void schedule() {
-        if (hasMore()) {
-            session.loopState().incrementalTasks().add(this::step);
+            var task = new ReauthorizationTask(member, added);
+            if (task.hasMore() && task.step(PATTERN_WEIGHT)) {
+                session.loopState()
+                        .incrementalTasks()
+                        .add(() -> task.step(IncrementalTaskQueue.BATCH_SIZE));
+            }
         }
     }
 
@@ -72,12 +71,12 @@ final class ReauthorizationTask {
         return session.isOpen() && (subscriptions.hasNext() || registrations.hasNext());
     }
 
-    private boolean step() {
+    private boolean step(int maxWork) {
         SessionPermissions permissions = session.permissions();
         if (added == null && permissions instanceof SuspendedSecurity.Permissions) {
             return false; // the realm starts another task when it resumes
         }
-        for (int work = 0; work < BATCH_SIZE && hasMore(); ) {
+        for (int work = 0; work < maxWork && hasMore(); ) {
             if (subscriptions.hasNext()) {
                 Subscription entry = subscriptions.next().subscription();
                 work += weight(entry);

@@ -1,6 +1,7 @@
 package io.patchbay.core.runtime;
 
 import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.support.memory.NodeMemory;

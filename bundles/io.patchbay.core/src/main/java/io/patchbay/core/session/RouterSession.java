@@ -369,7 +369,12 @@ public final class RouterSession implements Session, FlowControlled {
 
     /** Closes the session with GOODBYE and the given details. Thread-safe. */
     public void shutDown(Uri reason, Dict details) {
-        loopState.loop().execute(() -> output.shutDown(reason, details));
+        loopState.loop().execute(() -> shutDownOnLoop(reason, details));
+    }
+
+    /** Like {@link #shutDown}, for a task on the session's event loop. */
+    public void shutDownOnLoop(Uri reason, Dict details) {
+        output.shutDown(reason, details);
     }
 
     /** Closes the session with GOODBYE on request of another session. Thread-safe. */

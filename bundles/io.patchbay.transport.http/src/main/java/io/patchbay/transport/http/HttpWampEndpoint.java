@@ -17,6 +17,7 @@ import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.net.EventLoops;
 import io.patchbay.net.TransportCounters;
+import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.support.crypto.RandomSecrets;
 import io.patchbay.support.log.ClientFailure;
 
@@ -30,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * The HTTP route that opens logical WAMP connections and dispatches later requests to them.
@@ -326,11 +328,16 @@ final class HttpWampEndpoint implements HttpRoute {
      */
     void close() {
         closing = true;
-        connections.values().forEach(connection -> connection.loop().execute(connection::shutDown));
+        forEachConnection(HttpWampConnection::shutDown);
         if (!connections.isEmpty()) {
             long graceMillis = SHUTDOWN_GRACE_PERIOD.toMillis();
             allClosed.completeOnTimeout(false, graceMillis, TimeUnit.MILLISECONDS).join();
         }
-        connections.values().forEach(connection -> connection.loop().execute(connection::closeNow));
+        forEachConnection(HttpWampConnection::closeNow);
+    }
+
+    private void forEachConnection(Consumer<HttpWampConnection> action) {
+        IncrementalTaskQueue.forEachOnItsLoop(
+                connections.values().iterator(), HttpWampConnection::loop, action);
     }
 }

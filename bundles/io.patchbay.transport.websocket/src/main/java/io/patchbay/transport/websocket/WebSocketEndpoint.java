@@ -33,12 +33,13 @@ final class WebSocketEndpoint implements HttpUpgrade, AutoCloseable {
     private final ConnectionAcceptor acceptor;
     private final TransportCounters counters;
     private final PerMessageDeflateFactory compressionFactory = new PerMessageDeflateFactory();
-    private final ChannelTracker channels = new ChannelTracker();
+    private final ChannelTracker channels;
 
     private volatile WebSocketSettings settings;
 
     WebSocketEndpoint(EventLoops loops, ConnectionAcceptor acceptor, WebSocketSettings settings) {
         this.loops = loops;
+        this.channels = new ChannelTracker(loops);
         this.acceptor = acceptor;
         this.counters = new TransportCounters(loops, "websocket", UpgradeError.values());
 

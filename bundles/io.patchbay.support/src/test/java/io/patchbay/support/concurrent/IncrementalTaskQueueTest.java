@@ -1,12 +1,14 @@
-package io.patchbay.core.runtime;
+package io.patchbay.support.concurrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.testkit.ManualLoop;
 
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -53,6 +55,41 @@ class IncrementalTaskQueueTest {
         loop.runUntilIdle();
 
         assertThat(executed).containsExactly("a", "a");
+    }
+
+    @Test
+    void yieldsToIoWhenItsTimeSliceHasEnded() {
+        var slow = new IncrementalTaskQueue(new SlowLoop(loop, executed));
+        slow.add(task("a", 4));
+
+        loop.runUntilIdle();
+        assertThat(executed).hasSize(3);
+
+        loop.advance(Duration.ZERO);
+        assertThat(executed).hasSize(4);
+    }
+
+    /** An event loop on which each executed step takes two milliseconds. */
+    private record SlowLoop(ManualLoop loop, List<String> steps) implements EventLoopExecutor {
+        @Override
+        public void execute(Runnable task) {
+            loop.execute(task);
+        }
+
+        @Override
+        public boolean inLoop() {
+            return loop.inLoop();
+        }
+
+        @Override
+        public long nanoTime() {
+            return Duration.ofMillis(2L * steps.size()).toNanos();
+        }
+
+        @Override
+        public Timer schedule(Runnable task, Duration delay) {
+            return loop.schedule(task, delay);
+        }
     }
 
     private BooleanSupplier task(String name, int count) {
