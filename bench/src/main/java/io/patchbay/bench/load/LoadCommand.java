@@ -11,11 +11,12 @@ import picocli.CommandLine.Command;
             PubSubCommand.class,
             PublishCommand.class,
             IdleCommand.class,
+            JoinsCommand.class,
             LoginsCommand.class,
             StormCommand.class,
             SubscriptionsCommand.class,
             MqttCommand.class
         },
         synopsisSubcommandLabel =
-                "(rpc | pubsub | publish | idle | logins | storm | subscriptions | mqtt)")
+                "(rpc | pubsub | publish | idle | joins | logins | storm | subscriptions | mqtt)")
 public final class LoadCommand {}
