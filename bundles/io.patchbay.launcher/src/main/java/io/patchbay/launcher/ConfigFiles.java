@@ -7,6 +7,7 @@ import io.patchbay.api.config.SettingsFile;
 import io.patchbay.deployer.feature.Feature;
 import io.patchbay.deployer.feature.FeatureCatalog;
 
+import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -85,6 +87,21 @@ final class ConfigFiles {
             }
         }
         return errors;
+    }
+
+    /**
+     * Returns the modification time and the size of each file in the directories, whatever its
+     * type. Symbolic links are followed.
+     */
+    Map<File, List<Long>> versions() {
+        var versions = new HashMap<File, List<Long>>();
+        for (Path directory : directories) {
+            for (File file :
+                    Objects.requireNonNullElse(directory.toFile().listFiles(), new File[0])) {
+                versions.put(file, List.of(file.lastModified(), file.length()));
+            }
+        }
+        return versions;
     }
 
     private static Stream<Path> list(Path directory) {

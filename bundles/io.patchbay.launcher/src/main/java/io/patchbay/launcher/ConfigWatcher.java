@@ -16,17 +16,30 @@ final class ConfigWatcher {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigWatcher.class);
 
     private final BundleContext system;
+    private final Supplier<?> fileVersions;
     private final Supplier<Map<String, String>> errorsByFile;
+    private Object checkedVersions = new Object();
     private Map<String, String> logged = Map.of();
 
-    ConfigWatcher(BundleContext system, Supplier<Map<String, String>> errorsByFile) {
+    /**
+     * @param fileVersions returns a value that changes when a file changes
+     */
+    ConfigWatcher(
+            BundleContext system,
+            Supplier<?> fileVersions,
+            Supplier<Map<String, String>> errorsByFile) {
         this.system = system;
+        this.fileVersions = fileVersions;
         this.errorsByFile = errorsByFile;
     }
 
     @SuppressWarnings("unchecked") // the deployer registers a Consumer<Map<String, String>>
     void refresh() {
-        Map<String, String> errors = errorsByFile.get();
+        Object versions = fileVersions.get();
+        // An error may end without a change of the content, for example with new permissions.
+        boolean isKnownValid = logged.isEmpty() && versions.equals(checkedVersions);
+        Map<String, String> errors = isKnownValid ? Map.of() : errorsByFile.get();
+        checkedVersions = versions;
         for (String error : errors.values()) {
             if (!logged.containsValue(error)) {
                 LOG.error("{}; the next start will fail unless this is corrected", error);

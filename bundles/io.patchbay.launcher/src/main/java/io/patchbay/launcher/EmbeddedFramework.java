@@ -50,7 +50,6 @@ final class EmbeddedFramework {
 
     /** Creates the framework and installs the bundles without running them. */
     static EmbeddedFramework install(DirectoryLayout layout, LauncherSettings settings) {
-        ConfigFiles.of(layout).validate();
         var catalog = new FeatureCatalog(layout.home());
         new FeatureSelection(catalog, layout.base()).read(); // fails early if it is invalid
         try {

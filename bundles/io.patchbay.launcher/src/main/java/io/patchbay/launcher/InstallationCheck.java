@@ -41,6 +41,7 @@ final class InstallationCheck {
 
     private boolean passes(Path tempDirectory) throws IOException, InterruptedException {
         var settings = LauncherSettings.read(layout.settings(), System::getenv);
+        ConfigFiles.of(layout).validate();
         EmbeddedFramework kernel =
                 EmbeddedFramework.install(layout.withData(tempDirectory), settings);
         try {

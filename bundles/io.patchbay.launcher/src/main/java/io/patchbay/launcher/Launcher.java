@@ -43,14 +43,18 @@ final class Launcher {
         // Read by ListenerSettings in the bundles.
         System.setProperty("patchbay.port.offset", Integer.toString(settings.portOffset()));
         var dataLock = DataDirectoryLock.acquire(layout.data());
+        ConfigFiles files = ConfigFiles.of(layout);
+        files.validate();
         var kernel = EmbeddedFramework.install(layout, settings);
         var configuration =
                 new InstanceConfiguration(layout.home(), layout.base(), System.getenv());
-        ConfigFiles files = ConfigFiles.of(layout);
         new Launcher(dataLock, kernel, settings.drainTimeout())
                 .serve(
                         new EndpointsFile(kernel.context(), layout.data()),
-                        new ConfigWatcher(kernel.context(), () -> configuration.errors(files)),
+                        new ConfigWatcher(
+                                kernel.context(),
+                                files::versions,
+                                () -> configuration.errors(files)),
                         settings.watchInterval());
     }
 

@@ -22,6 +22,7 @@ public final class FeatureCatalog {
     public static final String PLATFORM = "platform";
 
     private final Map<String, Feature> features = new TreeMap<>();
+    private final Map<String, Integer> startLevels = new TreeMap<>();
 
     /**
      * Reads {@code features/*.json}.
@@ -34,6 +35,9 @@ public final class FeatureCatalog {
             for (Path file : files) {
                 Feature feature = Feature.read(file, home);
                 features.put(feature.name(), feature);
+                for (Feature.Entry bundle : feature.bundles()) {
+                    startLevels.merge(bundle.artifact(), bundle.startLevel(), Math::min);
+                }
             }
         } catch (IOException e) {
             throw new ConfigException(directory + ": cannot be read: " + e);
@@ -83,10 +87,8 @@ public final class FeatureCatalog {
 
     /** Returns the start level that any feature, installed or not, gives to an artifact. */
     public OptionalInt startLevel(String artifact) {
-        return bundles(features.keySet()).stream()
-                .filter(bundle -> bundle.artifact().equals(artifact))
-                .mapToInt(Feature.Entry::startLevel)
-                .findFirst();
+        Integer level = startLevels.get(artifact);
+        return level == null ? OptionalInt.empty() : OptionalInt.of(level);
     }
 
     /** Returns the bundles of the given features, without those of dependencies, in start order. */
