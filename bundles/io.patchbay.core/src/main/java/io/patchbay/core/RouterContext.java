@@ -44,6 +44,7 @@ final class RouterContext implements RouterHost {
     private volatile CoreSettings settings = CoreSettings.DEFAULT;
     private volatile SessionLimits channelLimits =
             settings.limits().withOutboundBytes(settings.peerOutboundBytes());
+    private volatile List<Serializer> orderedSerializers = List.of();
     private volatile boolean draining;
 
     CoreSettings settings() {
@@ -74,17 +75,24 @@ final class RouterContext implements RouterHost {
                     added.rawSocketId();
                     return added.name();
                 });
+        orderSerializers();
+    }
+
+    private synchronized void orderSerializers() {
+        orderedSerializers =
+                serializers.asMap().values().stream().sorted(SERIALIZER_ORDER).toList();
     }
 
     /** Removes a serializer and returns the formats that sessions may use for it. */
     List<Serializer> removeSerializer(Serializer serializer) {
-        return Stream.concat(serializers.remove(serializer).stream(), Stream.of(serializer))
-                .toList();
+        List<Serializer> removed = serializers.remove(serializer);
+        orderSerializers();
+        return Stream.concat(removed.stream(), Stream.of(serializer)).toList();
     }
 
     @Override
     public Collection<Serializer> serializers() {
-        return serializers.asMap().values().stream().sorted(SERIALIZER_ORDER).toList();
+        return orderedSerializers;
     }
 
     @Override

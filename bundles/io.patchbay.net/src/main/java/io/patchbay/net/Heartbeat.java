@@ -50,7 +50,7 @@ public final class Heartbeat {
             Runnable ping,
             Runnable onTimeout) {
         this.connection = connection;
-        this.step = interval.dividedBy(CHECKS_PER_INTERVAL);
+        this.step = Duration.ofNanos(interval.toNanos() / CHECKS_PER_INTERVAL);
         this.timeout = timeout;
         this.ping = ping;
         this.onTimeout = onTimeout;

@@ -19,6 +19,9 @@ public final class RouterCookies {
      * Returns an immutable map of at most ten cookies by name; see {@link ConnectionInfo#cookies}.
      */
     public static Map<String, String> of(HttpRequest request) {
+        if (request.header("cookie").isEmpty()) {
+            return Map.of();
+        }
         return request.cookies().entrySet().stream()
                 .filter(cookie -> cookie.getKey().startsWith(ConnectionInfo.COOKIE_PREFIX))
                 .filter(cookie -> !cookie.getKey().startsWith(LOGIN_STATE_PREFIX))

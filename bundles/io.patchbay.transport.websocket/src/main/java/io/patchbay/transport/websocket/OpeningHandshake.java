@@ -8,13 +8,13 @@ import io.patchbay.api.serializer.Subprotocol;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Validates a client's opening handshake and negotiates the subprotocol and compression (RFC 6455
@@ -125,13 +125,21 @@ record OpeningHandshake(
     }
 
     private boolean contains(String header, String token) {
-        return tokens(header).stream().anyMatch(token::equalsIgnoreCase);
+        for (String candidate : tokens(header)) {
+            if (candidate.equalsIgnoreCase(token)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private List<String> tokens(String header) {
-        return request.header(header).stream()
-                .flatMap(value -> Stream.of(value.split(",")))
-                .map(String::trim)
-                .toList();
+        var tokens = new ArrayList<String>();
+        for (String value : request.header(header)) {
+            for (String token : value.split(",", -1)) {
+                tokens.add(token.trim());
+            }
+        }
+        return tokens;
     }
 }
