@@ -24,6 +24,8 @@ RUN groupadd --gid 10001 patchbay \
     && install -d /etc/patchbay \
     && ln -s /opt/patchbay/bin/patchbay /usr/local/bin/patchbay
 COPY --from=unpack /opt/patchbay /opt/patchbay
+# The class caches are specific to the Java of this image.
+RUN patchbay prepare
 
 # The admin listener accepts other hosts for probes and metrics. Logins to it remain restricted to loopback addresses.
 ENV PATCHBAY_BASE=/tmp/patchbay \

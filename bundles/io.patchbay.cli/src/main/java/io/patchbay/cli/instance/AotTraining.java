@@ -10,12 +10,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 
 /**
- * The {@code prepare} command, which records AOT caches for the router and the command line in
- * training runs.
+ * The {@code prepare} command, which records class caches in training runs: AOT caches for the
+ * router and the command line, or before Java 25 a CDS archive for the router.
  */
 public final class AotTraining {
     /**
@@ -35,62 +36,84 @@ public final class AotTraining {
                     "call wamp.session.count",
                     "publish com.example.training 1 --json");
 
-    private static final int MIN_JAVA = 25;
+    private static final int MIN_JAVA_FOR_AOT = 25;
 
     private AotTraining() {}
 
     public static Command command() {
         return Command.of(
                         "prepare",
-                        "Speed up the router's startup and the command line with AOT caches in lib/.")
-                .details("Requires Java 25. Run it again after upgrading Java or Patchbay.")
+                        "Speed up the router's startup and the command line with class caches in lib/.")
+                .details(
+                        "The build and the container image include this step. Otherwise the router writes a less effective cache when it first stops. Run it again after upgrading Java or Patchbay.")
                 .runs(AotTraining::prepare);
     }
 
-    /**
-     * Returns the path of a cache, which is specific to the Java build. The script derives the same
-     * name.
-     */
-    static Path cache(Environment environment, String name) {
-        return environment
-                .home()
-                .resolve("lib")
-                .resolve(name + "-" + System.getProperty("java.runtime.version") + ".aot");
+    /** Returns the kind of cache that the installation has for the router, for display. */
+    static String describeCache(Environment environment) {
+        if (Files.isReadable(cache(environment, "start", "aot"))) {
+            return "AOT cache available";
+        }
+        return Files.isReadable(cache(environment, "start", "jsa"))
+                ? "CDS archive available"
+                : "no AOT cache";
+    }
+
+    /** Returns the path of a cache. The script derives the ID from the Java build and the jars. */
+    private static Path cache(Environment environment, String name, String extension) {
+        String file =
+                "%s-%s.%s".formatted(name, System.getProperty("patchbay.cache.id"), extension);
+        return environment.home().resolve("lib").resolve(file);
     }
 
     private static void prepare(Invocation invocation) throws IOException, InterruptedException {
         Environment environment = invocation.environment();
-        Terminal terminal = invocation.terminal();
-        int version = Runtime.version().feature();
-        if (version < MIN_JAVA) {
-            terminal.println(
-                    "Java %d is too old to create the AOT cache (requires Java %d); skipping"
-                            .formatted(version, MIN_JAVA));
-            return;
-        } else if (!Files.isWritable(environment.home().resolve("lib"))) {
+        if (!Files.isWritable(environment.home().resolve("lib"))) {
             throw CommandException.failure(
                     environment.home().resolve("lib") + " cannot be written");
         }
+        boolean hasAot = Runtime.version().feature() >= MIN_JAVA_FOR_AOT;
         try (var training = new TemporaryInstance(environment)) {
-            Path directory = training.environment().base();
+            Path router = training.environment().base().resolve("router.cache");
+            Path cli = training.environment().base().resolve("cli.cache");
             training.copyBundlesOf(environment.base());
-            training.start(
-                    Map.of("PATCHBAY_AOT_OUTPUT", directory.resolve("start.aot").toString()));
+            training.start(Map.of("PATCHBAY_CACHE_OUTPUT", router.toString()));
+            // On any Java, this also makes the router load the classes that serve clients.
             ProcessBuilder client = RouterProcess.script(training.environment(), List.of("help"));
-            client.environment().put(CLI_OUTPUT_VARIABLE, directory.resolve("cli.aot").toString());
+            client.environment().put(CLI_OUTPUT_VARIABLE, cli.toString());
             client.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD);
-            terminal.withProgress("Training the command line", () -> client.start().waitFor());
+            invocation
+                    .terminal()
+                    .withProgress("Training the command line", () -> client.start().waitFor());
             training.stop();
-            for (String name : List.of("start", "cli")) {
-                Path recorded = directory.resolve(name + ".aot");
-                Path cache = cache(environment, name);
-                if (recorded.toFile().length() == 0) {
-                    throw CommandException.failure(
-                            "the training run did not complete; " + cache + " was not created");
-                }
-                Files.move(recorded, cache, StandardCopyOption.REPLACE_EXISTING);
-                terminal.println("Created the AOT cache for Java " + version + ": " + cache);
+            install(
+                    router,
+                    cache(environment, "start", hasAot ? "aot" : "jsa"),
+                    invocation.terminal());
+            if (hasAot) {
+                install(cli, cache(environment, "cli", "aot"), invocation.terminal());
             }
         }
+    }
+
+    /** Replaces the earlier caches of a program, such that no process can open a partial file. */
+    private static void install(Path recorded, Path cache, Terminal terminal) throws IOException {
+        if (recorded.toFile().length() == 0) {
+            throw CommandException.failure(
+                    "the training run did not complete; " + cache + " was not created");
+        }
+        String program = String.valueOf(cache.getFileName()).split("-", 2)[0];
+        try (var earlier =
+                Files.newDirectoryStream(cache.resolveSibling("."), program + "-*.{aot,jsa,tmp}")) {
+            for (Path file : earlier) {
+                Files.deleteIfExists(file);
+            }
+        }
+        Path copy = cache.resolveSibling(program + "-" + ProcessHandle.current().pid() + ".tmp");
+        Files.copy(recorded, copy);
+        // The router may run as another user, like the jars from which the cache is derived.
+        Files.setPosixFilePermissions(copy, PosixFilePermissions.fromString("rw-r--r--"));
+        Files.move(copy, cache, StandardCopyOption.ATOMIC_MOVE);
+        terminal.println("Created " + cache);
     }
 }

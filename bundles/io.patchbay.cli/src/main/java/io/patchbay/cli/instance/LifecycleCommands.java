@@ -11,7 +11,6 @@ import io.patchbay.cli.connection.LocalInstance;
 import io.patchbay.json.Json;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -96,8 +95,7 @@ public final class LifecycleCommands {
     }
 
     private static void version(Invocation invocation) {
-        boolean isPrepared = Files.isReadable(AotTraining.cache(invocation.environment(), "start"));
-        String cache = isPrepared ? "AOT cache available" : "no AOT cache";
+        String cache = AotTraining.describeCache(invocation.environment());
         int release = Runtime.version().feature();
         Terminal terminal = invocation.terminal();
         terminal.println("Patchbay " + Environment.version());
