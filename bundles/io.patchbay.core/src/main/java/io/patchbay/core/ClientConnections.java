@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Accepts client connections from the transports and closes them on shutdown. Thread-safe. */
@@ -32,9 +33,14 @@ final class ClientConnections implements ConnectionAcceptor {
     private final HandshakeService handshakeService;
     private final Set<WampConnectionHandler> handlers = ConcurrentHashMap.newKeySet();
 
+    // Shared by all connections, which would otherwise each hold an instance.
+    private final Consumer<WampConnectionHandler> onClosed = this::onClosed;
+    private final BooleanSupplier sendsGoodbyeOnShutdown;
+
     ClientConnections(RouterContext context, HandshakeService handshakeService) {
         this.context = context;
         this.handshakeService = handshakeService;
+        this.sendsGoodbyeOnShutdown = () -> context.settings().sendsGoodbyeOnShutdown();
     }
 
     @Override
@@ -46,7 +52,7 @@ final class ClientConnections implements ConnectionAcceptor {
     public synchronized Optional<ConnectionHandler> open(
             Connection connection, Serializer serializer) {
         if (context.isDraining()
-                || handlers.size() >= context.limits().maxConnections()
+                || isFull()
                 || context.serializer(serializer.name()) != serializer) {
             return Optional.empty();
         }
@@ -59,8 +65,8 @@ final class ClientConnections implements ConnectionAcceptor {
                             state,
                             context,
                             handshakeService,
-                            () -> context.settings().sendsGoodbyeOnShutdown(),
-                            this::onClosed);
+                            sendsGoodbyeOnShutdown,
+                            onClosed);
             handlers.add(handler);
             return Optional.of(handler);
         } catch (RuntimeException | Error e) {
@@ -69,6 +75,11 @@ final class ClientConnections implements ConnectionAcceptor {
                     LOG, "Failed to create a codec; refusing the connection", serializer, e);
             return Optional.empty();
         }
+    }
+
+    private boolean isFull() {
+        int max = context.limits().maxConnections();
+        return max > 0 && handlers.size() >= max;
     }
 
     private void onClosed(WampConnectionHandler handler) {

@@ -47,7 +47,7 @@ class CoreSettingsTest {
         "call.timeout.max,     never,      a duration from 0",
         "registrations.max,    0,          an integer from 1",
         "outbound.limit,       4095B,      a size from 4KiB",
-        "connections.max,      2147483648, an integer from 1 to 2147483647",
+        "connections.max,      2147483648, an integer from 0 to 2147483647",
         "request.ids,          random,     'one of strict, loose'"
     })
     void reportsFileKeyValueAndConstraintForInvalidValue(

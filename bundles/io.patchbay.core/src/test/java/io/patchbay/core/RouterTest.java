@@ -427,7 +427,7 @@ class RouterTest {
                         Map.of("outbound.limit", "4095B"),
                         Map.of("slow.consumer.timeout", "0"),
                         Map.of("calls.pending.max", 0),
-                        Map.of("connections.max", 0),
+                        Map.of("connections.max", -1),
                         Map.of("request.ids", "lax"))) {
             router.modified(bad);
 

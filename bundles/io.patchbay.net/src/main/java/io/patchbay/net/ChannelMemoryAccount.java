@@ -8,8 +8,11 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.util.AttributeKey;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget;
+import io.patchbay.support.memory.RealmMemory;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.Optional;
 
 /**
  * Charges an accepted channel to a memory budget, and closes the channel when the budget sheds it.
@@ -25,7 +28,6 @@ public final class ChannelMemoryAccount {
     private static final AttributeKey<ChannelMemoryAccount> KEY =
             AttributeKey.valueOf(ChannelMemoryAccount.class, "memory");
     private static final int CHANNEL_BYTES = 5 * 1024;
-    static final int TLS_BYTES = 24 * 1024;
 
     /** Estimates are rounded up to this, so that most reads do not take the budget's lock. */
     private static final int STEP_BYTES = 4096;
@@ -34,6 +36,7 @@ public final class ChannelMemoryAccount {
     private final @Nullable EventLoops loops;
     private @Nullable Meter meter;
     private long overhead;
+    private int tlsBytes;
 
     private ChannelMemoryAccount(Channel channel, @Nullable EventLoops loops) {
         this.channel = channel;
@@ -42,7 +45,8 @@ public final class ChannelMemoryAccount {
 
     static void install(Channel channel, EventLoops loops, boolean tls) {
         var memory = new ChannelMemoryAccount(channel, loops);
-        memory.overhead = CHANNEL_BYTES + (tls ? TLS_BYTES : 0L);
+        memory.overhead = CHANNEL_BYTES;
+        memory.tlsBytes = tls ? TlsMemoryHandler.HANDSHAKE_BYTES : 0;
         channel.attr(KEY).set(memory);
         memory.markUnauthenticated();
     }
@@ -70,16 +74,35 @@ public final class ChannelMemoryAccount {
     /** Charges the channel to the budget for unauthenticated peers. */
     public void markUnauthenticated() {
         if (loops != null) {
-            chargeTo(loops.unauthenticatedBudget());
+            tls().ifPresent(TlsMemoryHandler::release);
+            tlsBytes = tlsBytes == 0 ? 0 : TlsMemoryHandler.HANDSHAKE_BYTES;
+            moveTo(loops.unauthenticatedBudget());
         }
     }
 
-    /** Charges the channel to a budget instead of the current one, if any. */
-    public void chargeTo(MemoryBudget budget) {
-        if (loops == null
-                || !channel.isOpen()
-                || isShed()
-                || (meter != null && meter.budget == budget)) {
+    /** Charges the channel to a realm instead of the current budget, if any. */
+    public void chargeTo(RealmMemory realm) {
+        if (canMoveTo(realm)) {
+            tls().ifPresent(
+                            tls -> {
+                                tls.chargeHttp(realm);
+                                tlsBytes = (int) tls.heapBytes();
+                            });
+            moveTo(realm);
+        }
+    }
+
+    /** Returns the accounting of TLS; empty for cleartext. */
+    Optional<TlsMemoryHandler> tls() {
+        return Optional.ofNullable(channel.pipeline().get(TlsMemoryHandler.class));
+    }
+
+    private boolean canMoveTo(MemoryBudget budget) {
+        return channel.isOpen() && !isShed() && (meter == null || meter.budget != budget);
+    }
+
+    private void moveTo(MemoryBudget budget) {
+        if (loops == null || !canMoveTo(budget)) {
             return;
         }
         MemoryAccount account = budget.open(new Peer(channel), closeLater(loops));
@@ -234,7 +257,8 @@ public final class ChannelMemoryAccount {
             long pending = outbound == null ? 0 : outbound.totalPendingWriteBytes();
             // The last unsent slice of a response retains all of it.
             output = pending == 0 ? 0 : Math.max(output, pending);
-            long estimate = Math.ceilDiv(overhead + input + output, STEP_BYTES) * STEP_BYTES;
+            long estimate =
+                    Math.ceilDiv(overhead + tlsBytes + input + output, STEP_BYTES) * STEP_BYTES;
             if (estimate < charged) {
                 account.shrinkTo(estimate);
                 charged = estimate;

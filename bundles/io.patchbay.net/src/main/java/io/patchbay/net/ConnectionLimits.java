@@ -10,8 +10,10 @@ public record ConnectionLimits(
                         "Maximum length of the accept queue. Linux caps it at"
                                 + " `net.core.somaxconn`.")
                 int backlog,
-        @Setting(key = "connections.max", byDefault = "100000")
-                @Description("Maximum number of open connections. 0 means no limit.")
+        @Setting(key = "connections.max", byDefault = "0")
+                @Description(
+                        "Maximum number of open connections. With 0, the listener accepts as many"
+                                + " as the file descriptors and the memory budgets allow.")
                 int total,
         @Setting(key = "connections.per.address.max", byDefault = "0")
                 @Description(

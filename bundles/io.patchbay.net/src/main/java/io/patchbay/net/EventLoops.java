@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The event loops shared by all connections, with one thread each. The same loops also accept
@@ -61,6 +62,8 @@ public final class EventLoops implements MetricSource {
     private final LiveSettings<NetSettings> liveSettings = new LiveSettings<>(NetSettings.class);
     private final NetSettings settings;
     private final MemoryBudget unauthenticatedBudget;
+    private final AtomicInteger connections = new AtomicInteger();
+    private final int maxConnections = HostLimits.maxConnections();
 
     @Activate
     public EventLoops(Map<String, Object> properties) {
@@ -131,15 +134,36 @@ public final class EventLoops implements MetricSource {
                 (double) node.used());
         sink.gauge(
                 "patchbay_memory_limit_bytes", "Memory budget of the node", (double) node.limit());
+        MemoryBudget tls = NodeMemory.SHARED.nativeRoot();
+        sink.gauge(
+                "patchbay_memory_native_bytes",
+                "Estimated native memory of authenticated TLS connections",
+                (double) tls.used());
+        sink.gauge(
+                "patchbay_memory_native_limit_bytes",
+                "Budget for that native memory, once a listener uses BoringSSL",
+                (double) tls.limit());
         for (PressureAction action : PressureAction.values()) {
             sink.counter(
                     "patchbay_memory_actions_total",
                     "Actions taken because of memory pressure: `back_pressure`, `refuse` or"
                             + " `disconnect`",
-                    (double) node.count(action),
+                    (double) (node.count(action) + tls.count(action)),
                     "action",
                     action.label());
         }
+    }
+
+    /**
+     * Counts a connection of any listener, and returns by how many the connections exceed what the
+     * file descriptors allow; not positive if they fit.
+     */
+    int countConnection() {
+        return connections.incrementAndGet() - maxConnections;
+    }
+
+    void uncountConnection() {
+        connections.decrementAndGet();
     }
 
     /** Makes an accepted channel close when its peer becomes unreachable. */

@@ -22,8 +22,8 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
     /** An authenticated peer that sends this much per frame timeout may continue its message. */
     private static final int MIN_PROGRESS_BYTES = 16 * 1024;
 
-    /** Input buffers up to this size are part of the fixed charge for a session. */
-    private static final int UNCHARGED_BYTES = 4 * 1024;
+    /** Input buffers up to this size are not worth an account. */
+    private static final int UNCHARGED_BYTES = 256;
 
     final NettyConnection connection;
     private final @Nullable Duration frameTimeout;

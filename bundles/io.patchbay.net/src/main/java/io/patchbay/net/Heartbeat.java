@@ -18,7 +18,7 @@ public final class Heartbeat {
     private static final int CHECKS_PER_INTERVAL = 3;
 
     private final NettyConnection connection;
-    private final Duration step;
+    private final Duration interval;
     private final Duration timeout;
     private final Runnable ping;
     private final Runnable onTimeout;
@@ -50,11 +50,11 @@ public final class Heartbeat {
             Runnable ping,
             Runnable onTimeout) {
         this.connection = connection;
-        this.step = Duration.ofNanos(interval.toNanos() / CHECKS_PER_INTERVAL);
+        this.interval = interval;
         this.timeout = timeout;
         this.ping = ping;
         this.onTimeout = onTimeout;
-        this.timer = connection.loop().schedule(this::check, step);
+        this.timer = connection.loop().schedule(this::check, step());
     }
 
     /** Records inbound data. Any data counts as a response to a ping. */
@@ -63,12 +63,16 @@ public final class Heartbeat {
         if (awaitingPong) {
             awaitingPong = false;
             timer.cancel();
-            timer = connection.loop().schedule(this::check, step);
+            timer = connection.loop().schedule(this::check, step());
         }
     }
 
     public void stop() {
         timer.cancel();
+    }
+
+    private Duration step() {
+        return Duration.ofNanos(interval.toNanos() / CHECKS_PER_INTERVAL);
     }
 
     private void check() {
@@ -99,7 +103,7 @@ public final class Heartbeat {
             ping.run();
         }
         dataReceived = false;
-        timer = connection.loop().schedule(this::check, awaitingPong ? timeout : step);
+        timer = connection.loop().schedule(this::check, awaitingPong ? timeout : step());
     }
 
     /**
@@ -113,7 +117,7 @@ public final class Heartbeat {
         boolean delayed = progress > 0 || buffered >= BYTES_PER_TIMEOUT;
         if (!awaitingPong || progress == 0) {
             double timeouts =
-                    awaitingPong ? 1 : (double) step.toNanos() / Math.max(1, timeout.toNanos());
+                    awaitingPong ? 1 : (double) step().toNanos() / Math.max(1, timeout.toNanos());
             buffered = Math.max(0, buffered - (long) (timeouts * BYTES_PER_TIMEOUT));
         }
         buffered = Math.min(buffered + progress, MAX_EXTRA_TIMEOUTS * BYTES_PER_TIMEOUT);

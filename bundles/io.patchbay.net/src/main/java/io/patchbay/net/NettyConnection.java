@@ -7,10 +7,11 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.patchbay.api.transport.CloseReason;
-import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor.Timer;
+import io.patchbay.spi.transport.SharedMessage;
+import io.patchbay.spi.transport.SharingConnection;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Uri;
@@ -31,7 +32,7 @@ import java.util.Arrays;
  * deliver messages only while {@link #isReading} is true.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // outcomes reach the pipeline's handlers
-public abstract class NettyConnection implements Connection {
+public abstract class NettyConnection implements SharingConnection {
     /** The time that a peer has to receive the remaining bytes and close its side. */
     public static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
@@ -60,6 +61,11 @@ public abstract class NettyConnection implements Connection {
      */
     private static final int MAX_BATCH_BYTES = 16 * 1024;
 
+    /** The chunks of the backlog that are written before other connections get their turn. */
+    private static final int MAX_CHUNKS_PER_TURN = 16;
+
+    private static final Duration MEMORY_RETRY_DELAY = Duration.ofMillis(100);
+
     private final Channel channel;
     private final NettyLoop loop;
     private final ConnectionInfo info;
@@ -67,6 +73,7 @@ public abstract class NettyConnection implements Connection {
     private final WriteProgressCounter progress = new WriteProgressCounter();
     private @Nullable ConnectionHandler handler;
     private @Nullable ByteBuf batch;
+    private @Nullable OutputBacklog backlog;
     private @Nullable Timer closeTimer;
     private int batchBytes = MIN_BATCH_BYTES;
     private boolean flushScheduled;
@@ -165,7 +172,11 @@ public abstract class NettyConnection implements Connection {
     public final void markAuthenticated() {
         authenticated = true;
         hasAuthenticated = true;
-        ChannelMemoryAccount.of(channel).markAuthenticated();
+        ChannelMemoryAccount memory = ChannelMemoryAccount.of(channel);
+        memory.markAuthenticated();
+        if (!realm.equals(NO_REALM)) {
+            memory.tls().ifPresent(tls -> tls.chargeSession(NodeMemory.SHARED.realm(realm)));
+        }
     }
 
     @Override
@@ -176,9 +187,7 @@ public abstract class NettyConnection implements Connection {
 
     @Override
     public long overheadBytes() {
-        return channel.pipeline().get(SslHandler.class) == null
-                ? 0
-                : ChannelMemoryAccount.TLS_BYTES;
+        return ChannelMemoryAccount.of(channel).tls().map(TlsMemoryHandler::heapBytes).orElse(0L);
     }
 
     /** See {@link ChannelMemoryAccount#openInputAccount}. */
@@ -262,6 +271,36 @@ public abstract class NettyConnection implements Connection {
         out.writeBytes(tail, tailOffset, tailLength);
     }
 
+    @Override
+    public void send(SharedMessage message) {
+        ByteBuf header = Unpooled.buffer(MAX_HEADER_BYTES);
+        writeHeader(header, message.bytes().length);
+        send(header, message.bytes(), message);
+    }
+
+    /**
+     * Sends a frame without copying its payload.
+     *
+     * @param header the frame header, which this method releases
+     * @param payload the bytes of the message, or a variant of them
+     */
+    protected final void send(ByteBuf header, byte[] payload, SharedMessage message) {
+        if (closing) {
+            header.release();
+            message.release();
+            return;
+        }
+        if (batch != null) {
+            writeBatch(batch);
+        }
+        if (backlog == null) {
+            backlog = new OutputBacklog(message.budget());
+        }
+        backlog.add(header);
+        backlog.add(payload, message);
+        flushLater();
+    }
+
     /**
      * Returns the buffer for the next frame of about the given size. It is flushed at the end of
      * this event loop iteration.
@@ -273,7 +312,8 @@ public abstract class NettyConnection implements Connection {
             out = null;
         }
         if (out == null) {
-            out = channel.alloc().directBuffer(Math.max(batchBytes, bytes));
+            int capacity = loop.hasManyUnflushed() ? bytes : Math.max(batchBytes, bytes);
+            out = channel.alloc().directBuffer(capacity);
             batch = out;
         }
         flushLater();
@@ -282,10 +322,25 @@ public abstract class NettyConnection implements Connection {
 
     @Override
     public final long pendingBytes() {
+        ByteBuf unflushed = batch; // read once, because other threads sample the queue
+        return channelBytes()
+                + backlogBytes()
+                + (unflushed == null ? 0 : unflushed.readableBytes());
+    }
+
+    @Override
+    public final long pendingSharedBytes() {
+        return backlog == null ? 0 : backlog.sharedBytes();
+    }
+
+    private long channelBytes() {
         ChannelOutboundBuffer outbound = channel.unsafe().outboundBuffer();
-        long channelBytes = outbound == null ? 0 : outbound.totalPendingWriteBytes();
-        ByteBuf unwritten = batch; // read once, because other threads sample the queue
-        return unwritten == null ? channelBytes : channelBytes + unwritten.readableBytes();
+        return outbound == null ? 0 : outbound.totalPendingWriteBytes();
+    }
+
+    private long backlogBytes() {
+        OutputBacklog queued = backlog;
+        return queued == null ? 0 : queued.pendingBytes();
     }
 
     @Override
@@ -301,7 +356,7 @@ public abstract class NettyConnection implements Connection {
 
     /** Returns the value of {@link #writtenBytes} at which all flushed data has been written. */
     final long flushedBytes() {
-        return progress.sample(channel) + progress.unwritten();
+        return progress.sample(channel) + progress.unwritten() + backlogBytes();
     }
 
     /** Returns whether progress extends this peer's timeouts, which requires authentication. */
@@ -407,6 +462,10 @@ public abstract class NettyConnection implements Connection {
             batch.release();
             batch = null;
         }
+        if (backlog != null) {
+            backlog.clear();
+            backlog = null;
+        }
         if (closeTimer != null) {
             closeTimer.cancel();
         }
@@ -427,13 +486,45 @@ public abstract class NettyConnection implements Connection {
         }
         channel.flush();
         progress.sample(channel);
+        writeBacklog();
         checkDrained();
+    }
+
+    /** Writes chunks for as long as the socket takes each of them entirely. */
+    private void writeBacklog() {
+        OutputBacklog queued = backlog;
+        if (queued == null) {
+            return;
+        }
+        for (int i = 0; i < MAX_CHUNKS_PER_TURN && isWritable() && queued.hasChunk(); i++) {
+            write(queued.nextChunk(channel.alloc()));
+            channel.flush();
+            progress.sample(channel);
+        }
+        if (queued.isEmpty()) {
+            backlog = null;
+        }
+        if (pendingBytes() > 0) {
+            queued.budget().onWriteDeferred();
+        }
+    }
+
+    private boolean isWritable() {
+        return channel.isActive() && channelBytes() == 0;
     }
 
     private void writeBatch(ByteBuf out) {
         int bytes = out.readableBytes();
         batchBytes = Math.clamp((batchBytes + bytes) / 2, MIN_BATCH_BYTES, MAX_BATCH_BYTES);
         batch = null;
+        if (backlog == null) {
+            write(out);
+        } else {
+            backlog.add(out);
+        }
+    }
+
+    private void write(ByteBuf out) {
         progress.sample(channel);
         channel.write(out, channel.voidPromise());
         progress.sample(channel);
@@ -444,16 +535,27 @@ public abstract class NettyConnection implements Connection {
             onAllWritten();
         } else if (!awaitingDrain) {
             awaitingDrain = true;
-            // The empty write completes after all earlier ones. The channel still counts it as
-            // pending in the listener, so check in a later task.
-            channel.writeAndFlush(Unpooled.EMPTY_BUFFER)
-                    .addListener(future -> loop.execute(this::onDrainMarkerWritten));
+            awaitDrain();
         }
     }
 
-    private void onDrainMarkerWritten() {
+    private void awaitDrain() {
+        if (backlog != null && isWritable()) {
+            // Unlike a queued task, a timer runs only after the loop has polled for I/O.
+            Duration delay = backlog.hasChunk() ? Duration.ZERO : MEMORY_RETRY_DELAY;
+            loop.schedule(this::continueDraining, delay);
+        } else {
+            // The empty write completes after all earlier ones. The channel still counts it as
+            // pending in the listener, so check in a later task.
+            channel.writeAndFlush(Unpooled.EMPTY_BUFFER)
+                    .addListener(future -> loop.execute(this::continueDraining));
+        }
+    }
+
+    private void continueDraining() {
         awaitingDrain = false;
         if (channel.isActive()) {
+            writeBacklog();
             checkDrained();
         }
     }

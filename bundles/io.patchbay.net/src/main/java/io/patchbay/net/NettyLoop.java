@@ -20,6 +20,8 @@ public final class NettyLoop implements EventLoopExecutor {
     /** The length of {@link #scratch}. */
     public static final int SCRATCH_BYTES = 64 * 1024;
 
+    private static final int MANY_CONNECTIONS = 256;
+
     private final EventLoop eventLoop;
     private final int index;
     private final byte[] scratch = new byte[SCRATCH_BYTES];
@@ -103,6 +105,11 @@ public final class NettyLoop implements EventLoopExecutor {
             eventLoop.execute(flush);
         }
         dirty.add(connection);
+    }
+
+    /** Returns whether so many connections await the flush that spare capacity would add up. */
+    boolean hasManyUnflushed() {
+        return dirty.size() > MANY_CONNECTIONS;
     }
 
     /** Releases the read buffer after the loop's thread has terminated. */

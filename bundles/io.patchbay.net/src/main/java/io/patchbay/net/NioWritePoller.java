@@ -2,7 +2,8 @@ package io.patchbay.net;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.netty.channel.nio.AbstractNioChannel;
 
@@ -15,19 +16,20 @@ import java.util.concurrent.TimeUnit;
  * Retries blocked writes periodically. The selector reports a socket as writable only once much of
  * its buffer is free, which can take a slow reader minutes.
  */
-final class NioWritePoller extends ChannelInboundHandlerAdapter {
+final class NioWritePoller extends ChannelOutboundHandlerAdapter {
     private static final long INTERVAL_MILLIS = 250;
 
     private @Nullable Future<?> timer;
 
     @Override
-    public void channelWritabilityChanged(ChannelHandlerContext context) {
+    public void flush(ChannelHandlerContext context) {
+        context.flush();
         schedule(context.channel());
-        context.fireChannelWritabilityChanged();
     }
 
     private void schedule(Channel channel) {
-        if (timer == null && channel.isActive() && !channel.isWritable()) {
+        ChannelOutboundBuffer outbound = channel.unsafe().outboundBuffer();
+        if (timer == null && channel.isActive() && outbound != null && !outbound.isEmpty()) {
             EventLoop loop = channel.eventLoop();
             timer = loop.schedule(() -> poll(channel), INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         }

@@ -18,6 +18,8 @@ import io.patchbay.support.crypto.CertificateExpiry;
 import io.patchbay.support.crypto.Pem;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.health.ProblemReporter;
+import io.patchbay.support.memory.MemoryPolicy;
+import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.support.reload.FileWatch;
 
 import org.jspecify.annotations.Nullable;
@@ -259,6 +261,7 @@ final class ServerTlsContext implements AutoCloseable {
                 var builder = SslContextBuilder.forServer(keys).sslProvider(SslProvider.JDK);
                 return new Generation(build(builder, clientCas), keys, clientCas);
             }
+            NodeMemory.SHARED.setNativeLimit(MemoryPolicy.nativeBytes(HostLimits.memoryBytes()));
             // Without the cache, Netty would encode and parse the key for every handshake.
             var cached =
                     new OpenSslCachingX509KeyManagerFactory(new KeyManagerFactoryWrapper(keys));

@@ -1,6 +1,7 @@
 package io.patchbay.net;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.util.NetUtil;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.metrics.MetricSource.Sink;
@@ -50,6 +51,7 @@ public final class SocketListener implements AutoCloseable {
     private final PerAddressLimiter addressLimiter = new PerAddressLimiter();
     private final ProblemReporter problems = new ProblemReporter();
     private final AtomicInteger connections = new AtomicInteger();
+    private final ChannelFutureListener onConnectionClosed = closed -> uncountConnection();
     private final LongAdder overLimit = new LongAdder();
     private final LongAdder untrusted = new LongAdder();
     private volatile @Nullable Configuration current;
@@ -331,9 +333,13 @@ public final class SocketListener implements AutoCloseable {
         ListenerSettings settings = configuration.settings;
         loops.transport().exposeWriteProgress().accept(channel);
         int count = connections.incrementAndGet();
-        channel.closeFuture().addListener(closed -> connections.decrementAndGet());
+        int beyondDescriptors = loops.countConnection();
+        channel.closeFuture().addListener(onConnectionClosed);
         socket.connections.add(channel);
-        int excess = settings.limits().total() == 0 ? 0 : count - settings.limits().total();
+        int excess =
+                settings.limits().total() == 0
+                        ? beyondDescriptors
+                        : count - settings.limits().total();
         if (excess > MAX_PENDING_REJECTIONS || !admitByAddress(channel, settings)) {
             overLimit.increment();
             NettyChannels.reportRefusal(
@@ -363,8 +369,14 @@ public final class SocketListener implements AutoCloseable {
                 return;
             }
             pacer.install(channel);
+            TlsMemoryHandler.install(channel);
         }
         initializer.initChannel(this, channel, excess > 0);
+    }
+
+    private void uncountConnection() {
+        connections.decrementAndGet();
+        loops.uncountConnection();
     }
 
     /**

@@ -10,6 +10,7 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.testsupport.StubSharedMessage;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -83,6 +84,49 @@ class SlowPeerTest {
             run(1, 10);
             assertThat(connection.writtenBytes()).isEqualTo(10L * i);
         }
+    }
+
+    @Test
+    void copiesOneChunkOfASharedMessageAtATime() {
+        var message = new StubSharedMessage(new byte[1_000_000]);
+        connection.send(message);
+        run(3, 100_000);
+
+        assertThat(connection.writtenBytes()).isBetween(300_000L, 310_000L);
+        assertThat(connection.pendingBytes() - connection.pendingSharedBytes())
+                .isLessThan(OutputBacklog.CHUNK_BYTES + 1000);
+        assertThat(message.wasDeferred()).isTrue();
+        assertThat(message.releases()).isZero();
+
+        run(3, 1_000_000);
+        assertThat(connection.pendingBytes()).isZero();
+        assertThat(message.releases()).isOne();
+    }
+
+    @Test
+    void sharedMessageWaitsForMemory() {
+        var message = new StubSharedMessage(new byte[100_000]);
+        message.setMayCopy(false);
+        connection.send(message);
+        run(2, 1_000_000);
+        assertThat(connection.writtenBytes()).isZero();
+
+        message.setMayCopy(true);
+        run(2, 1_000_000);
+
+        assertThat(connection.pendingBytes()).isZero();
+    }
+
+    @Test
+    void releasesSharedMessagesThatItCannotSend() {
+        var message = new StubSharedMessage(new byte[100_000]);
+        connection.send(message);
+        run(1, 10);
+
+        connection.onDisconnected();
+        connection.send(message);
+
+        assertThat(message.releases()).isEqualTo(2);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.patchbay.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -71,6 +72,27 @@ class SocketListenerTest {
         }
         await().until(() -> listener.connections() == 0);
         listener.close();
+    }
+
+    @Test
+    void flagsConnectionsBeyondTheDescriptorsUnlessTheListenerHasItsOwnLimit() throws IOException {
+        assertThat(HostLimits.maxConnections(20_000)).isBetween(18_000, 19_000);
+        assertThat(HostLimits.maxConnections(256)).isEqualTo(128);
+        assumeTrue(HostLimits.maxConnections() < 10_000_000, "the descriptors are not limited");
+        while (loops.countConnection() < 0) {
+            // Other listeners use up the descriptors.
+        }
+
+        try (SocketListener derived = open(0);
+                SocketListener own = open(10);
+                Socket first = connect(derived)) {
+            assertThat(first.getInputStream().read()).isEqualTo('x');
+            try (Socket second = connect(own)) {
+                assertThat(second.getInputStream().read()).isEqualTo('x');
+            }
+        }
+
+        assertThat(accepted).containsExactly(true, false);
     }
 
     @Test

@@ -68,6 +68,29 @@ class AnonymousSessionMemoryIT {
         RouterProcess.eventually().until(() -> router.metric("patchbay_memory_bytes") < 1_000_000);
     }
 
+    /** Copies of the event would need twice the node's budget. */
+    @Test
+    void deliversLargeEventToAllSubscribers() throws Exception {
+        String text = "x".repeat(4_000_000);
+        var subscribers = new ArrayList<Client>();
+        try (Client publisher = Client.overRawSocket(port, Format.JSON)) {
+            for (int i = 0; i < 50; i++) {
+                subscribers.add(Client.overRawSocket(port, Format.JSON));
+                subscribers.getLast().subscribe("com.example.large");
+            }
+
+            publisher.request(Wamp.PUBLISH, Map.of(), "com.example.large", List.of(text));
+
+            for (Client subscriber : subscribers) {
+                assertThat(subscriber.expect(Wamp.EVENT)).endsWith(List.of(text));
+            }
+        } finally {
+            for (Client subscriber : subscribers) {
+                subscriber.close();
+            }
+        }
+    }
+
     @Test
     void dropsEventThatGrowsTooLargeWhenTranscoded() throws Exception {
         try (Client subscriber = Client.overRawSocket(port, Format.JSON);

@@ -4,7 +4,10 @@ import io.patchbay.api.transport.Connection;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.session.EncodedEvent;
 import io.patchbay.core.session.SessionOutput;
+import io.patchbay.core.session.SharedEncoding;
 import io.patchbay.spi.traffic.SessionCounters;
+import io.patchbay.spi.transport.SharedMessage;
+import io.patchbay.spi.transport.SharingConnection;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.ToClient;
@@ -15,10 +18,13 @@ import io.patchbay.wamp.codec.ProtocolViolationException;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Objects;
+
 /** The session output for a client connected through a transport. */
 final class ConnectionOutput implements SessionOutput {
     private final WampConnectionHandler handler;
     private final Connection connection;
+    private final @Nullable SharingConnection sharing;
     private final MessageCodec codec;
     private final LoopState loopState;
     private @Nullable SessionCounters traffic;
@@ -32,6 +38,7 @@ final class ConnectionOutput implements SessionOutput {
             LoopState loopState) {
         this.handler = handler;
         this.connection = connection;
+        this.sharing = connection instanceof SharingConnection capable ? capable : null;
         this.codec = codec;
         this.loopState = loopState;
     }
@@ -77,6 +84,33 @@ final class ConnectionOutput implements SessionOutput {
         if (traffic != null) {
             traffic.sent(bytes);
         }
+    }
+
+    @Override
+    public @Nullable SharedEncoding share(EncodedEvent event) {
+        try {
+            return sharing == null ? null : event.share(codec, connection.maxMessageBytes());
+        } catch (RuntimeException | Error e) {
+            closeAfterFailure(e);
+            return null;
+        }
+    }
+
+    @Override
+    public boolean send(SharedMessage event) {
+        try {
+            count(Message.EVENT, event.bytes().length);
+            Objects.requireNonNull(sharing).send(event);
+            return true;
+        } catch (RuntimeException | Error e) {
+            event.release();
+            return closeAfterFailure(e);
+        }
+    }
+
+    @Override
+    public long pendingSharedBytes() {
+        return sharing == null ? 0 : sharing.pendingSharedBytes();
     }
 
     /**

@@ -404,7 +404,8 @@ public final class Handshake {
 
     private void admit(Identity identity) {
         Realm joinedRealm = Objects.requireNonNull(realm);
-        if (!SessionMemory.admitsSession(joinedRealm.policy().memory(), id)) {
+        if (!SessionMemory.admitsSession(
+                joinedRealm.policy().memory(), id, client.info().secure())) {
             abort(WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
             return;
         }

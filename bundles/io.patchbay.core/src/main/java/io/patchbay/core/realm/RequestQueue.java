@@ -23,7 +23,7 @@ final class RequestQueue {
 
     private final RouterSession session;
     private final SessionOutput output;
-    private final Deque<Runnable> tasks = new ArrayDeque<>();
+    private final Deque<Runnable> tasks = new ArrayDeque<>(0);
 
     /** The bytes added since the queue was last empty. */
     private long bytes;

@@ -44,8 +44,10 @@ public record SessionLimits(
         @Setting(key = "registrations.max", byDefault = "200000", min = "1")
                 @Description("Maximum number of registrations per session.")
                 int maxRegistrations,
-        @Setting(key = "connections.max", byDefault = "1000000", min = "1")
-                @Description("Maximum number of client connections over all transports.")
+        @Setting(key = "connections.max", byDefault = "0")
+                @Description(
+                        "Maximum number of client connections over all transports. 0 leaves the"
+                                + " limit to the memory budget.")
                 int maxConnections,
         @Setting(key = "request.ids", byDefault = "loose")
                 @Description(

@@ -11,7 +11,7 @@ import io.patchbay.wamp.Dict;
 /** The features that a client supports in each role. Immutable. */
 public final class ClientFeatures {
     public static final ClientFeatures NONE =
-            new ClientFeatures(new long[ClientRole.values().length]);
+            new ClientFeatures(new int[ClientRole.values().length]);
 
     /** The features of an in-process client. */
     public static final ClientFeatures LOCAL =
@@ -19,10 +19,16 @@ public final class ClientFeatures {
                     .with(ClientRole.CALLER, PROGRESSIVE_CALL_RESULTS)
                     .with(ClientRole.CALLEE, CALL_CANCELING);
 
-    /** One feature bit mask per role. */
-    private final long[] masks;
+    static {
+        if (Feature.values().length > Integer.SIZE) {
+            throw new IllegalStateException("the features do not fit a bit mask");
+        }
+    }
 
-    private ClientFeatures(long[] masks) {
+    /** One feature bit mask per role. */
+    private final int[] masks;
+
+    private ClientFeatures(int[] masks) {
         this.masks = masks;
     }
 
@@ -32,7 +38,7 @@ public final class ClientFeatures {
 
     /** Returns a copy with features added to one role. */
     public ClientFeatures with(ClientRole role, Feature... additional) {
-        long[] changed = masks.clone();
+        int[] changed = masks.clone();
         for (Feature feature : additional) {
             changed[role.ordinal()] |= bit(feature);
         }
@@ -54,7 +60,7 @@ public final class ClientFeatures {
      * and wampy.js rely on them; the dealer discards those that follow a cancellation.
      */
     public static ClientFeatures of(Dict roles) {
-        long[] masks = NONE.masks.clone();
+        int[] masks = NONE.masks.clone();
         for (ClientRole role : ClientRole.values()) {
             masks[role.ordinal()] = mask(roles.dict(role.wireName()).dict("features"));
         }
@@ -65,16 +71,16 @@ public final class ClientFeatures {
         return new ClientFeatures(masks);
     }
 
-    private static long mask(Dict features) {
+    private static int mask(Dict features) {
         // The specification's section on progressive invocations uses this alternative spelling.
-        long mask = features.bool("call_cancelling", false) ? bit(CALL_CANCELING) : 0;
+        int mask = features.bool("call_cancelling", false) ? bit(CALL_CANCELING) : 0;
         for (Feature feature : Feature.values()) {
             mask |= features.bool(feature.wireName(), false) ? bit(feature) : 0;
         }
         return mask;
     }
 
-    private static long bit(Feature feature) {
-        return 1L << feature.ordinal();
+    private static int bit(Feature feature) {
+        return 1 << feature.ordinal();
     }
 }

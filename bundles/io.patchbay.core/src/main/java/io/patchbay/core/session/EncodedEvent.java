@@ -14,12 +14,27 @@ import java.util.List;
  * the bytes. Thread-safe.
  */
 public final class EncodedEvent {
+    /** Copies are written more efficiently, so an event is shared only beyond this total. */
+    private static final int MAX_COPIED_BYTES = 512 * 1024;
+
     private final Event event;
     private final @Nullable String shardKey;
     private @Nullable Encoded lastUsed;
     private @Nullable List<Encoded> encodings;
 
-    private record Encoded(Format format, byte @Nullable [] bytes) {}
+    /** Event loops may lose each other's updates, which only permits a few more copies. */
+    private int copiedBytes;
+
+    private static final class Encoded {
+        final Format format;
+        final byte @Nullable [] bytes;
+        volatile @Nullable SharedEncoding shared;
+
+        Encoded(Format format, byte @Nullable [] bytes) {
+            this.format = format;
+            this.bytes = bytes;
+        }
+    }
 
     /**
      * @param shardKey the shard that receives the event, in addition to unsharded subscribers, or
@@ -44,10 +59,41 @@ public final class EncodedEvent {
      * encode. The codec must belong to the calling thread.
      */
     public byte @Nullable [] bytes(MessageCodec codec) {
+        return encoded(codec).bytes;
+    }
+
+    /**
+     * Returns the encoding that a subscriber should send by reference, or {@code null} if it gets a
+     * copy or the event exceeds its size limit. The codec must belong to the calling thread.
+     */
+    public @Nullable SharedEncoding share(MessageCodec codec, int maxMessageBytes) {
+        Encoded encoded = encoded(codec);
+        byte[] bytes = encoded.bytes;
+        if (bytes == null
+                || bytes.length <= SessionMemory.ALLOWANCE_BYTES
+                || bytes.length > maxMessageBytes) {
+            return null;
+        }
+        if (bytes.length <= MAX_COPIED_BYTES - copiedBytes) {
+            copiedBytes += bytes.length;
+            return null;
+        }
+        SharedEncoding shared = encoded.shared;
+        return shared == null ? startSharing(encoded, bytes) : shared;
+    }
+
+    private synchronized SharedEncoding startSharing(Encoded encoded, byte[] bytes) {
+        SharedEncoding shared = encoded.shared;
+        if (shared == null) {
+            shared = new SharedEncoding(bytes);
+            encoded.shared = shared;
+        }
+        return shared;
+    }
+
+    private Encoded encoded(MessageCodec codec) {
         Encoded encoded = lastUsed;
-        return encoded != null && encoded.format == codec.format()
-                ? encoded.bytes
-                : getOrEncode(codec).bytes;
+        return encoded != null && encoded.format == codec.format() ? encoded : getOrEncode(codec);
     }
 
     private synchronized Encoded getOrEncode(MessageCodec codec) {

@@ -4,6 +4,7 @@ import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.runtime.Sender;
 import io.patchbay.spi.traffic.TraceStep;
+import io.patchbay.spi.transport.SharedMessage;
 import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.wamp.Message.ToClient;
 import io.patchbay.wamp.Payload;
@@ -183,8 +184,14 @@ public final class OutboundQueue {
         }
         Payload payload = event.event().payload();
         int bytes = payload.length();
-        Admission admission = offer(Kind.EVENT, bytes, publisher);
-        if (admission.isRefused() || !output.send(event)) {
+        // A decoded payload has no length until it is encoded.
+        boolean mayBeLarge = bytes > SessionMemory.ALLOWANCE_BYTES || payload.format() == null;
+        SharedEncoding shared = mayBeLarge ? output.share(event) : null;
+        Admission admission =
+                shared == null
+                        ? offer(Kind.EVENT, bytes, publisher)
+                        : sendShared(shared, publisher);
+        if (admission.isRefused() || (shared == null && !output.send(event))) {
             onEventDropped();
             session.countDrop();
             trace.step(TraceStep.Kind.DROPPED, session, admission.dropCause(), Payload.EMPTY);
@@ -194,6 +201,22 @@ public final class OutboundQueue {
         if (isCongested(chargeQueued())) {
             slowConsumer().queued(bytes, publisher == session);
         }
+    }
+
+    /** Sends an event whose bytes are charged once, by the rules of {@link #offer}. */
+    private Admission sendShared(SharedEncoding encoding, FlowControlled publisher) {
+        FlowControlled sender = publisher.flowControlFor(session.id());
+        if (isCongested() && !slowConsumer().admit(sender, encoding.bytes().length)) {
+            return Admission.QUEUE_FULL;
+        }
+        SharedMessage reference = memory.tryShare(encoding, session.policy().memory(), output);
+        if (reference != null) {
+            return output.send(reference) ? Admission.ACCEPTED : Admission.QUEUE_FULL;
+        }
+        if (isCongested()) {
+            slowConsumer().admit(sender, 0);
+        }
+        return Admission.NO_MEMORY;
     }
 
     public void setGapListener(GapListener listener) {

@@ -131,10 +131,15 @@ public final class RouterSession implements Session, FlowControlled {
 
     /** Charges the session itself; {@link #close} releases it. */
     public void chargeSession() {
+        Dict extra = identity.authextra();
+        long extraBytes = extra.isEmpty() ? 0 : DecodeBudget.sizeOf(extra.asMap());
+        long roleBytes = identity.roles().isEmpty() ? 0 : DecodeBudget.sizeOf(identity.roles());
         memory.account()
                 .reserve(
                         SessionMemory.SESSION_BYTES
-                                + DecodeBudget.sizeOf(identity.authextra().asMap()));
+                                + identity.authid().length()
+                                + extraBytes
+                                + roleBytes);
     }
 
     /**

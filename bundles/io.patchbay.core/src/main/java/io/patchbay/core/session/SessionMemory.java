@@ -1,10 +1,13 @@
 package io.patchbay.core.session;
 
 import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.spi.transport.SharedMessage;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.support.memory.MemoryBudget.Use;
+import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.support.memory.PressureAction;
+import io.patchbay.support.memory.RealmMemory;
 
 import org.jspecify.annotations.Nullable;
 
@@ -15,8 +18,8 @@ import java.util.function.LongSupplier;
  * Charges the state and the outbound queue of a session, or the queue of a cluster channel, to a
  * memory account. All sizes are in bytes. Confined to the event loop.
  *
- * <p>The account is grown in steps and trimmed by a timer, so that routing a message normally only
- * updates fields of this object.
+ * <p>State is charged exactly. For traffic, the account is grown in steps and trimmed by a timer,
+ * so that routing a message normally only updates fields of this object.
  */
 public final class SessionMemory {
 
@@ -24,13 +27,16 @@ public final class SessionMemory {
     public static final String EXHAUSTED =
             "memory limit reached: the session or its realm has exhausted its share of the router's memory";
 
-    /** The estimated size of a session with its connection, small buffers and a few calls. */
-    public static final int SESSION_BYTES = 8 * 1024;
+    /** The size of an idle session with its socket, as measured by {@code bench load idle}. */
+    public static final long SESSION_BYTES = MemoryPolicy.objectBytes(3136);
 
-    /** The part of {@link #SESSION_BYTES} that state and output may use. */
-    private static final int ALLOWANCE_BYTES = 2 * 1024;
+    /**
+     * The traffic that is not charged. It lets an idle session make a call or receive a small event
+     * without a lock and a timer, even if other sessions have filled the realm.
+     */
+    static final int ALLOWANCE_BYTES = 1024;
 
-    private static final int STEP_BYTES = 4 * 1024;
+    private static final int STEP_BYTES = 1024;
 
     /** A larger surplus is returned at once, because other sessions may need it. */
     private static final int MAX_SURPLUS_BYTES = 512 * 1024;
@@ -44,11 +50,12 @@ public final class SessionMemory {
     private final EventLoopExecutor loop;
     private final LongSupplier pendingBytes;
 
-    /** The bytes held apart from the outbound queue. Starts below zero by the allowance. */
-    private long held = -ALLOWANCE_BYTES;
+    /** The bytes held apart from the outbound queue. */
+    private long held;
 
     private long reserved;
     private EventLoopExecutor.@Nullable Timer trimTimer;
+    private @Nullable SharedEvents sharedEvents;
     private boolean isConstrained;
     private boolean isClosed;
 
@@ -62,10 +69,16 @@ public final class SessionMemory {
     }
 
     /** Returns whether a realm has room for another session. Counts and logs a refusal. */
-    public static boolean admitsSession(MemoryBudget realm, long session) {
-        boolean fits = realm.available(Use.STATE) >= SESSION_BYTES;
+    public static boolean admitsSession(RealmMemory realm, long session, boolean isSecure) {
+        // Native memory holds no messages, so sessions need to leave no room for them.
+        return hasRoom(realm, Use.STATE, session)
+                && (!isSecure || hasRoom(realm.nativeMemory(), Use.TRAFFIC, session));
+    }
+
+    private static boolean hasRoom(MemoryBudget budget, Use use, long session) {
+        boolean fits = budget.available(use) >= SESSION_BYTES;
         if (!fits) {
-            realm.report(PressureAction.REFUSE, "new session " + session);
+            budget.report(PressureAction.REFUSE, "new session " + session);
         }
         return fits;
     }
@@ -77,11 +90,44 @@ public final class SessionMemory {
 
     /** Charges memory until {@link #release}; returns false, charging nothing, if it is refused. */
     public boolean tryCharge(long bytes, Use use) {
-        boolean fits = admits(bytes, use);
+        boolean fits = use == Use.STATE ? admitsState(bytes) : admits(bytes, use);
         if (fits) {
             held += bytes;
         }
         return fits;
+    }
+
+    private boolean admitsState(long bytes) {
+        long missing = Math.min(bytes, needed() + bytes - reserved);
+        if (missing <= 0) {
+            return true;
+        }
+        boolean fits = account.tryReserve(missing, Use.STATE);
+        reserved += fits ? missing : 0;
+        return fits;
+    }
+
+    /** Returns a reference to a shared event for the output, or null if it is refused. */
+    @Nullable SharedMessage tryShare(
+            SharedEncoding encoding, MemoryBudget realm, SessionOutput output) {
+        SharedEvents events =
+                sharedEvents == null ? new SharedEvents(this, realm, output) : sharedEvents;
+        SharedMessage reference = events.tryAdd(encoding);
+        sharedEvents = events.isEmpty() ? null : events;
+        updateConstrained();
+        return reference;
+    }
+
+    void onSharedReleased() {
+        if (sharedEvents != null && sharedEvents.isEmpty()) {
+            sharedEvents = null;
+        }
+    }
+
+    /** Charges what the output has copied of shared events, and watches those that it holds. */
+    void onWriteDeferred() {
+        onQueued();
+        scheduleTrim();
     }
 
     /** Charges memory that cannot be refused, which may disconnect this or another session. */
@@ -103,7 +149,7 @@ public final class SessionMemory {
     /** Like {@link #admits(long, Use)}, for a caller that has just read the size of the queue. */
     boolean admits(long pending, long bytes, Use use) {
         long missing = needed(pending) + bytes - reserved;
-        if (missing <= 0) {
+        if (missing <= ALLOWANCE_BYTES) {
             return true;
         }
         long more = roundUp(missing);
@@ -120,7 +166,7 @@ public final class SessionMemory {
     /** Like {@link #onQueued()}, for a caller that has just read the size of the queue. */
     void onQueued(long pending) {
         long missing = needed(pending) - reserved;
-        if (missing > 0) {
+        if (missing > ALLOWANCE_BYTES) {
             long more = roundUp(missing);
             account.reserve(more);
             onGrown(more);
@@ -129,13 +175,13 @@ public final class SessionMemory {
 
     /** Returns a large surplus at once and a small one later. */
     void onFreed() {
-        if (reserved == 0) {
+        if (reserved <= held) {
             return;
         }
         long surplus = reserved - needed();
         if (surplus > MAX_SURPLUS_BYTES) {
             trim();
-        } else if (surplus >= STEP_BYTES) {
+        } else if (surplus > 0) {
             scheduleTrim();
         }
     }
@@ -170,7 +216,8 @@ public final class SessionMemory {
     }
 
     private long needed(long pending) {
-        return (isClosed ? -ALLOWANCE_BYTES : held) + pending;
+        long shared = sharedEvents == null ? 0 : sharedEvents.pendingBytes();
+        return (isClosed ? 0 : held) + pending - shared;
     }
 
     private static long roundUp(long bytes) {
@@ -186,7 +233,9 @@ public final class SessionMemory {
     }
 
     private void updateConstrained() {
-        isConstrained = account.isNearThreshold(Use.TRAFFIC);
+        isConstrained =
+                account.isNearThreshold(
+                        Use.TRAFFIC, sharedEvents == null ? 0 : sharedEvents.bytes());
     }
 
     private void scheduleTrim() {
@@ -205,8 +254,11 @@ public final class SessionMemory {
     /** Returns all surplus to the account. */
     void trim() {
         cancelTrim();
-        long needed = roundUp(Math.max(0, needed()));
-        if (isClosed && needed == 0) {
+        if (sharedEvents != null && sharedEvents.isAnyShed()) {
+            account.shed();
+        }
+        long needed = Math.max(0, needed());
+        if (isClosed && needed <= ALLOWANCE_BYTES && sharedEvents == null) {
             account.close();
             reserved = 0;
             return;

@@ -1,5 +1,6 @@
 package io.patchbay.core.session;
 
+import io.patchbay.spi.transport.SharedMessage;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message.ToClient;
 import io.patchbay.wamp.Uri;
@@ -26,6 +27,25 @@ public interface SessionOutput {
      */
     default boolean send(EncodedEvent event) {
         return send(event.event());
+    }
+
+    /** Returns the encoding to send by reference, or null if this output copies the event. */
+    default @Nullable SharedEncoding share(EncodedEvent event) {
+        return null;
+    }
+
+    /**
+     * Sends an event for which {@link #share} returned an encoding, and releases it afterwards.
+     *
+     * @return {@code false} if the connection has failed
+     */
+    default boolean send(SharedMessage event) {
+        throw new UnsupportedOperationException("this output shares no events");
+    }
+
+    /** Returns the part of {@link #pendingBytes} that belongs to shared events. */
+    default long pendingSharedBytes() {
+        return 0;
     }
 
     /** Returns the number of bytes queued for the peer. Other threads may read an estimate. */

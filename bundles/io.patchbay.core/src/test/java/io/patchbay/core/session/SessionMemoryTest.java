@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.core.RouterKit;
+import io.patchbay.core.remote.RouteRegistry;
+import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.support.memory.PressureAction;
+import io.patchbay.support.memory.RealmMemory;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
@@ -101,6 +105,28 @@ class SessionMemoryTest {
         callee.register(Uri.of("local"), Dict.EMPTY, handler);
         kit.settle();
         return callee;
+    }
+
+    @Test
+    void chargesASubscriptionWithoutRoundingItUp() {
+        long before = used();
+
+        reader.subscribe("topic");
+
+        assertThat(used() - before).isEqualTo(RouteRegistry.sizeOf(Uri.of("topic")));
+    }
+
+    @Test
+    void refusesOnlyTlsSessionsOfTheRealmThatExhaustsNativeMemory() {
+        RealmMemory realm = kit.realm().policy().memory();
+        MemoryAccount connections = realm.nativeMemory().openUnsheddable("test");
+
+        connections.reserve(realm.nativeMemory().available(Use.TRAFFIC));
+
+        assertThat(SessionMemory.admitsSession(realm, 1, true)).isFalse();
+        assertThat(SessionMemory.admitsSession(realm, 1, false)).isTrue();
+        assertThat(SessionMemory.admitsSession(kit.memory().realm(Uri.of("other")), 1, true))
+                .isTrue();
     }
 
     @Test

@@ -36,7 +36,11 @@ public final class MemoryAccount {
 
     /** Returns the size up to which the account may grow: 3/4 of what the other accounts leave. */
     public long threshold(Use use) {
-        return (budget.available(use) + bytes) / 4 * 3;
+        return threshold(use, bytes);
+    }
+
+    private long threshold(Use use, long heldBytes) {
+        return (budget.available(use) + heldBytes) / 4 * 3;
     }
 
     /**
@@ -44,7 +48,26 @@ public final class MemoryAccount {
      * threshold, or its budget three quarters.
      */
     public boolean isNearThreshold(Use use) {
-        return bytes > threshold(use) / 2 || budget.available(use) < budget.used() / 3;
+        return isNearThreshold(use, 0);
+    }
+
+    /** Like {@link #isNearThreshold(Use)}, for an owner that also holds bytes of other accounts. */
+    public boolean isNearThreshold(Use use, long sharedBytes) {
+        long held = bytes + sharedBytes;
+        return held > threshold(use, held) / 2 || budget.available(use) < budget.used() / 3;
+    }
+
+    /**
+     * Returns whether the owner may also hold that many bytes that are charged to other accounts of
+     * the budget. A refusal is counted and logged.
+     */
+    public boolean admitsShared(long sharedBytes, Use use) {
+        long held = bytes + sharedBytes;
+        boolean fits = held <= threshold(use, held);
+        if (!fits) {
+            report(PressureAction.REFUSE);
+        }
+        return fits;
     }
 
     /**
@@ -139,7 +162,8 @@ public final class MemoryAccount {
         }
     }
 
-    void shed() {
+    /** Asks the owner to free its memory. Does nothing for an unsheddable or closed account. */
+    public void shed() {
         Runnable task;
         Object shedOwner;
         synchronized (budget.lock) {

@@ -39,14 +39,17 @@ public sealed class MemoryBudget permits RealmMemory {
     /** What an account grows for, which determines how early it is refused. */
     public enum Use {
         /** Sessions, subscriptions and the like. Refused early, to leave room for traffic. */
-        STATE(5),
+        STATE(3),
         /** Queued messages and pending calls. */
-        TRAFFIC(6);
+        TRAFFIC(4),
+        /** The buffers that write out admitted messages, and thereby free their memory. */
+        DELIVERY(8);
 
-        private final int eighths;
+        /** The inverse of the fraction of the free memory that is left to others. */
+        private final int headroomDivisor;
 
-        Use(int eighths) {
-            this.eighths = eighths;
+        Use(int headroomDivisor) {
+            this.headroomDivisor = headroomDivisor;
         }
     }
 
@@ -135,7 +138,9 @@ public sealed class MemoryBudget permits RealmMemory {
             MemoryPolicy guarantee =
                     isReserve() ? MemoryPolicy.RESERVE_GUARANTEE : MemoryPolicy.REALM_GUARANTEE;
             long free = Math.max(guarantee.of(total), total - (parent.used() - used()));
-            threshold = Math.min(threshold, free / 8 * use.eighths);
+            long headroom =
+                    Math.min(free, MemoryPolicy.MAX_HEADROOM_BASE_BYTES) / use.headroomDivisor;
+            threshold = Math.min(threshold, free - headroom);
         }
         return threshold - used();
     }

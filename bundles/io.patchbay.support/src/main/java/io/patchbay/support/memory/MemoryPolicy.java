@@ -8,6 +8,9 @@ package io.patchbay.support.memory;
  * 90% of the heap. From 256 MiB, the rest holds the router's own objects and leaves the garbage
  * collector room, which {@code MemoryPolicyTest} checks.
  *
+ * <p>Of the heap beyond 2 GiB, the caches, the store's queue and the document get only half of
+ * their fractions. The node budget gets what that saves, because large heaps are for sessions.
+ *
  * <p>The shares of the node budget are upper limits that overlap on purpose, so that one consumer
  * can use what the others leave free. {@link MemoryBudget} enforces their total.
  */
@@ -57,17 +60,17 @@ public enum MemoryPolicy {
     /** The default for the connections and requests of clients that have not authenticated. */
     UNAUTHENTICATED(Kind.CHARGED, 5, 12),
 
-    /** One realm. Above this, its largest consumers are disconnected. */
+    /** One realm; more of a large node. Above this, its largest consumers are disconnected. */
     REALM(Kind.CHARGED, 7, 8),
 
     /** The partial messages and HTTP requests of one realm, which leave room to deliver them. */
     REALM_INPUT(Kind.CHARGED, 1, 2),
 
     /** What the threshold of a realm assumes to be free, however much the others use. */
-    REALM_GUARANTEE(Kind.CHARGED, 1, 6),
+    REALM_GUARANTEE(Kind.CHARGED, 1, 6, 0, mib(160)),
 
     /** The same for the master realm, the cluster links and the bridges. */
-    RESERVE_GUARANTEE(Kind.CHARGED, 1, 3),
+    RESERVE_GUARANTEE(Kind.CHARGED, 1, 3, 0, mib(512)),
 
     /** What one session may queue beyond its outbound limit while its senders are paused. */
     SESSION_BURST(Kind.CHARGED, 1, 2),
@@ -78,7 +81,7 @@ public enum MemoryPolicy {
     /** The retained events and event histories of all realms. */
     STORED_EVENTS(Kind.CHARGED, 1, 3),
 
-    /** The routes of all other nodes. It is the part of the node budget that no realm can use. */
+    /** The routes of all other nodes. They get less while the node is more than a quarter full. */
     REMOTE_ROUTES(Kind.CHARGED, 1, 8),
 
     /** The proxies of callers on other nodes. Above this, idle ones are closed. */
@@ -129,7 +132,14 @@ public enum MemoryPolicy {
         CHARGED
     }
 
+    /** The room that a budget leaves for others is a fraction of at most this many bytes. */
+    static final long MAX_HEADROOM_BASE_BYTES = mib(512);
+
     private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
+    private static final long LARGE_HEAP_BYTES = mib(2048);
+
+    /** The measured code, metadata and stacks of a JVM under load. */
+    private static final long JVM_BYTES = mib(160);
 
     final Kind kind;
     private final int numerator;
@@ -158,6 +168,31 @@ public enum MemoryPolicy {
         return NODE.of(directBytes > 0 ? Math.min(HEAP_BYTES, directBytes) : HEAP_BYTES);
     }
 
+    /**
+     * Returns the budget for the native memory of TLS connections in bytes: what the heap, the JVM
+     * and the direct buffers leave. A heap that is too large for the host still leaves some.
+     *
+     * @param hostBytes the memory of the container or host
+     */
+    public static long nativeBytes(long hostBytes) {
+        return nativeBytes(hostBytes, HEAP_BYTES);
+    }
+
+    static long nativeBytes(long hostBytes, long heapBytes) {
+        // The sessions that fill this budget take most of the node budget, and on the heap.
+        long directBytes = NODE.of(heapBytes) / 4;
+        return Math.max(hostBytes - heapBytes - JVM_BYTES - directBytes, heapBytes / 8);
+    }
+
+    /**
+     * Converts the size of small objects from the layout in which it was measured, with compact
+     * headers (Java 25) and compressed references (a heap below 32 GiB), to that of this process.
+     */
+    public static long objectBytes(long measuredBytes) {
+        long bytes = Runtime.version().feature() < 25 ? measuredBytes / 8 * 9 : measuredBytes;
+        return HEAP_BYTES > mib(32_736) ? bytes / 2 * 3 : bytes;
+    }
+
     /** Returns the size of this share in this process, in bytes. */
     public long bytes() {
         return of(kind == Kind.CHARGED ? NodeMemory.SHARED.limit() : HEAP_BYTES);
@@ -170,6 +205,24 @@ public enum MemoryPolicy {
 
     /** Returns the size of this share of a heap or a node budget of the given size, in bytes. */
     public long of(long totalBytes) {
+        long excess = Math.max(0, totalBytes - LARGE_HEAP_BYTES);
+        return switch (this) {
+            case NODE -> fractionOf(totalBytes) + excess / 10;
+            case AUTHORIZER_CACHE,
+                    RESPONSE_CACHE,
+                    RATE_LIMIT_BUCKETS,
+                    STORE_WRITE_QUEUE,
+                    DOCUMENT ->
+                    fractionOf(totalBytes - excess / 2);
+            case REALM -> {
+                long base = Math.min(totalBytes, MAX_HEADROOM_BASE_BYTES);
+                yield fractionOf(base) + totalBytes - base;
+            }
+            default -> fractionOf(totalBytes);
+        };
+    }
+
+    private long fractionOf(long totalBytes) {
         return Math.clamp(totalBytes / denominator * numerator, minBytes, maxBytes);
     }
 

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The root of a node's memory budgets, which {@link MemoryPolicy} sizes. Heap and direct memory
- * count against the same limit. Thread-safe.
+ * count against the same limit; the native memory of TLS has a hierarchy of its own. Thread-safe.
  *
  * <p>This bundle is part of the platform, so the budgets outlive the bundles that charge them. Each
  * bundle must close its accounts when it stops. The budget of a realm exists for as long as it is
@@ -31,6 +31,8 @@ public final class NodeMemory {
     final AtomicLong storedBytes = new AtomicLong();
 
     private final MemoryBudget root = new MemoryBudget("the node", null, this::limit, 1);
+    private final MemoryBudget nativeRoot =
+            new MemoryBudget("the node's native memory", null, this::nativeLimit, 1);
     private final MemoryBudget internal =
             new MemoryBudget("cluster links and hand-offs", root, this::limit, RESERVE_WEIGHT);
     private final MemoryBudget handOffs =
@@ -43,10 +45,12 @@ public final class NodeMemory {
                     "the routes of other nodes", root, this::remoteRoutesLimit, RESERVE_WEIGHT);
     private final Map<Uri, WeakReference<RealmMemory>> realms = new ConcurrentHashMap<>();
     private volatile long limit;
+    private volatile long nativeLimit;
 
     /** Creates budgets with a total limit in bytes. */
     public NodeMemory(long limit) {
         this.limit = limit;
+        this.nativeLimit = limit;
     }
 
     /** Returns the limit in bytes. */
@@ -59,7 +63,21 @@ public final class NodeMemory {
         limit = bytes;
     }
 
-    /** Returns the budget that contains all others. */
+    private long nativeLimit() {
+        return nativeLimit;
+    }
+
+    /** Changes the limit of {@link #nativeRoot}; see {@link MemoryPolicy#nativeBytes}. */
+    public void setNativeLimit(long bytes) {
+        nativeLimit = bytes;
+    }
+
+    /** Returns the budget that contains the native budgets of all realms. */
+    public MemoryBudget nativeRoot() {
+        return nativeRoot;
+    }
+
+    /** Returns the budget that contains all others, except for native memory. */
     public MemoryBudget root() {
         return root;
     }
@@ -89,10 +107,10 @@ public final class NodeMemory {
         return remoteRoutes;
     }
 
-    /** The routes get only memory that is free, so that no session is ever shed for them. */
+    /** The routes get so little of the free memory that a full realm keeps room for messages. */
     private long remoteRoutesLimit() {
         long others = root.used() - remoteRoutes.used();
-        return Math.min(MemoryPolicy.REMOTE_ROUTES.of(limit), Math.max(0, limit - others));
+        return Math.min(MemoryPolicy.REMOTE_ROUTES.of(limit), Math.max(0, limit - others) / 6);
     }
 
     /** Creates the budget for peers that have not authenticated. */

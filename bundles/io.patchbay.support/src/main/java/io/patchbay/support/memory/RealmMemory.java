@@ -5,6 +5,7 @@ public final class RealmMemory extends MemoryBudget {
 
     private final NodeMemory node;
     private final MemoryBudget input;
+    private final MemoryBudget nativeMemory;
 
     RealmMemory(NodeMemory node, String name, int weight) {
         super(name, node.root(), () -> MemoryPolicy.REALM.of(node.limit()), weight);
@@ -15,6 +16,17 @@ public final class RealmMemory extends MemoryBudget {
                         this,
                         () -> MemoryPolicy.REALM_INPUT.of(node.limit()),
                         1);
+        this.nativeMemory =
+                new MemoryBudget(
+                        "the TLS connections of " + name,
+                        node.nativeRoot(),
+                        () -> MemoryPolicy.REALM.of(node.nativeRoot().limit()),
+                        weight);
+    }
+
+    /** Returns the budget for the native memory of TLS, which does not count against this one. */
+    public MemoryBudget nativeMemory() {
+        return nativeMemory;
     }
 
     /**

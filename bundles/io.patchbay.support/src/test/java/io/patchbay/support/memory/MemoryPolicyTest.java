@@ -3,10 +3,12 @@ package io.patchbay.support.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.support.memory.MemoryPolicy.Kind;
+import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.DecodeBudget;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.stream.LongStream;
@@ -17,7 +19,7 @@ class MemoryPolicyTest {
     private static final long IDLE_ROUTER_BYTES = 15_000_000;
 
     @ParameterizedTest
-    @ValueSource(longs = {64, 128, 256, 1024, 4096, 65536})
+    @ValueSource(longs = {64, 128, 256, 1024, 4096, 8192, 65536})
     void fitsAllResidentSharesAndOneTransientShareIntoTheHeap(long heapMib) {
         long heap = heapMib << 20;
 
@@ -26,7 +28,7 @@ class MemoryPolicyTest {
 
     /** The sizing guide starts at 256 MiB. */
     @ParameterizedTest
-    @ValueSource(longs = {256, 1024, 4096, 65536})
+    @ValueSource(longs = {256, 1024, 4096, 8192, 65536})
     void leavesRoomForTheRouterAndTheGarbageCollector(long heapMib) {
         long heap = heapMib << 20;
         long freeForCollector = heap / 20;
@@ -41,7 +43,7 @@ class MemoryPolicyTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {64, 128, 256, 1024, 4096, 65536})
+    @ValueSource(longs = {64, 128, 256, 1024, 4096, 8192, 65536})
     void fitsNestedSharesIntoTheirBudgets(long heapMib) {
         long node = MemoryPolicy.NODE.of(heapMib << 20);
 
@@ -62,6 +64,37 @@ class MemoryPolicyTest {
                                 MemoryPolicy.BRIDGE_INBOUND))
                 .as("one mapping in each direction")
                 .isLessThan(MemoryPolicy.BRIDGES.of(node));
+    }
+
+    /** The capacities of the sizing guide, with its charge for a session and its subscription. */
+    @ParameterizedTest
+    @CsvSource({"256, 18000", "8192, 1000000"})
+    void admitsTheSessionsOfTheSizingGuide(long heapMib, long sessions) {
+        var node = new NodeMemory(MemoryPolicy.NODE.of(heapMib << 20));
+
+        assertThat(node.realm(Uri.of("realm1")).available(MemoryBudget.Use.STATE))
+                .isGreaterThan(sessions * 3880);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {256, 1024, 8192, 65536})
+    void leavesRoomForMessagesWhenRoutesArriveAtAFullNode(long heapMib) {
+        var node = new NodeMemory(MemoryPolicy.NODE.of(heapMib << 20));
+        RealmMemory realm = node.realm(Uri.of("realm1"));
+
+        realm.openUnsheddable("sessions").reserve(realm.available(MemoryBudget.Use.STATE));
+        node.remoteRoutes().openUnsheddable("routes").reserve(node.remoteRoutes().limit());
+
+        assertThat(realm.available(MemoryBudget.Use.TRAFFIC)).isGreaterThan(4 << 20);
+    }
+
+    @Test
+    void leavesNativeMemoryWhatTheHostHasBeyondTheHeap() {
+        long heap = 256 << 20;
+
+        assertThat(MemoryPolicy.nativeBytes(560 << 20, heap)).isBetween(100L << 20, 128L << 20);
+        assertThat(MemoryPolicy.nativeBytes(8L << 30, heap)).isGreaterThan(7L << 30);
+        assertThat(MemoryPolicy.nativeBytes(heap, heap)).isEqualTo(heap / 8);
     }
 
     @Test

@@ -49,7 +49,7 @@ class NodeMemoryTest {
     @Test
     void stateLeavesRoomForTraffic() {
         fill("one", Use.STATE);
-        assertThat(open("one").tryReserve(8 * MIB, Use.TRAFFIC)).isTrue();
+        assertThat(open("one").tryReserve(5 * MIB, Use.TRAFFIC)).isTrue();
         assertThat(shed).isEmpty();
     }
 

@@ -15,10 +15,10 @@ public record EndpointSettings(
                 @Description("HTTP listener that serves the endpoint.")
                 String listener,
         AllowedOrigins origins,
-        @Setting(key = "connections.max", byDefault = "10000")
+        @Setting(key = "connections.max", byDefault = "0")
                 @Description(
                         "Maximum number of open connections; further clients get status 503. 0"
-                                + " means no limit.")
+                                + " leaves the limit to the memory budgets.")
                 int connectionsMax,
         @Setting(key = "message.limit", byDefault = "16MiB", min = "128B", max = "1GiB")
                 @Description("Maximum body size of a send request.")

@@ -122,7 +122,7 @@ final class HttpWampConnection implements Connection {
 
     @Override
     public long overheadBytes() {
-        return deliveryMode.replayBytes();
+        return (long) CONNECTION_BYTES + deliveryMode.replayBytes();
     }
 
     @Override

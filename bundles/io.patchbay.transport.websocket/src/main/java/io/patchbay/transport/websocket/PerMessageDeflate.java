@@ -1,5 +1,10 @@
 package io.patchbay.transport.websocket;
 
+import io.patchbay.spi.transport.SharedMessage;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
 import java.util.zip.DataFormatException;
 
 /**
@@ -45,6 +50,28 @@ record PerMessageDeflate(
         }
         deflater.reset();
         return deflated < length ? deflated : -1;
+    }
+
+    /**
+     * Returns the compressed form of a shared message, or null to send it uncompressed. It refers
+     * to no earlier message, so it suits all connections.
+     *
+     * @param variant the name of the form that {@code plain} has
+     */
+    byte @Nullable [] deflateShared(SharedMessage message, String variant, byte[] plain) {
+        if (plain.length < thresholdBytes) {
+            return null;
+        }
+        // The message shifts the peer's window, so later ones must not refer to earlier ones.
+        deflater.reset();
+        byte[] deflated = message.variant(variant + " deflated", () -> deflateOrEmpty(plain));
+        return deflated.length == 0 ? null : deflated;
+    }
+
+    private byte[] deflateOrEmpty(byte[] plain) {
+        int length = deflater.deflate(plain, plain.length, plain, 0, 0);
+        deflater.reset();
+        return Arrays.copyOf(deflater.output(), length < plain.length ? length : 0);
     }
 
     byte[] deflated() {

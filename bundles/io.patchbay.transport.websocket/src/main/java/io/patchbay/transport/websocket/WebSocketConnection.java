@@ -1,6 +1,7 @@
 package io.patchbay.transport.websocket;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.patchbay.api.serializer.BatchWriter;
 import io.patchbay.api.serializer.Subprotocol;
@@ -11,6 +12,7 @@ import io.patchbay.net.NettyConnection;
 import io.patchbay.net.NettyLoop;
 import io.patchbay.net.TrafficCounters;
 import io.patchbay.net.TransportCounters;
+import io.patchbay.spi.transport.SharedMessage;
 
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,7 @@ final class WebSocketConnection extends NettyConnection {
     private final WebSocketFrameReader reader;
     private @Nullable String closeText;
     private int closeCode;
+    private byte batchSeparator;
     private boolean failed;
     private boolean closeReceived;
     private boolean outputDrained;
@@ -77,6 +80,32 @@ final class WebSocketConnection extends NettyConnection {
         }
     }
 
+    /** Sends the message in a frame of its own, which is batched and compressed only once. */
+    @Override
+    public void send(SharedMessage message) {
+        sendBatch();
+        String variant = batch == null ? "single" : "batch " + batchSeparator;
+        byte[] plain =
+                batch == null
+                        ? message.bytes()
+                        : message.variant(variant, () -> toBatch(batch, message.bytes()));
+        byte[] deflated =
+                compression == null || isClosing()
+                        ? null
+                        : compression.deflateShared(message, variant, plain);
+        byte[] payload = deflated == null ? plain : deflated;
+        ByteBuf header = Unpooled.buffer(MAX_HEADER_BYTES);
+        writeHeader(header, deflated == null ? opcode : FrameHeader.RSV1 | opcode, payload.length);
+        send(header, payload, message);
+    }
+
+    private static byte[] toBatch(BatchWriter empty, byte[] message) {
+        empty.add(message, message.length, message, 0, 0);
+        byte[] bytes = Arrays.copyOf(empty.bytes(), empty.length());
+        empty.reset();
+        return bytes;
+    }
+
     @Override
     public long overheadBytes() {
         return super.overheadBytes() + (compression == null ? 0 : compression.retainedBytes());
@@ -107,6 +136,7 @@ final class WebSocketConnection extends NettyConnection {
     void setBatchSeparator(byte separator) {
         if (batch != null) {
             batch.separator(separator);
+            batchSeparator = separator;
         }
     }
 
@@ -195,8 +225,12 @@ final class WebSocketConnection extends NettyConnection {
 
     @Override
     protected void writeHeader(ByteBuf out, int messageLength) {
-        FrameHeader.write(out, opcode, messageLength);
-        traffic.sent(FrameHeader.size(messageLength) + messageLength);
+        writeHeader(out, opcode, messageLength);
+    }
+
+    private void writeHeader(ByteBuf out, int bits, int length) {
+        FrameHeader.write(out, bits, length);
+        traffic.sent(FrameHeader.size(length) + length);
     }
 
     @Override
@@ -243,8 +277,7 @@ final class WebSocketConnection extends NettyConnection {
 
     private ByteBuf writeFrame(int bits, int length) {
         ByteBuf out = outputBuffer(MAX_HEADER_BYTES + length);
-        FrameHeader.write(out, bits, length);
-        traffic.sent(FrameHeader.size(length) + length);
+        writeHeader(out, bits, length);
         return out;
     }
 }

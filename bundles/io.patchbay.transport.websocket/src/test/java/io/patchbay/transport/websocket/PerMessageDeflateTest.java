@@ -9,9 +9,11 @@ import static io.patchbay.transport.websocket.WsClient.frame;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.spi.transport.SharingConnection;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.testkit.RecordingConnectionHandler;
+import io.patchbay.testsupport.StubSharedMessage;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +24,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Random;
 import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
@@ -115,6 +118,42 @@ class PerMessageDeflateTest extends WsTest {
             assertThat(small.bits()).isEqualTo(FIN | TEXT);
             assertThat(small.text()).isEqualTo("short");
         }
+    }
+
+    /** Both connections get the same bytes, although they have different contexts. */
+    @ParameterizedTest
+    @CsvSource({
+        "json, false, false", "json, true, false", "json, true, true",
+        "json.batched, false, false", "json.batched, true, false", "json.batched, true, true"
+    })
+    void sendsSharedMessageInOrder(String protocol, boolean compresses, boolean takeover)
+            throws Exception {
+        configure("compression", "" + compresses, "compression.context.takeover", "" + takeover);
+        var shared = new StubSharedMessage(compressible(1_000_000));
+        List<byte[]> messages = List.of(LONG_TEXT, shared.bytes(), LONG_TEXT);
+        byte[] separator = protocol.endsWith("batched") ? new byte[] {0x1e} : new byte[0];
+
+        for (int i = 0; i < 2; i++) {
+            try (WsClient client = connect(protocol, OFFER)) {
+                router.nextHandler()
+                        .onLoop(
+                                connection -> {
+                                    connection.send(LONG_TEXT, LONG_TEXT.length, LONG_TEXT, 0, 0);
+                                    ((SharingConnection) connection).send(shared);
+                                    connection.send(LONG_TEXT, LONG_TEXT.length, LONG_TEXT, 0, 0);
+                                    return true;
+                                });
+
+                var inflater = new Inflater(true);
+                for (byte[] expected : messages) {
+                    var frame = client.readFrame();
+                    assertThat(frame.bits()).isEqualTo(FIN | TEXT | (compresses ? RSV1 : 0));
+                    assertThat(compresses ? inflate(inflater, frame.payload()) : frame.payload())
+                            .isEqualTo(WsClient.concat(expected, separator));
+                }
+            }
+        }
+        assertThat(shared.releases()).isEqualTo(2);
     }
 
     @Test

@@ -13,8 +13,10 @@ import java.util.function.LongPredicate;
  * not a sufficient limit, because one byte can decode to a map. Not thread-safe.
  */
 public final class DecodeBudget {
-    /** The default limit in bytes: one eighth of the maximum heap size. */
-    public static final long DEFAULT_LIMIT_BYTES = Runtime.getRuntime().maxMemory() / 8;
+    /**
+     * The default limit in bytes: an eighth of the heap up to 2 GiB, and a sixteenth of the rest.
+     */
+    public static final long DEFAULT_LIMIT_BYTES = defaultLimit(Runtime.getRuntime().maxMemory());
 
     private static final int REFERENCE_BYTES = 8;
     private static final int NUMBER_BYTES = 24;
@@ -44,6 +46,10 @@ public final class DecodeBudget {
     public DecodeBudget(long limit, LongPredicate reservation) {
         this.limit = limit;
         this.reservation = reservation;
+    }
+
+    private static long defaultLimit(long heapBytes) {
+        return (heapBytes - Math.max(0, heapBytes - (2L << 30)) / 2) / 8;
     }
 
     /** Returns the estimated heap size in bytes of a decoded value, including its elements. */
