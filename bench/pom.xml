@@ -53,7 +53,7 @@
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-cbor</artifactId></dependency>
     <dependency><groupId>org.msgpack</groupId><artifactId>msgpack-core</artifactId></dependency>
-    <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.framework</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.framework</artifactId></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
   </dependencies>
 
@@ -71,6 +71,34 @@
             </path>
           </annotationProcessorPaths>
         </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The bundle that capacity.sh deploys into a router. -->
+            <id>plugin</id>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <classifier>plugin</classifier>
+              <includes>
+                <include>io/patchbay/bench/plugin/**</include>
+              </includes>
+              <archive>
+                <manifestEntries>
+                  <Bundle-ManifestVersion>2</Bundle-ManifestVersion>
+                  <Bundle-SymbolicName>io.patchbay.bench.plugin</Bundle-SymbolicName>
+                  <Bundle-Version>${project.version}</Bundle-Version>
+                  <Bundle-Activator>io.patchbay.bench.plugin.SessionsBenchmark</Bundle-Activator>
+                  <Import-Package>io.netty.buffer,io.netty.channel,io.netty.util,io.netty.util.concurrent,io.patchbay.api.session,io.patchbay.api.transport,io.patchbay.wamp,org.osgi.framework</Import-Package>
+                </manifestEntries>
+              </archive>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -36,8 +36,12 @@ final class IdleCommand implements Callable<Integer> {
                     "run a full GC in the router's JVM and report live heap bytes per session")
     private boolean heap;
 
+    @Option(names = "--until-refused", description = "stop at the first session that fails")
+    private boolean untilRefused;
+
     private final Histogram connectNanos = new Histogram(60_000_000_000L, 3);
     private int subscribed;
+    private int refused;
 
     @Override
     public Integer call() {
@@ -60,10 +64,11 @@ final class IdleCommand implements Callable<Integer> {
                 new SessionGroup(run, options.format())
                         .sources(1 + (sessions - 1) / SESSIONS_PER_SOURCE)
                         .tolerateFailures(TOLERATED_FAILURES)
+                        .stopAtFailure(untilRefused)
                         .joinCallback(session -> subscribe(run, session));
         long begin = System.nanoTime();
         group.open(sessions);
-        run.loop().runUntil(() -> subscribed >= group.joined(), options.connectNanos());
+        run.loop().runUntil(() -> subscribed + refused >= group.joined(), options.connectNanos());
         double seconds = (System.nanoTime() - begin) / 1e9;
         Report report =
                 run.report()
@@ -94,6 +99,7 @@ final class IdleCommand implements Callable<Integer> {
         if (type == MessageType.SUBSCRIBED) {
             subscribed++;
         } else if (type == MessageType.ERROR) {
+            refused++;
             run.errors().add(body.preview());
         }
     }

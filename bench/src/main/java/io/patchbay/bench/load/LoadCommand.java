@@ -10,6 +10,7 @@ import picocli.CommandLine.Command;
             RpcCommand.class,
             PubSubCommand.class,
             PublishCommand.class,
+            BroadcastCommand.class,
             IdleCommand.class,
             JoinsCommand.class,
             LoginsCommand.class,
@@ -18,5 +19,6 @@ import picocli.CommandLine.Command;
             MqttCommand.class
         },
         synopsisSubcommandLabel =
-                "(rpc | pubsub | publish | idle | joins | logins | storm | subscriptions | mqtt)")
+                "(rpc | pubsub | publish | broadcast | idle | joins | logins | storm"
+                        + " | subscriptions | mqtt)")
 public final class LoadCommand {}

@@ -22,6 +22,7 @@ final class SessionGroup implements LoadSession.Listener {
     private Consumer<LoadSession> joinCallback = session -> {};
     private int sources = 1;
     private int toleratedFailures;
+    private boolean stopsAtFailure;
     private int joined;
     private int failed;
 
@@ -69,6 +70,12 @@ final class SessionGroup implements LoadSession.Listener {
         return this;
     }
 
+    /** Makes {@link #open} stop at the first failure, such as a refusal by a full router. */
+    SessionGroup stopAtFailure(boolean enabled) {
+        stopsAtFailure = enabled;
+        return this;
+    }
+
     SessionGroup joinCallback(Consumer<LoadSession> action) {
         joinCallback = action;
         return this;
@@ -88,6 +95,9 @@ final class SessionGroup implements LoadSession.Listener {
      * or failed.
      */
     private boolean openNextSessions(int count) {
+        if (stopsAtFailure && failed > 0) {
+            return joined + failed >= sessions.size();
+        }
         while (sessions.size() < count && sessions.size() - joined - failed < CONCURRENT_CONNECTS) {
             openSession(sessions.size());
         }
@@ -135,7 +145,7 @@ final class SessionGroup implements LoadSession.Listener {
     @Override
     public void onFailure(String reason) {
         failed++;
-        if (failed > toleratedFailures) {
+        if (failed > toleratedFailures && !stopsAtFailure) {
             throw new LoadRunException("session failed: " + reason);
         }
         run.errors().add(reason);
