@@ -3,10 +3,10 @@ package io.patchbay.bridge.failover;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.bridge.failover.QueueReplicationMessage.Records;
 import io.patchbay.bridge.queue.DurableOutbox;
-import io.patchbay.bridge.queue.JournalReader;
-import io.patchbay.bridge.queue.JournalRecord;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.cluster.RendezvousHash;
+import io.patchbay.support.journal.JournalReader;
+import io.patchbay.support.journal.JournalRecord;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -5,8 +5,8 @@ import static io.patchbay.support.binary.LengthPrefixed.readString;
 import static io.patchbay.support.binary.LengthPrefixed.writeBytes;
 import static io.patchbay.support.binary.LengthPrefixed.writeString;
 
-import io.patchbay.bridge.queue.JournalRecord;
 import io.patchbay.spi.cluster.UnknownData;
+import io.patchbay.support.journal.JournalRecord;
 import io.patchbay.wamp.format.ByteSink;
 
 import org.jspecify.annotations.Nullable;

@@ -2,6 +2,9 @@ package io.patchbay.bridge.queue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.patchbay.support.journal.Journal;
+import io.patchbay.support.journal.JournalReader;
+import io.patchbay.support.journal.JournalRecord;
 import io.patchbay.support.log.LogThrottle;
 import io.patchbay.support.memory.MemoryPolicy;
 

@@ -1,6 +1,8 @@
 package io.patchbay.bridge.queue;
 
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.support.journal.Journal;
+import io.patchbay.support.journal.JournalReader;
 import io.patchbay.support.log.LogThrottle;
 import io.patchbay.wamp.format.ByteSink;
 import io.patchbay.wamp.format.EncodeLimitException;

@@ -1,5 +1,9 @@
 package io.patchbay.bridge.queue;
 
+import io.patchbay.support.journal.Journal;
+import io.patchbay.support.journal.JournalReader;
+import io.patchbay.support.journal.JournalRecord;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,8 +1,9 @@
-package io.patchbay.bridge.queue;
+package io.patchbay.support.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

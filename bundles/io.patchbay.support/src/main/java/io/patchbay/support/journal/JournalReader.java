@@ -1,4 +1,4 @@
-package io.patchbay.bridge.queue;
+package io.patchbay.support.journal;
 
 import io.patchbay.wamp.format.ByteArrayAccess;
 

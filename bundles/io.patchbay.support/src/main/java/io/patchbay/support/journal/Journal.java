@@ -1,4 +1,4 @@
-package io.patchbay.bridge.queue;
+package io.patchbay.support.journal;
 
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
@@ -27,7 +27,7 @@ import java.util.zip.CRC32C;
  * counted.
  */
 public final class Journal implements AutoCloseable {
-    static final int HEADER_BYTES = 12;
+    public static final int HEADER_BYTES = 12;
 
     public static final int MAX_RECORD_BYTES = 64 << 20;
 
@@ -153,32 +153,32 @@ public final class Journal implements AutoCloseable {
     }
 
     /** Starts a new segment, so that the active one can be deleted. Requires the writing thread. */
-    void startSegment() throws IOException {
+    public void startSegment() throws IOException {
         FileChannel full = activeSegment;
         activeSegment = createSegment(end);
         full.close();
     }
 
     /** Returns whether the active segment holds data and the disk has little room for more. */
-    boolean isLowOnSpace() {
+    public boolean isLowOnSpace() {
         return end - activeSegmentStart >= MIN_RECLAIM_BYTES
                 && folder.toFile().getUsableSpace() < 2 * segmentBytes;
     }
 
     /** Returns the number of bytes that are appended and not yet committed. */
-    int uncommittedBytes() {
+    public int uncommittedBytes() {
         return batch.length();
     }
 
     /** Returns the number of invalid bytes that were removed from the end on open. */
-    long truncatedBytes() {
+    public long truncatedBytes() {
         return truncatedBytes;
     }
 
     /**
      * Commits, then advances the end to the given position, leaving a gap. Never moves backwards.
      */
-    void skipTo(long position) throws IOException {
+    public void skipTo(long position) throws IOException {
         commit();
         end = Math.max(end, position);
     }

@@ -1,9 +1,13 @@
-package io.patchbay.bridge.queue;
+package io.patchbay.support.journal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.support.binary.LengthPrefixed;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.format.ByteArrayAccess;
 import io.patchbay.wamp.format.ByteSink;
+import io.patchbay.wamp.format.Format;
 
 import org.jspecify.annotations.Nullable;
 
@@ -15,12 +19,14 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
 
 /**
  * A tagged binary encoding of WAMP values. Unlike JSON, it distinguishes all strings from binary
  * values, and it needs no serializer bundle.
  */
-final class ValueCodec {
+public final class ValueCodec {
     private static final byte NULL = 0;
     private static final byte FALSE = 1;
     private static final byte TRUE = 2;
@@ -33,10 +39,64 @@ final class ValueCodec {
     private static final byte MAP = 9;
     private static final byte BIG_DECIMAL = 10;
 
+    /** The format name stored for a payload that was never encoded. */
+    private static final String VALUES_FORMAT = "#";
+
     private ValueCodec() {}
 
+    /** Writes a payload as the last field of a record. An encoded payload is stored unchanged. */
+    public static void writePayload(ByteSink sink, Payload payload) {
+        sink.put(payload.count());
+        Format format = payload.format();
+        if (format != null) {
+            LengthPrefixed.writeString(sink, format.name());
+            sink.put(payload.bytes(), payload.offset(), payload.length());
+        } else if (payload.count() > 0) {
+            LengthPrefixed.writeString(sink, VALUES_FORMAT);
+            write(sink, payload.args());
+            write(sink, payload.kwargs());
+        }
+    }
+
+    /**
+     * Reads a payload, which shares the array of the buffer.
+     *
+     * @param formats returns the format with a name, or throws if it is not installed
+     */
+    public static Payload readPayload(ByteBuffer buffer, Function<String, Format> formats) {
+        int count = buffer.get();
+        if (count == 0) {
+            return Payload.EMPTY;
+        }
+        String name = LengthPrefixed.readString(buffer);
+        if (name.equals(VALUES_FORMAT)) {
+            return Payload.of(readList(buffer), readMap(buffer));
+        }
+        Format strict = formats.apply(name);
+        // The record does not tell whether the payload was accepted only by the lenient variant.
+        Format format = Objects.requireNonNullElse(strict.lenientVariant(), strict);
+        return Payload.encoded(
+                format, buffer.array(), buffer.position(), buffer.remaining(), count);
+    }
+
+    /** Writes a dictionary with a length prefix, which is 0 if the dictionary is empty. */
+    public static void writeDict(ByteSink sink, Map<String, Object> entries) {
+        int lengthOffset = sink.length();
+        sink.putInt(0);
+        if (!entries.isEmpty()) {
+            write(sink, entries);
+            ByteArrayAccess.putInt(
+                    sink.array(), lengthOffset, sink.length() - lengthOffset - Integer.BYTES);
+        }
+    }
+
+    /** Reads what {@link #writeDict} has written. */
+    public static Dict readDict(ByteBuffer buffer) {
+        return readLength(buffer) == 0 ? Dict.EMPTY : Dict.of(readMap(buffer));
+    }
+
     /** Writes a value. Values of unsupported types are written as strings. */
-    static void write(ByteSink sink, @Nullable Object value) {
+    public static void write(ByteSink sink, @Nullable Object value) {
         switch (value) {
             case null -> sink.put(NULL);
             case String text -> writeBytes(sink, STRING, text.getBytes(UTF_8));
@@ -75,7 +135,7 @@ final class ValueCodec {
      *
      * @throws RuntimeException if the encoding is malformed
      */
-    static @Nullable Object read(ByteBuffer buffer) {
+    public static @Nullable Object read(ByteBuffer buffer) {
         return switch (buffer.get()) {
             case NULL -> null;
             case FALSE -> false;
@@ -92,12 +152,12 @@ final class ValueCodec {
         };
     }
 
-    static List<Object> readList(ByteBuffer buffer) {
+    public static List<Object> readList(ByteBuffer buffer) {
         expect(buffer, LIST);
         return readItems(buffer);
     }
 
-    static Map<String, Object> readMap(ByteBuffer buffer) {
+    public static Map<String, Object> readMap(ByteBuffer buffer) {
         expect(buffer, MAP);
         return readEntries(buffer);
     }
