@@ -70,6 +70,7 @@
     <module>io.patchbay.bridge.avro</module>
     <module>io.patchbay.bridge.protobuf</module>
     <module>io.patchbay.store.replication</module>
+    <module>io.patchbay.eventlog</module>
     <module>io.patchbay.relay</module>
     <module>io.patchbay.deployer</module>
     <module>io.patchbay.launcher</module>

@@ -96,6 +96,7 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.auth.jwt</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.identity.endpoints</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.gateway.outbound</artifactId></dependency>
+    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.eventlog</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.relay</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.identity.oauth2server</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.identity.oidcclient</artifactId></dependency>

@@ -4,7 +4,6 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level [%thread] %logger{24} - %msg %kvp%n</pattern>
     </encoder>
   </appender>
-  <logger name="io.patchbay.core.broker.HistoryScaleTest" level="INFO"/>
   <logger name="io.patchbay.core.cluster.RouteSyncScaleTest" level="INFO"/>
   <root level="WARN">
     <appender-ref ref="CONSOLE"/>

@@ -5,7 +5,7 @@ import io.patchbay.api.auth.AuthMethod;
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.session.Identity;
-import io.patchbay.core.broker.EventHistoryStore;
+import io.patchbay.core.broker.EventLogBinding;
 import io.patchbay.core.cluster.PeerNodes;
 import io.patchbay.core.connection.HandshakeService;
 import io.patchbay.core.connection.WampConnectionHandler;
@@ -75,7 +75,7 @@ final class MemoryRouter implements SessionContext {
     private final RealmRegistry realms =
             new RealmRegistry(
                     memory(),
-                    new EventHistoryStore(List::of),
+                    new EventLogBinding(name -> null),
                     new PeerNodes(this::realms),
                     MetaEvents::new,
                     MetaApi::new);

@@ -7,7 +7,7 @@ import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.transport.Transport;
-import io.patchbay.core.broker.EventHistoryStore;
+import io.patchbay.core.broker.EventLogBinding;
 import io.patchbay.core.cluster.PeerNodes;
 import io.patchbay.core.cluster.RoutingProtocol;
 import io.patchbay.core.connection.HandshakeService;
@@ -23,6 +23,7 @@ import io.patchbay.spi.cluster.ClusterProtocol;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.deploy.Deployment;
 import io.patchbay.spi.deploy.RequiredAuthorizer;
+import io.patchbay.spi.history.EventLogs;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.store.Store;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
@@ -80,11 +81,11 @@ public final class Router {
     private final LiveSettings<CoreSettings> settings = new LiveSettings<>(CoreSettings.class);
     private final List<Transport> transports = new CopyOnWriteArrayList<>();
     private final RouterContext context = new RouterContext();
-    private final EventHistoryStore historyStore = new EventHistoryStore(context::serializers);
+    private final EventLogBinding eventLogs = new EventLogBinding(context::serializer);
     private final PeerNodes peerNodes = new PeerNodes(this::realms);
     private final RealmRegistry realms =
             new RealmRegistry(
-                    context.memory(), historyStore, peerNodes, MetaEvents::new, MetaApi::new);
+                    context.memory(), eventLogs, peerNodes, MetaEvents::new, MetaApi::new);
     private final AtomicReference<@Nullable Store> records = new AtomicReference<>();
     private final HandshakeService handshakeService;
     private final ClientConnections connections;
@@ -126,7 +127,6 @@ public final class Router {
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void addSerializer(Serializer serializer, Map<String, Object> properties) {
         context.addSerializer(serializer, properties);
-        realms.restoreEvents();
     }
 
     /** Unbinds a serializer and closes only the sessions that use it. */
@@ -168,20 +168,26 @@ public final class Router {
         directory.unbind(removed);
     }
 
-    /** Binds the store that holds the durable event history. */
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    void addEventLogs(EventLogs service) {
+        eventLogs.bind(service);
+    }
+
+    void removeEventLogs(EventLogs service) {
+        eventLogs.unbind(service);
+    }
+
+    /** Binds the store, which tells whether this node has caught up with the others. */
     @Reference(
             cardinality = ReferenceCardinality.OPTIONAL,
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
     void addStore(Store store) {
         records.set(store);
-        historyStore.setStore(store);
-        realms.restoreEvents();
     }
 
     void removeStore(Store store) {
         records.compareAndSet(store, null);
-        historyStore.unsetStore(store);
         if (store.isDiscarded()) {
             // Sessions admitted by the discarded credentials must not continue in the new cluster.
             directory.discard();

@@ -88,14 +88,6 @@ record RouterMetrics(
                 "Estimated size of the realm's retained events in bytes",
                 broker.retainedBytes());
         sink.gauge(
-                "patchbay_realm_history_events",
-                "Events in the realm's event history on this node",
-                broker.history().count());
-        sink.gauge(
-                "patchbay_realm_history_bytes",
-                "Estimated size of the realm's event history on this node in bytes",
-                broker.history().bytes());
-        sink.gauge(
                 "patchbay_realm_registrations",
                 "Registrations in the realm on this node, including those of the management API",
                 realm.dealer().registrationCount());

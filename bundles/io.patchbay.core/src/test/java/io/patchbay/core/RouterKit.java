@@ -12,7 +12,7 @@ import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
-import io.patchbay.core.broker.EventHistoryStore;
+import io.patchbay.core.broker.EventLogBinding;
 import io.patchbay.core.cluster.PeerNodes;
 import io.patchbay.core.cluster.RoutingProtocol;
 import io.patchbay.core.connection.HandshakeService;
@@ -41,7 +41,6 @@ import io.patchbay.serializer.json.JsonSerializer;
 import io.patchbay.serializer.msgpack.MsgPackSerializer;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.cluster.NodeQueries;
-import io.patchbay.spi.store.Store;
 import io.patchbay.support.concurrent.HybridLogicalClock;
 import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.support.memory.NodeMemory;
@@ -103,10 +102,10 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
                   "wamp.disclose_session_info"]}]}]
             """;
 
-    private final EventHistoryStore historyStore = new EventHistoryStore(this::serializers);
+    private final EventLogBinding eventLogs = new EventLogBinding(this::serializer);
     private final PeerNodes peerNodes = new PeerNodes(this::realms);
     private final RealmRegistry realms =
-            new RealmRegistry(memory, historyStore, peerNodes, MetaEvents::new, MetaApi::new);
+            new RealmRegistry(memory, eventLogs, peerNodes, MetaEvents::new, MetaApi::new);
     private final HandshakeService handshakeService = new HandshakeService(realms, "Patchbay-test");
     private final RouterCounters counters = new RouterCounters();
     private final Map<Uri, NodeQueries.Handler> queryHandlers = new ConcurrentHashMap<>();
@@ -281,10 +280,15 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
         states.put(loop, new LoopState(loop));
     }
 
-    /** Sets the store for durable event history. */
-    public void store(Store store) {
-        historyStore.setStore(store);
-        realms.restoreEvents();
+    /** Returns the nodes of this fixture, starting with this one. */
+    public List<RouterKit> nodes() {
+        var nodes = new ArrayList<>(otherNodes);
+        nodes.addFirst(this);
+        return nodes;
+    }
+
+    public EventLogBinding eventLogs() {
+        return eventLogs;
     }
 
     /** Replaces and reloads the realm file, and confirms its plan. */

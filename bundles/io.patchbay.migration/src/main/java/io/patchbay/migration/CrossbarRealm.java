@@ -290,7 +290,7 @@ final class CrossbarRealm {
         if (!store.getString("type", "memory").equals("memory")) {
             result.report(
                     store.get("type"),
-                    "Event history is now kept in memory. Set \"is_durable\" to store it; see docs/reference/event-history.md.");
+                    "The stored events are not imported. Set \"is_durable\" to sync new ones to disk; see docs/reference/event-history.md.");
         }
         int limit = store.getInt("limit", 1000, 1, Integer.MAX_VALUE);
         var rules = new ArrayList<Map<String, Object>>();

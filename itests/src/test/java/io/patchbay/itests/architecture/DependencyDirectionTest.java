@@ -99,6 +99,7 @@ class DependencyDirectionTest {
                     "io.patchbay.identity.endpoints",
                     "io.patchbay.gateway.outbound",
                     "io.patchbay.relay",
+                    "io.patchbay.eventlog",
                     "io.patchbay.identity.oauth2server",
                     "io.patchbay.identity.oidcclient",
                     "io.patchbay.auth.ticket",

@@ -31,15 +31,26 @@ class InterNodeProtocolsTest {
     /** The name of the frozen samples that cover each protocol. */
     private static final Map<String, String> SAMPLES =
             Map.of(
-                    "handshake and link", "link",
-                    "membership and gossip", "swim",
-                    "routing", "routes",
-                    "management queries", "routes",
-                    "replication", "replica",
-                    "replicated records", "records",
-                    "bridge failover", "bridges",
-                    "bundle inventory", "bundles",
-                    "election of relays and bridge shards", "election");
+                    "handshake and link",
+                    "link",
+                    "membership and gossip",
+                    "swim",
+                    "routing",
+                    "routes",
+                    "management queries",
+                    "routes",
+                    "replication",
+                    "replica",
+                    "replicated records",
+                    "records",
+                    "bridge failover",
+                    "bridges",
+                    "event history",
+                    "eventlog",
+                    "bundle inventory",
+                    "bundles",
+                    "election of relays and bridge shards",
+                    "election");
 
     @Test
     void freezesEveryProtocolInEverySupportedVersion() throws IOException {

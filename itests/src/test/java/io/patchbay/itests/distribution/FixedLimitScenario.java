@@ -27,7 +27,7 @@ enum FixedLimitScenario {
     GATEWAY_CACHE("noisy", 10_000, FixedLimitScenario::fillGatewayCache),
     GATEWAY_RATE_LIMITS("noisy", 10_000, FixedLimitScenario::fillRateLimits),
     GATEWAY_TUNNELS("noisy", 3000, FixedLimitScenario::stallTunnels),
-    STORE_WRITES("durable", 400, (flood, fixture) -> publish(flood, "durable", 1_000_000)),
+    HISTORY_WRITES("durable", 400, (flood, fixture) -> publish(flood, "durable", 1_000_000)),
     STORED_RECORDS("noisy", 1000, FixedLimitScenario::addUsers),
     WEBHOOK_QUEUES("noisy", 400, FixedLimitScenario::publishToStalledWebhook),
     KAFKA_RECORDS("noisy", 400, FixedLimitScenario::publishThroughKafka),

@@ -100,14 +100,14 @@ class QuarantineIT {
                                                 each.map, each.key.replace('|', '\0'), value));
                             }
                             // These are skipped when they are read, and are deleted with their
-                            // realm.
+                            // realm or when they expire.
                             for (String map : List.of("aliases", "tickets", "tokens", "renewed")) {
                                 records.add(
                                         StoredRecord.of("security." + map, "shop\0" + name, value));
                             }
                             records.add(
                                     StoredRecord.of(
-                                            "local.history",
+                                            "history.subscriptions",
                                             "shop " + name + "0".repeat(32),
                                             value));
                         });
@@ -148,7 +148,6 @@ class QuarantineIT {
                         .isEqualTo(200);
             }
             eventually().until(() -> countReported(router) == 0);
-            router.awaitLog("Failed to decode event history record shop");
             assertThat(
                             admin.send(
                                             "POST",

@@ -18,12 +18,12 @@ import io.patchbay.core.session.RequestTrace;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionMemory;
+import io.patchbay.spi.history.LogId;
 import io.patchbay.spi.realm.DisclosurePolicy;
 import io.patchbay.spi.realm.Feature;
 import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.support.client.RelayOptions;
-import io.patchbay.support.concurrent.HybridLogicalClock;
 import io.patchbay.support.trace.Span;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
@@ -42,7 +42,6 @@ import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
 
-import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -66,6 +65,10 @@ public final class Broker {
             "the event was dispatched to subscribers but could not be stored in the event history"
                     + " or a bridge queue; publishing it again may cause duplicates";
 
+    private static final String NOT_RECORDED =
+            "the event was not published, because its history cannot record it: the event log is"
+                    + " not running, its queue is full, or the event is too large";
+
     /** About 36 years. */
     private static final long RESTORE_BACKDATING_MICROS = 1L << 50;
 
@@ -75,20 +78,16 @@ public final class Broker {
     private final PublishTapRegistry taps;
     private final EventHistory history;
 
-    /** Orders the history, whose times clients see. It therefore ignores other nodes' clocks. */
-    private final HybridLogicalClock historyClock =
-            HybridLogicalClock.ofMicros(InstantSource.system());
-
     private final RealmPolicy policy;
     private final RealmPeers peers;
     private final SubscriptionListener listener;
 
     /**
-     * @param historyStore the store for durable event history
+     * @param eventLogs the storage of the event history
      */
     public Broker(
             RealmPolicy policy,
-            EventHistoryStore historyStore,
+            EventLogBinding eventLogs,
             RealmPeers peers,
             SubscriptionListener listener) {
         Uri realm = policy.uri();
@@ -99,7 +98,7 @@ public final class Broker {
         this.retained = new RetainedEvents(policy.memory().openStorage("the retained events"));
         this.missedEvents = new MissedEvents();
         this.taps = new PublishTapRegistry(realm);
-        this.history = new EventHistory(realm, historyStore, policy.memory());
+        this.history = new EventHistory(policy, eventLogs);
     }
 
     /** Stops charging the data that belongs to no session, because the realm is closing. */
@@ -125,7 +124,6 @@ public final class Broker {
         return taps;
     }
 
-    /** Returns the history of events published on this node. */
     public EventHistory history() {
         return history;
     }
@@ -135,17 +133,18 @@ public final class Broker {
      * subscribers, so that clients can look up its ID.
      */
     public void setHistoryRules(List<HistoryRule> rules) {
-        List<HistoryRule> previousRules = history.setRules(rules);
-        previousRules.forEach(
-                rule -> updateHistory(rule, rules.stream().anyMatch(rule::hasSamePattern)));
-        rules.forEach(rule -> updateHistory(rule, true));
+        List<LogId> previous = history.logs();
+        history.setRules(rules);
+        List<LogId> current = history.logs();
+        previous.forEach(log -> updateHistory(log, current.contains(log)));
+        current.forEach(log -> updateHistory(log, true));
     }
 
-    private void updateHistory(HistoryRule rule, boolean enabled) {
+    private void updateHistory(LogId log, boolean enabled) {
         subscriptions.update(
-                rule.match(),
-                rule.uri(),
-                enabled ? id -> new Subscription(id, rule.match(), rule.uri()) : null,
+                log.match(),
+                log.uri(),
+                enabled ? id -> new Subscription(id, log.match(), log.uri()) : null,
                 subscription -> subscription.setHistoryEnabled(enabled));
     }
 
@@ -383,14 +382,18 @@ public final class Broker {
             restoreRetained(validator, message, options, details, publication);
             return;
         }
+        CompletableFuture<Void> historyWrite =
+                history.isEmpty() ? EventHistory.COMPLETED : history.append(publication, session);
+        if (historyWrite == null) {
+            validator.reject(WampError.UNAVAILABLE, NOT_RECORDED);
+            return;
+        }
         publication.isRetained = options.retain();
         long time = 0;
         if (options.retain()) {
             time = session.context().clock().nextAfter(retained.newestMicros(message.topic()));
             retain(session.counters(), message, options, time, publication);
         }
-        CompletableFuture<Void> historyWrite =
-                history.isEmpty() ? EventHistory.COMPLETED : updateHistory(publication, message);
         publication.fanOut(subscriptions);
         publication.setRemoteRealms(
                 options.retain() ? peers.remoteRealms() : interestedPeers(message.topic()));
@@ -429,14 +432,6 @@ public final class Broker {
         if (options.acknowledge()) {
             validator.session().send(new Published(message.request(), publication.id));
         }
-    }
-
-    /** Adds the event to the history. Like retention, this precedes dispatch. */
-    private CompletableFuture<Void> updateHistory(Publication publication, Publish message) {
-        HistoryEvent event = publication.toHistoryEvent(historyClock.next(), message);
-        return event == null
-                ? EventHistory.COMPLETED
-                : history.add(event, publication.publisher().loopState().codecs());
     }
 
     /**
@@ -668,7 +663,7 @@ public final class Broker {
                 new Publication(Ids.random(), session, SubscriberFilter.ALL, Dict.EMPTY, message);
         publication.isQueued = true;
         if (!history.isEmpty()) {
-            updateHistory(publication, message);
+            history.append(publication, session); // a meta event cannot be refused
         }
         publication.fanOut(subscriptions);
         publication.setRemoteRealms(interested);

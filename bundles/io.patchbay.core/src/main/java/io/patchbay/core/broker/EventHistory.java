@@ -1,197 +1,139 @@
 package io.patchbay.core.broker;
 
+import io.patchbay.core.session.RealmPolicy;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.spi.history.EventLogs;
+import io.patchbay.spi.history.LogId;
 import io.patchbay.spi.realm.HistoryRule;
-import io.patchbay.support.memory.RealmMemory;
+import io.patchbay.spi.realm.UriPatterns;
+import io.patchbay.support.memory.StorageAccount;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.codec.CodecCache;
+import io.patchbay.wamp.format.EncodeLimitException;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 
 /**
- * The history of events published on this node, recorded according to the realm's history rules.
- * Thread-safe.
+ * The history rules of a realm. It appends each publication to the log of every rule that matches,
+ * so that a log is complete for its pattern whatever the other rules are. Thread-safe.
  *
  * <p>Specification: Advanced Profile, "Event History".
  */
 public final class EventHistory {
-    /**
-     * Soft size limit of a query result. The event that reaches the limit is the last one included.
-     */
-    public static final int MAX_RESULT_BYTES = 1 << 20;
-
     static final CompletableFuture<Void> COMPLETED = CompletableFuture.completedFuture(null);
 
+    /** The heap size of a queued event in addition to its body. */
+    private static final int QUEUED_EVENT_BYTES = 256;
+
     private final Uri realm;
-    private final RealmMemory memory;
-    private final EventHistoryStore historyStore;
+    private final long generation;
+    private final EventLogBinding binding;
+    private final StorageAccount queuedEvents;
+    private final PendingWrites pendingWrites = new PendingWrites();
+    private volatile List<LogId> logs = List.of();
 
-    /** Keeps another publisher from evicting and deleting an event before it is written. */
-    private final Object writeLock = new Object();
-
-    private volatile HistoryLog[] logs = {};
-    private List<HistoryRule> rules = List.of();
-
-    EventHistory(Uri realm, EventHistoryStore historyStore, RealmMemory memory) {
-        this.memory = memory;
-        this.realm = realm;
-        this.historyStore = historyStore;
+    EventHistory(RealmPolicy policy, EventLogBinding binding) {
+        this.realm = policy.uri();
+        this.generation = policy.security().generation();
+        this.binding = binding;
+        this.queuedEvents = policy.memory().openStorage("the write queue of the event history");
     }
 
     void releaseMemory() {
-        Arrays.stream(logs).forEach(HistoryLog::releaseMemory);
+        queuedEvents.close();
     }
 
     boolean isEmpty() {
-        return logs.length == 0;
+        return logs.isEmpty();
     }
 
-    /** Returns the number of events. */
-    public int count() {
-        return Arrays.stream(logs).mapToInt(HistoryLog::size).sum();
+    public EventLogBinding binding() {
+        return binding;
     }
 
-    /** Returns the estimated size of all events in bytes. */
-    public long bytes() {
-        return Arrays.stream(logs).mapToLong(HistoryLog::bytes).sum();
+    /** Returns the logs in the order of their rules. */
+    List<LogId> logs() {
+        return logs;
+    }
+
+    /** Replaces the rules. A log keeps its events if a rule with the same pattern remains. */
+    synchronized void setRules(List<HistoryRule> rules) {
+        var byLog = new LinkedHashMap<LogId, HistoryRule>();
+        rules.forEach(
+                rule ->
+                        byLog.putIfAbsent(
+                                new LogId(realm, generation, rule.match(), rule.uri()), rule));
+        List<LogId> previous = logs;
+        byLog.forEach(binding::open);
+        logs = List.copyOf(byLog.keySet());
+        previous.stream().filter(log -> !byLog.containsKey(log)).forEach(binding::delete);
+    }
+
+    /** Returns the logs that record every topic that the pattern matches. */
+    public List<LogId> logsCovering(MatchPolicy match, Uri pattern) {
+        return logs.stream()
+                .filter(log -> UriPatterns.covers(log.match(), log.uri(), match, pattern))
+                .toList();
+    }
+
+    /** Returns a future for which a publication must wait, because the logs are restarting. */
+    public CompletableFuture<Void> whenWritable(Uri topic) {
+        boolean mustWait =
+                !isEmpty()
+                        && binding.service() == null
+                        && !logsCovering(MatchPolicy.EXACT, topic).isEmpty();
+        return mustWait ? binding.whenBound() : COMPLETED;
     }
 
     /**
-     * Replaces the rules. Recorded events are preserved if a rule with the same pattern remains.
+     * Appends an event to the logs that match its topic. Runs on the publisher's event loop.
      *
-     * @return the previous rules
+     * @return a future that completes when the event is stored, or {@code null} if no log has
+     *     accepted it. It must then not be dispatched, because readers would miss it without a gap
      */
-    synchronized List<HistoryRule> setRules(List<HistoryRule> newRules) {
-        List<HistoryRule> previousRules = rules;
-        HistoryLog[] previousLogs = logs;
-        logs = newRules.stream().map(this::logFor).toArray(HistoryLog[]::new);
-        rules = newRules;
-        for (HistoryLog log : previousLogs) {
-            if (!Arrays.asList(logs).contains(log)) {
-                log.releaseMemory();
-                if (log.isDurable()) {
-                    historyStore.remove(realm, log.positions());
-                }
-            }
-            deleteEvicted(log);
-        }
-        return previousRules;
-    }
-
-    /**
-     * Loads durable events from the store. Must be called whenever a store or serializer becomes
-     * available.
-     */
-    public synchronized void restore() {
-        var obsolete = new ArrayList<EventPosition>();
-        historyStore.read(
-                realm,
-                publication -> position(publication) != null,
-                event -> {
-                    HistoryLog log = logFor(event.topic());
-                    if (log == null || !log.isDurable() || !log.add(event)) {
-                        obsolete.add(event.position());
-                    }
-                });
-        for (HistoryLog log : logs) {
-            obsolete.addAll(log.drainEvicted());
-        }
-        historyStore.remove(realm, obsolete);
-    }
-
-    private HistoryLog logFor(HistoryRule rule) {
-        for (HistoryLog log : logs) {
-            if (log.hasSamePattern(rule)) {
-                log.setRule(rule);
-                return log;
+    @Nullable CompletableFuture<Void> append(Publication publication, RouterSession publisher) {
+        List<LogId> matching = new ArrayList<>(1);
+        for (LogId log : logs) {
+            if (log.match().matches(log.uri(), publication.topic)) {
+                matching.add(log);
             }
         }
-        return new HistoryLog(rule, memory.openStorage("the event history of " + rule.uri()));
-    }
-
-    /**
-     * Records an event under the first rule that matches its topic, if any.
-     *
-     * @param codecs the codecs of the calling thread
-     * @return a future that completes once the event is persisted, or immediately if it is not
-     *     durable. It fails if a durable event is too large or cannot be written
-     */
-    CompletableFuture<Void> add(HistoryEvent event, CodecCache codecs) {
-        HistoryLog log = logFor(event.topic());
-        if (log == null) {
+        if (matching.isEmpty()) {
             return COMPLETED;
         }
-        if (!log.isDurable()) {
-            log.add(event);
-            return COMPLETED;
+        EventLogs service = binding.service();
+        byte[] body = encode(publication);
+        if (service == null || body == null) {
+            return null;
         }
-        byte[] record = historyStore.encode(event, codecs);
-        CompletableFuture<Void> stored;
-        synchronized (writeLock) {
-            if (!log.add(event)) {
-                stored =
-                        CompletableFuture.failedFuture(
-                                new IllegalArgumentException(
-                                        "the event is too large for the history"));
-            } else if (log.isDurable()) {
-                stored = historyStore.put(realm, event.position(), record);
-            } else {
-                stored = COMPLETED;
-            }
+        long bytes =
+                (long) QUEUED_EVENT_BYTES + publication.topic.toString().length() + body.length;
+        if (!queuedEvents.tryReserve(bytes)) {
+            return null;
         }
-        deleteEvicted(log);
+        CompletableFuture<Void> stored =
+                service.append(matching, publication.id, publication.topic, body);
+        if (stored == null) {
+            queuedEvents.release(bytes);
+        } else {
+            stored.whenComplete((done, failure) -> queuedEvents.release(bytes));
+            pendingWrites.add(stored, body.length, publisher);
+        }
         return stored;
     }
 
-    private void deleteEvicted(HistoryLog log) {
-        historyStore.remove(realm, log.drainEvicted());
-    }
-
-    private @Nullable HistoryLog logFor(Uri topic) {
-        for (HistoryLog log : logs) {
-            if (log.matches(topic)) {
-                return log;
-            }
+    /** Returns the body of an event, or {@code null} if it is too large. */
+    private static byte @Nullable [] encode(Publication publication) {
+        try {
+            byte[] body = publication.toHistoryBody();
+            return body.length <= EventLogs.MAX_EVENT_BYTES ? body : null;
+        } catch (EncodeLimitException e) {
+            return null;
         }
-        return null;
-    }
-
-    /**
-     * Returns the position of a publication, or {@code null} if it is not in this node's history.
-     */
-    public @Nullable EventPosition position(long publication) {
-        for (HistoryLog log : logs) {
-            EventPosition position = log.position(publication);
-            if (position != null) {
-                return position;
-            }
-        }
-        return null;
-    }
-
-    /**
-     * Runs a query incrementally on the caller's event loop.
-     *
-     * @param onComplete receives the matches in the requested order; there may be more than the
-     *     query's limit
-     */
-    public void find(
-            RouterSession caller, HistoryQuery query, Consumer<List<HistoryEvent>> onComplete) {
-        var search = new HistorySearch(logs, query);
-        caller.runIncrementally(
-                () -> {
-                    boolean hasMore = search.step();
-                    if (!hasMore) {
-                        Arrays.stream(logs).forEach(this::deleteEvicted);
-                        onComplete.accept(search.results());
-                    }
-                    return hasMore;
-                });
     }
 }

@@ -5,9 +5,7 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message.Publish;
 import io.patchbay.wamp.format.DecodeBudget;
 
-/**
- * Estimates the size in bytes of a retained or history event, with an encoded or a decoded payload.
- */
+/** Estimates the size in bytes of a retained event, with an encoded or a decoded payload. */
 final class EventSizeEstimator {
     static final long EVENT_OVERHEAD_BYTES = 256;
     private static final int INDEX_BYTES = 256;

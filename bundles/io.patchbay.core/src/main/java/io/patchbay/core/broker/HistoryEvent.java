@@ -1,33 +1,70 @@
 package io.patchbay.core.broker;
 
+import io.patchbay.api.session.Identity;
+import io.patchbay.core.session.RouterSession;
+import io.patchbay.spi.history.LoggedEvent;
+import io.patchbay.support.journal.ValueCodec;
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
-import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.ByteSink;
+import io.patchbay.wamp.format.Format;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.function.Function;
 
 /**
- * An entry of the event history. Immutable.
+ * The details and payload of an event in the history, and the encoding of {@link LoggedEvent#body}.
  *
  * @param details the {@code EVENT.Details} common to all subscribers
- * @param payload the payload, detached from the transport buffer
- * @param filter the subscriber filter of the publication
- * @param bytes the estimated size
  */
-public record HistoryEvent(
-        EventPosition position,
-        Uri topic,
-        Dict details,
-        Payload payload,
-        SubscriberFilter filter,
-        long bytes) {
-
-    /** Returns the {@code EVENT.Details} for a subscription with the given match policy. */
-    public Dict details(MatchPolicy match) {
-        return match == MatchPolicy.EXACT ? details : details.with("topic", topic.toString());
+public record HistoryEvent(Dict details, Payload payload) {
+    /**
+     * Encodes the audience, then the details and the payload.
+     *
+     * @throws EncodeLimitException if the event is too large
+     */
+    byte[] encode(SubscriberFilter audience) {
+        var sink = new ByteSink();
+        sink.putLong(audience.excludedSession());
+        ValueCodec.writeDict(sink, audience.lists().isEmpty() ? Map.of() : audience.options());
+        ValueCodec.writeDict(sink, details.asMap());
+        ValueCodec.writePayload(sink, payload);
+        return Arrays.copyOf(sink.array(), sink.length());
     }
 
-    /** Returns the size that is charged to the memory budget. */
-    long heapSize() {
-        return EventSizeEstimator.heapSize(bytes, details, filter);
+    /**
+     * Decodes an event. The payload stays encoded.
+     *
+     * @param formats returns the format with a name, or throws if it is not installed
+     */
+    public static HistoryEvent decode(LoggedEvent event, Function<String, Format> formats) {
+        var buffer = ByteBuffer.wrap(event.body());
+        buffer.position(Long.BYTES + Integer.BYTES + buffer.getInt(Long.BYTES));
+        return new HistoryEvent(
+                ValueCodec.readDict(buffer), ValueCodec.readPayload(buffer, formats));
+    }
+
+    /** Returns whether the session would receive the event as a subscriber. Thread-safe. */
+    public static boolean isAddressedTo(LoggedEvent event, RouterSession session) {
+        return audienceOf(event).includes(session);
+    }
+
+    /**
+     * Returns whether a query may show the event: the specification omits events that were
+     * restricted by session ID, and does not exclude the publisher. Thread-safe.
+     */
+    public static boolean isVisibleTo(LoggedEvent event, Identity reader) {
+        SubscriberFilter audience = audienceOf(event);
+        return audience.isSessionIndependent() && audience.includes(reader);
+    }
+
+    private static SubscriberFilter audienceOf(LoggedEvent event) {
+        var buffer = ByteBuffer.wrap(event.body());
+        long excludedSession = buffer.getLong();
+        Dict lists = ValueCodec.readDict(buffer);
+        return (lists.isEmpty() ? SubscriberFilter.ALL : SubscriberFilter.of(lists))
+                .excluding(excludedSession);
     }
 }

@@ -200,14 +200,9 @@ final class Publication implements Consumer<Subscription> {
         return event.isTombstone() ? event.toTombstone() : event;
     }
 
-    /** Creates the history entry, or returns {@code null} if the filter lists session IDs. */
-    @Nullable HistoryEvent toHistoryEvent(long publishedMicros, Publish message) {
-        if (!filter.isSessionIndependent()) {
-            return null;
-        }
-        var position = new EventPosition(publishedMicros, id);
-        long bytes = EventSizeEstimator.of(message);
-        return new HistoryEvent(position, topic, details, detachedPayload(), filter, bytes);
+    /** Encodes the event for the history. */
+    byte[] toHistoryBody() {
+        return new HistoryEvent(details, payload).encode(filter);
     }
 
     /** Returns whether the session passes the subscriber filter. */

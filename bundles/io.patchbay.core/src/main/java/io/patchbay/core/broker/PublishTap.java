@@ -15,7 +15,6 @@ import org.slf4j.LoggerFactory;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Passes matching events published on this node to a handler, and applies back-pressure to
@@ -23,14 +22,12 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class PublishTap {
     private static final Logger LOG = LoggerFactory.getLogger(PublishTap.class);
-    private static final long MAX_PENDING_BYTES = 1L << 20;
-    private static final long EVENT_OVERHEAD_BYTES = 128;
 
     final Identity owner;
     final MatchPolicy match;
     final Uri topic;
     private final TapHandler handler;
-    private final AtomicLong pendingBytes = new AtomicLong();
+    private final PendingWrites pendingWrites = new PendingWrites();
 
     PublishTap(Identity owner, MatchPolicy match, Uri topic, TapHandler handler) {
         this.owner = owner;
@@ -47,16 +44,7 @@ public final class PublishTap {
             traceOutcome(publication.trace, stored);
         }
         if (!stored.isDone()) {
-            long bytes = EVENT_OVERHEAD_BYTES + publication.detachedPayload().length();
-            boolean isOverLimit = pendingBytes.addAndGet(bytes) > MAX_PENDING_BYTES;
-            Runnable resume = isOverLimit ? publisher.suspend() : () -> {};
-            stored.whenComplete(
-                    (done, failure) -> {
-                        pendingBytes.addAndGet(-bytes);
-                        if (isOverLimit) {
-                            publisher.loop().execute(resume);
-                        }
-                    });
+            pendingWrites.add(stored, publication.detachedPayload().length(), publisher);
         }
         return stored;
     }

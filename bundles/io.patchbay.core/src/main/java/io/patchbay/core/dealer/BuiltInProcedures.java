@@ -12,4 +12,9 @@ public interface BuiltInProcedures {
      * @return whether the call was handled
      */
     boolean tryHandle(RouterSession caller, Message.Call message);
+
+    /**
+     * Cancels the call if a built-in procedure is still waiting. Runs on the caller's event loop.
+     */
+    void cancel(RouterSession caller, long request);
 }

@@ -58,7 +58,7 @@ public final class Dealer {
     private final RouteRegistry<Registration> registry;
     private final RemoteRegistrations remote;
     private final RegistrationTable registrations;
-    private final BuiltInProcedures builtIns;
+    private final Supplier<BuiltInProcedures> builtIns;
 
     /**
      * @param advertisingPeers supplies {@link RealmPeers#advertisingRealms}
@@ -68,7 +68,7 @@ public final class Dealer {
             RealmPeers peers,
             Supplier<RemoteDealer[]> advertisingPeers,
             RegistrationListener listener,
-            BuiltInProcedures builtIns) {
+            Supplier<BuiltInProcedures> builtIns) {
         this.registry = new RouteRegistry<>(policy.uri());
         this.remote =
                 new RemoteRegistrations(registry, advertisingPeers, policy.memory().remoteRoutes());
@@ -131,7 +131,7 @@ public final class Dealer {
             validator.reject(WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
             return;
         }
-        if (builtIns.tryHandle(caller, message)) {
+        if (builtIns.get().tryHandle(caller, message)) {
             return;
         }
         Registration registration = registrations.find(procedure);
@@ -308,7 +308,8 @@ public final class Dealer {
         CancelMode mode = CancelMode.of(message.options());
         PendingCall call = state.calls().get(message.request());
         if (call == null) {
-            return; // the call has already completed
+            builtIns.get().cancel(caller, message.request());
+            return;
         }
         var trace = RequestTrace.of(caller, Message.CANCEL, call.request, call.procedure);
         trace.step(TraceStep.Kind.RECEIVED, "");
@@ -330,6 +331,8 @@ public final class Dealer {
         PendingCall call = state.calls().get(request);
         if (call != null) {
             CallerSide.cancel(call, CancelMode.KILL_NO_WAIT, WampError.CANCELED);
+        } else {
+            builtIns.get().cancel(state.session(), request);
         }
     }
 

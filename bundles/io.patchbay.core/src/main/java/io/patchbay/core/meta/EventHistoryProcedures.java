@@ -1,185 +1,339 @@
 package io.patchbay.core.meta;
 
 import io.patchbay.api.permission.Action;
-import io.patchbay.core.broker.EventHistory;
-import io.patchbay.core.broker.EventPosition;
+import io.patchbay.api.session.Identity;
+import io.patchbay.api.session.WampException;
 import io.patchbay.core.broker.HistoryEvent;
-import io.patchbay.core.broker.HistoryQuery;
 import io.patchbay.core.realm.Realm;
-import io.patchbay.core.session.IdentityCodec;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.spi.history.EventLogs;
+import io.patchbay.spi.history.EventPage;
+import io.patchbay.spi.history.EventQuery;
+import io.patchbay.spi.history.EventReader;
+import io.patchbay.spi.history.LogId;
+import io.patchbay.spi.history.LoggedEvent;
+import io.patchbay.spi.history.ReadRequest;
+import io.patchbay.spi.history.SubscriptionName;
+import io.patchbay.spi.realm.Feature;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
-import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.DecodeLimitException;
+import io.patchbay.wamp.format.Format;
 
+import org.jspecify.annotations.Nullable;
+
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 
 /**
- * Implements {@code wamp.subscription.get_events}. Each node records only its own publications, so
- * all nodes are queried.
+ * Implements {@code wamp.history.*} and {@code wamp.subscription.get_events} on this node's copy of
+ * the event logs.
  *
  * <p>Specification: Advanced Profile, "Event History".
  */
 final class EventHistoryProcedures {
-    private static final Uri EVENTS = Uri.of("wamp.subscription.events");
-    private static final Uri POSITIONS = Uri.of("wamp.subscription.places");
+    private static final Uri NO_HISTORY = Uri.of("wamp.error.history_unavailable");
+
+    /** The size of the fields of an event in a result, in addition to its body. */
+    private static final int FIELD_BYTES = 128;
 
     private final Realm realm;
     private final SubscriptionProcedures subscriptions;
+    private final HistoryCalls calls = new HistoryCalls();
+
+    /** The subscription of a query, which may exist only on another node. */
+    private record Queried(long id, MatchPolicy match, Uri uri) {}
+
+    /** The shape of an event in a result. */
+    private interface Formatter {
+        Map<String, Object> format(LoggedEvent event, Dict details);
+    }
 
     EventHistoryProcedures(Realm realm, SubscriptionProcedures subscriptions) {
         this.realm = realm;
         this.subscriptions = subscriptions;
     }
 
-    /** Returns the inter-node query handlers. */
-    Map<Uri, MetaProcedure> nodeQueries() {
+    /** Returns the procedures by their names below {@code wamp}. */
+    Map<String, MetaProcedure> byName() {
         return Map.of(
-                EVENTS,
-                this::queryLocal,
-                POSITIONS,
-                call -> call.respondWith(timestamps(call.list(0, ""))));
+                "history.read", this::read,
+                "history.unsubscribe", this::unsubscribe,
+                "subscription.get_events", this::getEvents);
     }
 
-    void getEvents(MetaCall call) {
-        EventHistoryArguments filter = EventHistoryArguments.of(call);
+    void cancel(RouterSession caller, long request) {
+        calls.cancel(caller, request);
+    }
+
+    private void read(MetaCall call) {
+        Uri topic = Uri.of(call.string(0, "topic"));
+        MatchPolicy match = HistoryReadArguments.match(call);
+        if (match != MatchPolicy.EXACT
+                && !realm.policy().isEnabled(Feature.PATTERN_BASED_SUBSCRIPTION)) {
+            throw new MetaCallException(
+                    WampError.OPTION_NOT_ALLOWED,
+                    "feature pattern_based_subscription is disabled in this realm");
+        }
+        if (call.validator().validateOrReject(topic, match)) {
+            whenAuthorized(call, match, topic, () -> startRead(call, match, topic));
+        }
+    }
+
+    private void startRead(MetaCall call, MatchPolicy match, Uri topic) {
+        ReadRequest request =
+                HistoryReadArguments.request(call, logsCovering(match, topic), match, topic);
+        EventLogs logs = service();
+        int length =
+                topic.toString().length()
+                        + Objects.requireNonNullElse(request.after(), "").length();
+        read(calls.open(call, length), call.caller(), logs, request);
+    }
+
+    private void read(HistoryCall call, RouterSession caller, EventLogs logs, ReadRequest request) {
+        EventReader reader =
+                call.reader(
+                        event ->
+                                request.match().matches(request.topic(), event.topic())
+                                        && HistoryEvent.isAddressedTo(event, caller));
+        call.await(
+                logs.read(request, reader),
+                page -> {
+                    checkStillGranted(caller, request.match(), request.topic());
+                    int count = page.events().size();
+                    if (tryRespond(call, page)) {
+                        return;
+                    }
+                    if (count > 1) {
+                        read(call, caller, logs, request.withLimit(count / 2));
+                    } else {
+                        Payload skip =
+                                Payload.of(
+                                        List.of(MetaCall.TOO_LARGE),
+                                        Map.of("position", page.position()));
+                        call.fail(new WampException(WampError.PAYLOAD_SIZE_EXCEEDED, skip));
+                    }
+                });
+    }
+
+    private boolean tryRespond(HistoryCall call, EventPage page) {
+        List<Object> events = format(page, EventHistoryProcedures::inPageShape);
+        if (events == null) {
+            return false;
+        }
+        var result = new LinkedHashMap<String, Object>();
+        result.put("events", events);
+        result.put("position", page.position());
+        result.put("more", page.hasMore());
+        result.put("unreachable", page.unreachableNodes());
+        return call.tryRespond(Dict.EMPTY, Payload.of(result), sizeOf(page));
+    }
+
+    private static Map<String, Object> inPageShape(LoggedEvent event, Dict details) {
+        Map<String, Object> fields = commonFields(event);
+        fields.put("topic", event.topic().toString());
+        fields.put("details", details.asMap());
+        return fields;
+    }
+
+    private void unsubscribe(MetaCall call) {
+        SubscriptionName name = HistoryReadArguments.subscription(call.caller(), call.get(0));
+        EventLogs logs = service();
+        HistoryCall pending = calls.open(call, 0);
+        pending.await(
+                logs.unsubscribe(name),
+                existed -> pending.tryRespond(Dict.EMPTY, Payload.of(existed), 0));
+    }
+
+    private void getEvents(MetaCall call) {
+        boolean followsCrossbar = realm.policy().followsCrossbar();
+        EventHistoryArguments arguments = EventHistoryArguments.of(call, followsCrossbar);
+        long id = call.id(0, "subscription");
         subscriptions.resolve(
                 call,
                 (match, uri) -> {
-                    Runnable query = () -> getEvents(call, match, uri, filter);
-                    call.caller()
-                            .authorization()
-                            .whenReady(Action.SUBSCRIBE, uri, match, Dict.EMPTY, query);
+                    var subscription = new Queried(id, match, uri);
+                    whenAuthorized(
+                            call,
+                            match,
+                            uri,
+                            () -> query(call, subscription, arguments, followsCrossbar));
                 });
     }
 
-    /** Runs the query if the caller is authorized to subscribe to the topic. */
-    private void getEvents(
-            MetaCall call, MatchPolicy match, Uri uri, EventHistoryArguments filter) {
-        if (call.validator().authorizeOrReject(Action.SUBSCRIBE, uri, match)) {
-            resolveBounds(call, filter, resolved -> gather(call, match, uri, resolved));
-        }
-    }
-
-    /** Resolves the filter's publication IDs to positions by querying all nodes. */
-    private void resolveBounds(
-            MetaCall call, EventHistoryArguments filter, Consumer<EventHistoryArguments> callback) {
-        if (filter.bounds().isEmpty()) {
-            callback.accept(filter);
-            return;
-        }
-        List<Object> ids = List.copyOf(filter.bounds().values());
-        List<Long> localTimestamps = timestamps(ids);
-        ScatterGather.query(
-                call,
-                realm,
-                POSITIONS,
-                ids,
-                remote -> {
-                    var positions = new HashMap<Long, EventPosition>();
-                    add(positions, ids, localTimestamps);
-                    remote.numericResults().forEach(result -> add(positions, ids, result));
-                    callback.accept(filter.resolveBounds(positions));
+    private void query(
+            MetaCall call,
+            Queried subscription,
+            EventHistoryArguments arguments,
+            boolean followsCrossbar) {
+        MatchPolicy match = subscription.match();
+        Identity caller = call.caller().identity();
+        LogId log = logsCovering(match, subscription.uri()).getFirst();
+        EventLogs logs = service();
+        HistoryCall pending = calls.open(call, 0);
+        EventReader reader =
+                pending.reader(
+                        event ->
+                                match.matches(subscription.uri(), event.topic())
+                                        && arguments.selects(event)
+                                        && HistoryEvent.isVisibleTo(event, caller));
+        Formatter shape =
+                followsCrossbar
+                        ? this::inCrossbarShape
+                        : (event, details) -> inSpecifiedShape(event, details, subscription);
+        pending.await(
+                logs.query(
+                        new EventQuery(
+                                log, arguments.bounds(), arguments.isReverse(), arguments.limit()),
+                        reader),
+                page -> {
+                    checkStillGranted(call.caller(), match, subscription.uri());
+                    respond(pending, page, format(page, shape), followsCrossbar);
                 });
     }
 
-    private static void add(
-            Map<Long, EventPosition> positions, List<Object> ids, List<Long> timestamps) {
-        for (int i = 0; i < timestamps.size(); i++) {
-            long publication = (Long) ids.get(i);
-            if (timestamps.get(i) != 0) {
-                positions.put(publication, new EventPosition(timestamps.get(i), publication));
-            }
-        }
-    }
-
-    /**
-     * Returns each publication's time in epoch microseconds, or 0 if it is not in this node's
-     * history.
-     */
-    private List<Long> timestamps(List<Object> publications) {
-        EventHistory history = realm.broker().history();
-        return publications.stream()
-                .map(id -> history.position((Long) id))
-                .map(position -> position == null ? 0L : position.timestampMicros())
-                .toList();
-    }
-
-    private void gather(MetaCall call, MatchPolicy match, Uri uri, EventHistoryArguments filter) {
-        RouterSession caller = call.caller();
-        Uri topic = filter.topic();
-        Payload arguments =
-                Payload.of(
-                        call.id(0, "subscription"),
-                        match.wireName(),
-                        uri.toString(),
-                        topic == null ? "" : topic.toString(),
-                        IdentityCodec.encode(caller.identity()),
-                        filter.from().timestampMicros(),
-                        filter.from().publication(),
-                        filter.to().timestampMicros(),
-                        filter.to().publication(),
-                        filter.isReverse(),
-                        (long) filter.limit());
-        var query = new Message.Call(call.validator().id(), Dict.EMPTY, EVENTS, arguments);
-        var strategy = filter.isReverse() ? MergeStrategy.LATEST : MergeStrategy.EARLIEST;
-        ScatterGather.call(
-                caller, query, strategy, filter.limit(), realm.remoteRealms(), this::queryLocal);
-    }
-
-    /** Responds with the matching events in this node's history. */
-    private void queryLocal(MetaCall call) {
-        long subscription = call.id(0, "subscription");
-        MatchPolicy match = MatchPolicy.of(Dict.of("match", call.string(1, "match")));
-        String topic = call.string(3, "topic");
-        var query =
-                new HistoryQuery(
-                        match,
-                        Uri.of(call.string(2, "uri")),
-                        topic.isEmpty() ? null : Uri.of(topic),
-                        IdentityCodec.decode(MetaCall.dict("identity", call.get(4))),
-                        position(call, 5, "from"),
-                        position(call, 7, "to"),
-                        (Boolean) call.required(9, "reverse"),
-                        ((Number) call.required(10, "limit")).intValue());
-        realm.broker()
-                .history()
-                .find(call.caller(), query, events -> respond(call, query, subscription, events));
-    }
-
-    /** Reads a position from two consecutive arguments. */
-    private static EventPosition position(MetaCall call, int index, String name) {
-        return new EventPosition(
-                (Long) call.required(index, name), (Long) call.required(index + 1, name));
-    }
-
-    /** Decodes all events of the result within one budget. */
     private static void respond(
-            MetaCall call, HistoryQuery query, long subscription, List<HistoryEvent> events) {
-        var budget = new DecodeBudget();
-        var page = new ArrayList<Object>();
-        try {
-            for (HistoryEvent event : events.subList(0, Math.min(events.size(), query.limit()))) {
-                Object decoded =
-                        EventHistoryResults.toNodeResult(event, subscription, query.match());
-                budget.charge(DecodeBudget.sizeOf(decoded));
-                page.add(decoded);
-            }
-        } catch (DecodeLimitException e) {
+            HistoryCall call, EventPage page, @Nullable List<Object> events, boolean isOneList) {
+        if (events == null) {
             call.reject(
                     WampError.PAYLOAD_SIZE_EXCEEDED,
                     "the decoded events are too large; use a lower limit");
             return;
         }
-        call.respond(page.toArray());
+        List<String> missing = page.unreachableNodes();
+        Dict details =
+                missing.isEmpty() ? Dict.EMPTY : Dict.of(ScatterGather.UNANSWERED_NODES, missing);
+        Payload result = Payload.of(isOneList ? List.<Object>of(events) : events, Map.of());
+        if (!call.tryRespond(details, result, sizeOf(page))) {
+            call.reject(WampError.PAYLOAD_SIZE_EXCEEDED, MetaCall.TOO_LARGE);
+        }
+    }
+
+    private static Map<String, Object> inSpecifiedShape(
+            LoggedEvent event, Dict details, Queried subscription) {
+        boolean isPattern = subscription.match() != MatchPolicy.EXACT;
+        Map<String, Object> fields = commonFields(event);
+        fields.put("subscription", subscription.id());
+        fields.put(
+                "details",
+                (isPattern ? details.with("topic", event.topic().toString()) : details).asMap());
+        return fields;
+    }
+
+    /** Unlike Crossbar, this names the publisher only if the event disclosed it. */
+    @SuppressWarnings("NullAway") // payload maps may contain null
+    private Map<String, Object> inCrossbarShape(LoggedEvent event, Dict details) {
+        Map<String, Object> fields = inPageShape(event, details);
+        fields.put("time_ns", TimeUnit.MILLISECONDS.toNanos(event.timeMillis()));
+        fields.put("realm", realm.uri().toString());
+        fields.put("session_id", details.get("publisher"));
+        fields.put("authid", details.get("publisher_authid"));
+        fields.put("authrole", details.get("publisher_authrole"));
+        return fields;
+    }
+
+    private static Map<String, Object> commonFields(LoggedEvent event) {
+        var fields = new LinkedHashMap<String, Object>();
+        fields.put(
+                "timestamp",
+                RegistryProcedures.formatTime(Instant.ofEpochMilli(event.timeMillis())));
+        fields.put("publication", event.publication());
+        return fields;
+    }
+
+    /** Decodes the events within one budget, or returns {@code null} if they exceed it. */
+    private @Nullable List<Object> format(EventPage page, Formatter shape) {
+        var budget = new DecodeBudget();
+        var events = new ArrayList<Object>(page.events().size());
+        try {
+            for (LoggedEvent logged : page.events()) {
+                HistoryEvent event = HistoryEvent.decode(logged, this::requireFormat);
+                Payload payload = event.payload().decoded(budget);
+                Map<String, Object> fields = shape.format(logged, event.details());
+                fields.put("args", payload.args());
+                fields.put("kwargs", payload.kwargs());
+                events.add(fields);
+            }
+            return events;
+        } catch (DecodeLimitException e) {
+            return null;
+        }
+    }
+
+    private Format requireFormat(String name) {
+        Format format = realm.broker().history().binding().format(name);
+        if (format == null) {
+            throw new MetaCallException(
+                    WampError.UNAVAILABLE,
+                    "an event needs serializer " + name + ", which this node does not have");
+        }
+        return format;
+    }
+
+    private static int sizeOf(EventPage page) {
+        return page.events().stream().mapToInt(event -> FIELD_BYTES + event.body().length).sum();
+    }
+
+    /** Runs a task if the caller may subscribe to the pattern, and otherwise rejects the call. */
+    private static void whenAuthorized(
+            MetaCall call, MatchPolicy match, Uri pattern, Runnable task) {
+        Runnable authorized =
+                () -> {
+                    try {
+                        if (call.caller().isOpen()
+                                && call.validator()
+                                        .authorizeOrReject(Action.SUBSCRIBE, pattern, match)) {
+                            task.run();
+                        }
+                    } catch (MetaCallException e) {
+                        call.reject(e.error, String.valueOf(e.getMessage()));
+                    }
+                };
+        Dict options = match == MatchPolicy.EXACT ? Dict.EMPTY : Dict.of("match", match.wireName());
+        call.caller()
+                .authorization()
+                .whenReady(Action.SUBSCRIBE, pattern, match, options, authorized);
+    }
+
+    /** Applies a revocation during the wait, as it would end a subscription. */
+    private void checkStillGranted(RouterSession caller, MatchPolicy match, Uri pattern) {
+        if (caller.isTrusted()) {
+            return;
+        }
+        if (realm.isSuspended()) {
+            throw new MetaCallException(
+                    WampError.UNAVAILABLE, "the permissions are being reloaded");
+        }
+        if (!caller.permissions().isGranted(Action.SUBSCRIBE, pattern, match)) {
+            throw new MetaCallException(
+                    WampError.NOT_AUTHORIZED, "wamp.subscribe on '" + pattern + "' is not granted");
+        }
+    }
+
+    private List<LogId> logsCovering(MatchPolicy match, Uri pattern) {
+        List<LogId> logs = realm.broker().history().logsCovering(match, pattern);
+        if (logs.isEmpty()) {
+            throw new MetaCallException(
+                    NO_HISTORY, "no single history rule covers '" + pattern + "'");
+        }
+        return logs;
+    }
+
+    private EventLogs service() {
+        EventLogs service = realm.broker().history().binding().service();
+        if (service == null) {
+            throw new MetaCallException(
+                    WampError.UNAVAILABLE, "the event log bundle is not running");
+        }
+        return service;
     }
 }

@@ -22,10 +22,6 @@ enum MergeStrategy {
     SUM,
     /** Merges the ID lists in ascending order. */
     UNION,
-    /** Merges history events, oldest first. */
-    EARLIEST,
-    /** Merges history events, newest first. */
-    LATEST,
     /** Like {@link #UNION}, but the result is {@code null} instead of an empty list. */
     UNION_OR_NULL,
 
@@ -86,7 +82,7 @@ enum MergeStrategy {
 
     /**
      * @param results at least one result
-     * @param limit the maximum number of IDs or events
+     * @param limit the maximum number of IDs
      */
     Payload merge(List<Payload> results, int limit) {
         Stream<Object> values = results.stream().map(result -> result.args().get(0));
@@ -103,7 +99,6 @@ enum MergeStrategy {
                             .findFirst()
                             .map(id -> Payload.of(id))
                             .orElse(results.get(0));
-            case EARLIEST, LATEST -> EventHistoryResults.merge(results, limit, this == LATEST);
             case ANY -> results.get(0);
         };
     }

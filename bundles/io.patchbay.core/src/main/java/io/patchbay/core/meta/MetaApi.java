@@ -37,6 +37,7 @@ public final class MetaApi implements RealmMetaApi {
     private final Map<Uri, MetaProcedure> nodeQueries = new HashMap<>();
 
     private final Testaments testaments;
+    private final EventHistoryProcedures history;
 
     private record Entry(Feature feature, MetaProcedure procedure) {}
 
@@ -54,9 +55,8 @@ public final class MetaApi implements RealmMetaApi {
         add(Feature.REGISTRATION_META_API, "wamp.registration.", registrations.byName());
         var subscriptions = new SubscriptionProcedures(realm);
         add(Feature.SUBSCRIPTION_META_API, "wamp.subscription.", subscriptions.byName());
-        var history = new EventHistoryProcedures(realm, subscriptions);
-        add(Feature.EVENT_HISTORY, "wamp.subscription.", Map.of("get_events", history::getEvents));
-        nodeQueries.putAll(history.nodeQueries());
+        this.history = new EventHistoryProcedures(realm, subscriptions);
+        add(Feature.EVENT_HISTORY, "wamp.", history.byName());
         add(Feature.REFLECTION, "wamp.", reflection.byName());
     }
 
@@ -105,6 +105,11 @@ public final class MetaApi implements RealmMetaApi {
             clusterWide(procedure, message).invoke(caller, message);
         }
         return true;
+    }
+
+    @Override
+    public void cancel(RouterSession caller, long request) {
+        history.cancel(caller, request);
     }
 
     /** Returns a procedure that also runs the call on the other nodes, if it needs their state. */

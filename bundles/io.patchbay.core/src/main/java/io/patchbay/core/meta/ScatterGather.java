@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  */
 final class ScatterGather {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
-    private static final String UNANSWERED_NODES = "x_unanswered";
+    static final String UNANSWERED_NODES = "x_unanswered";
     private static final String LOCAL_NODE = "";
 
     /** Errors that are ignored if another node returns a result. */

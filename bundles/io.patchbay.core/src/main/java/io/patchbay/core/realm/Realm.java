@@ -3,8 +3,7 @@ package io.patchbay.core.realm;
 import io.patchbay.api.access.Authorizer;
 import io.patchbay.api.session.Identity;
 import io.patchbay.core.broker.Broker;
-import io.patchbay.core.broker.EventHistoryStore;
-import io.patchbay.core.dealer.BuiltInProcedures;
+import io.patchbay.core.broker.EventLogBinding;
 import io.patchbay.core.dealer.Dealer;
 import io.patchbay.core.dealer.RemoteDealer;
 import io.patchbay.core.quota.QuotaTracker;
@@ -67,7 +66,7 @@ public final class Realm implements RealmPeers {
             RealmSecurity security,
             RealmMemory memory,
             ClusterPeerView peers,
-            EventHistoryStore historyStore,
+            EventLogBinding eventLogs,
             Function<Realm, RealmEventListener> listenerFactory,
             Function<Realm, RealmMetaApi> metaFactory) {
         this.peers = peers;
@@ -78,12 +77,10 @@ public final class Realm implements RealmPeers {
         this.quotas = new QuotaTracker(security.uri());
         quotas.update(security.rules().quotas());
         this.listener = listenerFactory.apply(this);
-        this.broker = new Broker(policy, historyStore, this, listener);
-        BuiltInProcedures builtIns = (caller, call) -> meta().tryHandle(caller, call);
-        this.dealer = new Dealer(policy, this, this::advertisingRealms, listener, builtIns);
+        this.broker = new Broker(policy, eventLogs, this, listener);
+        this.dealer = new Dealer(policy, this, this::advertisingRealms, listener, this::meta);
         this.meta = metaFactory.apply(this);
         broker.setHistoryRules(policy.historyRules());
-        broker.history().restore();
     }
 
     public RealmPolicy policy() {

@@ -4,7 +4,7 @@ import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.session.LocalSessions.RealmListener;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.session.SessionTerminator;
-import io.patchbay.core.broker.EventHistoryStore;
+import io.patchbay.core.broker.EventLogBinding;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.realm.RealmSecurity;
 import io.patchbay.support.memory.NodeMemory;
@@ -33,6 +33,7 @@ public final class RealmRegistry implements RealmDirectory.Listener, SessionTerm
     private final Map<Uri, Realm> realms = new ConcurrentHashMap<>();
     private final Map<Uri, Realm> byClusterName = new ConcurrentHashMap<>();
     private final ClusterPeerView peers;
+    private final EventLogBinding eventLogs;
     private final Set<Runnable> loadCallbacks = ConcurrentHashMap.newKeySet();
     private final List<RealmListener> listeners = new CopyOnWriteArrayList<>();
     private final EventTapBinder taps = new EventTapBinder();
@@ -40,31 +41,27 @@ public final class RealmRegistry implements RealmDirectory.Listener, SessionTerm
     private volatile boolean loaded;
 
     /**
-     * @param historyStore the store for durable event history
+     * @param eventLogs the storage of the event history
      * @param listenerFactory creates a realm's listener, before its broker and dealer exist
      * @param metaFactory creates a realm's meta API, after its broker and dealer exist
      */
     public RealmRegistry(
             NodeMemory memory,
-            EventHistoryStore historyStore,
+            EventLogBinding eventLogs,
             ClusterPeerView peers,
             Function<Realm, RealmEventListener> listenerFactory,
             Function<Realm, RealmMetaApi> metaFactory) {
         this.peers = peers;
+        this.eventLogs = eventLogs;
         this.realmFactory =
                 security ->
                         new Realm(
                                 security,
                                 memory.realm(security.uri()),
                                 peers,
-                                historyStore.forGeneration(security.generation()),
+                                eventLogs,
                                 listenerFactory,
                                 metaFactory);
-    }
-
-    /** Loads durable event history after a store or serializer has become available. */
-    public void restoreEvents() {
-        realms.values().forEach(realm -> realm.broker().history().restore());
     }
 
     /** Finds a realm by URI, ignoring case. */
@@ -144,6 +141,7 @@ public final class RealmRegistry implements RealmDirectory.Listener, SessionTerm
         realms.values().stream()
                 .filter(realm -> !uris.contains(realm.uri()))
                 .forEach(realm -> removed(realm.security()));
+        eventLogs.onRealmsLoaded();
         loaded = true;
         runLoadCallbacks();
     }

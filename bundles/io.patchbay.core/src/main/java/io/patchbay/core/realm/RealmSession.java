@@ -141,6 +141,9 @@ public final class RealmSession implements OutboundQueue.GapListener {
         if (hasNewRoutes && message instanceof Message.Call && deferUntilRoutesApplied(message)) {
             return;
         }
+        if (message instanceof Message.Publish publish && deferUntilHistoryWritable(publish)) {
+            return;
+        }
         SessionPermissions permissions = session.permissions();
         if (permissions.requiresAsyncCheck()) {
             authorizeAndProcess(message, permissions);
@@ -173,6 +176,17 @@ public final class RealmSession implements OutboundQueue.GapListener {
                     awaitsRoutes = false;
                     handle(detached);
                 });
+        return true;
+    }
+
+    /** Defers a publication while the event logs restart. Returns whether it was deferred. */
+    private boolean deferUntilHistoryWritable(Message.Publish publish) {
+        CompletableFuture<Void> writable = realm.broker().history().whenWritable(publish.topic());
+        if (writable.isDone()) {
+            return false;
+        }
+        Message detached = publish.detach();
+        requestQueue.await(writable, sizeOf(publish), () -> handle(detached));
         return true;
     }
 

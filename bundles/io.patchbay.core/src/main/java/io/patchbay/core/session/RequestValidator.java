@@ -146,7 +146,7 @@ public record RequestValidator(
         return false;
     }
 
-    private void reportRejection(Uri error, String text) {
+    public void reportRejection(Uri error, String text) {
         TrafficMonitor monitor = session.policy().monitor();
         if (target != null && type == Message.PUBLISH) {
             monitor.onRejected(UriKind.TOPIC, target, error);

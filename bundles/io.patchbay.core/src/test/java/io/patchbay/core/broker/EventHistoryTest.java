@@ -15,13 +15,14 @@ import io.patchbay.wamp.WampError;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,15 +40,21 @@ class EventHistoryTest {
     private final TestClient alice = kit.joinAs(1, "alice", "staff");
     private final TestClient bob = kit.joinAs(0, "bob", "guest");
 
+    private EventLogFixture logs;
+
     @BeforeEach
+    void startEventLogs(@TempDir Path directory) {
+        logs = new EventLogFixture(kit, directory);
+        enableHistory();
+    }
+
     void enableHistory() {
         setHistoryRules("{\"uri\": \"com.example.log.\", \"match\": \"prefix\"}");
     }
 
     @AfterEach
     void closeAndCheckForLeaks() {
-        setHistoryRules("");
-        assertThat(kit.realm().broker().history().count()).isZero();
+        logs.close();
         kit.close();
     }
 
@@ -183,9 +190,7 @@ class EventHistoryTest {
         long subscription = bob.subscribe(TOPIC);
         publish(TOPIC, 1L);
         String first = events(bob, subscription).getFirst().string("timestamp");
-        while (System.currentTimeMillis() <= Instant.parse(first).toEpochMilli()) {
-            Thread.onSpinWait();
-        }
+        kit.advance(Duration.ofMillis(1));
         publish(TOPIC, 2L);
 
         assertThat(firstArgs(events(bob, subscription, "from_time", first)))
@@ -231,6 +236,7 @@ class EventHistoryTest {
 
     @Test
     void scansLargeHistoryFromMultiplePublishers() {
+        setHistoryRules("{\"uri\": \"\", \"match\": \"prefix\"}");
         long subscription = bob.subscribe(".example.log.basket", Dict.of("match", "wildcard"));
         publish(OTHER, "first");
         for (long i = 0; i < 3000; i++) {
@@ -276,15 +282,14 @@ class EventHistoryTest {
         setHistoryRules(
                 """
                 {"uri": "com.example.log.auth", "events_max": 2},
-                {"uri": "com.example.log.", "match": "prefix", "bytes_max": 3000}
+                {"uri": "com.example.log.basket", "bytes_max": 3000}
                 """);
         long first = bob.subscribe(TOPIC);
         long second = bob.subscribe(OTHER);
         for (long i = 1; i <= 4; i++) {
             publish(TOPIC, i);
-            publish(OTHER, i, "x".repeat(900));
+            publish(OTHER, i, "x".repeat(1000));
         }
-        publish(OTHER, "x".repeat(3000));
 
         assertThat(firstArgs(events(bob, first))).containsExactly(3L, 4L);
         assertThat(firstArgs(events(bob, second))).containsExactly(3L, 4L);
@@ -297,10 +302,7 @@ class EventHistoryTest {
         publish(TOPIC, 1L);
         assertThat(firstArgs(events(bob, subscription))).containsExactly(1L);
 
-        long deadline = System.nanoTime() + 30_000_000_000L;
-        while (!events(bob, subscription).isEmpty() && System.nanoTime() < deadline) {
-            Thread.onSpinWait();
-        }
+        kit.advance(Duration.ofSeconds(2));
 
         assertThat(events(bob, subscription)).isEmpty();
     }
@@ -353,8 +355,7 @@ class EventHistoryTest {
         kit.realms(realm);
         TestClient client = kit.connect();
         client.join("com.example.shop");
-        client.publish("com.example.orders", Dict.of("acknowledge", true), Payload.of("a book"));
-        assertThat(client.next(Message.Error.class).error()).isEqualTo(WampError.UNAVAILABLE);
+        publish(client, "com.example.orders", Dict.EMPTY, "a book");
         publish(client, "com.example.prices", Dict.EMPTY, 12L);
 
         assertThat(firstArgs(events(client, client.subscribe("com.example.orders"))))
@@ -362,6 +363,29 @@ class EventHistoryTest {
         assertThat(firstArgs(events(client, client.subscribe("com.example.prices"))))
                 .containsExactly(12L);
         client.disconnect();
+    }
+
+    @Test
+    void rejectsSubscriptionThatNoRuleCovers() {
+        bob.call(GET, bob.subscribe("com.example.", PREFIX));
+
+        assertThat(bob.next(Message.Error.class).error())
+                .hasToString("wamp.error.history_unavailable");
+    }
+
+    @Test
+    void returnsOneListNewestFirstUnderCrossbarConventions() {
+        logs.configure("'conventions': 'crossbar', 'history': [{'uri': '" + TOPIC + "'}]");
+        publishAll(12);
+        long subscription = bob.subscribe(TOPIC);
+
+        bob.call(GET, subscription, 3L);
+        List<?> events = (List<?>) result(bob).payload().args().getFirst();
+        bob.call(GET, subscription);
+
+        assertThat(firstArgs(events.stream().map(event -> Dict.copyOf((Map<?, ?>) event)).toList()))
+                .containsExactly(12L, 11L, 10L);
+        assertThat((List<?>) result(bob).payload().args().getFirst()).hasSize(10);
     }
 
     @Test

@@ -42,6 +42,8 @@ record RealmProcedures(RealmOperations realms, GrantOperations grants) {
                             "user_sessions_max",
                             "subscriptions_max",
                             "session_subscriptions_max",
+                            "durable_subscriptions_max",
+                            "user_durable_subscriptions_max",
                             "registrations_max",
                             "session_registrations_max")
                     .optional(

@@ -2,9 +2,9 @@ package io.patchbay.security.realm;
 
 import io.patchbay.api.permission.Action;
 import io.patchbay.security.record.GrantRecord;
+import io.patchbay.spi.realm.UriPatterns;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.UriRule;
 
 import org.jspecify.annotations.Nullable;
 
@@ -66,28 +66,7 @@ record CompiledGrant(
 
     /** Returns whether this grant applies to every URI that the pattern matches. */
     boolean covers(Uri pattern, MatchPolicy policy) {
-        return switch (policy) {
-            case EXACT -> covers(pattern);
-            case PREFIX -> match == MatchPolicy.PREFIX && pattern.startsWith(uri);
-            case WILDCARD ->
-                    switch (match) {
-                        case EXACT -> pattern.equals(uri) && pattern.isValid(UriRule.LOOSE);
-                        case PREFIX ->
-                                pattern.startsWith(uri)
-                                        && literalPrefix(pattern.toString())
-                                                .startsWith(uri.toString());
-                        case WILDCARD -> covers(pattern);
-                    };
-        };
-    }
-
-    /** Returns the prefix shared by all URIs that a wildcard pattern matches. */
-    private static String literalPrefix(String pattern) {
-        if (pattern.isEmpty() || pattern.startsWith(".")) {
-            return "";
-        }
-        int wildcard = pattern.indexOf("..");
-        return wildcard < 0 ? pattern : pattern.substring(0, wildcard + 1);
+        return UriPatterns.covers(match, uri, policy, pattern);
     }
 
     /** Returns whether this grant applies to any URI that the pattern matches. */

@@ -75,7 +75,7 @@ final class RealmRulesCodec {
                 match,
                 uri,
                 rule.get("events_max").asInt(HistoryRule.DEFAULT_EVENTS),
-                size(rule, "bytes_max", HistoryRule.DEFAULT_BYTES),
+                rule.getSize("bytes_max", HistoryRule.DEFAULT_BYTES, 0, 1L << 53),
                 Duration.ofSeconds(rule.getInt("age_max_s", 0, 0, Integer.MAX_VALUE)),
                 rule.get("is_durable").asBoolean(false));
     }

@@ -13,15 +13,10 @@ import java.time.Duration;
  * @param events the maximum number of events
  * @param bytes the maximum total size of the events
  * @param age the maximum age of an event, or zero for no limit
- * @param isDurable whether the history survives a restart
+ * @param isDurable whether events are synced to disk, so that they survive a machine crash
  */
 public record HistoryRule(
-        MatchPolicy match, Uri uri, int events, int bytes, Duration age, boolean isDurable) {
+        MatchPolicy match, Uri uri, int events, long bytes, Duration age, boolean isDurable) {
     public static final int DEFAULT_EVENTS = 10_000;
-    public static final int DEFAULT_BYTES = 64 << 20;
-
-    /** Returns whether both rules have the same URI and match policy. */
-    public boolean hasSamePattern(HistoryRule other) {
-        return match == other.match && uri.equals(other.uri);
-    }
+    public static final long DEFAULT_BYTES = 64 << 20;
 }

@@ -10,6 +10,10 @@ public enum Quota {
     SUBSCRIPTIONS("subscriptions_max"),
     /** The subscriptions of one session. */
     SESSION_SUBSCRIPTIONS("session_subscriptions_max"),
+    /** The durable subscriptions of the realm in the whole cluster; 10000 if it is not set. */
+    DURABLE_SUBSCRIPTIONS("durable_subscriptions_max"),
+    /** The durable subscriptions of one user in the whole cluster; 100 if it is not set. */
+    USER_DURABLE_SUBSCRIPTIONS("user_durable_subscriptions_max"),
     /** The registrations of all sessions. A shared procedure counts once per callee. */
     REGISTRATIONS("registrations_max"),
     /** The registrations of one session. */

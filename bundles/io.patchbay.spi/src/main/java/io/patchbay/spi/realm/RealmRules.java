@@ -13,7 +13,7 @@ import java.util.Set;
  * @param callerDisclosure the policy for disclosing callers to callees
  * @param publisherDisclosure the policy for disclosing publishers to subscribers
  * @param retention the limits on retained events
- * @param history the event history rules; the first rule that matches a topic applies
+ * @param history the event history rules; every rule that matches a topic records its events
  * @param quotas the quotas
  * @param conventions the behavior where Crossbar contradicts the specification
  */

@@ -28,6 +28,8 @@ public enum ProblemKind {
     /** The store cannot commit, for example because its disk is full. Subject: {@code store}. */
     STORE_UNWRITABLE(Severity.ERROR, "free disk space or repair the disk"),
 
+    /** The files of an event log have failed. Subject: the realm and the history rule. */
+    HISTORY_UNWRITABLE(Severity.ERROR, "free disk space or repair the disk"),
     /** Stored records cannot be loaded. Subject: their kind, such as {@code relay}. */
     RECORD_QUARANTINED(Severity.WARNING, "delete or replace the records; the log has the reasons"),
 

@@ -1,6 +1,7 @@
 package io.patchbay.support.journal;
 
 import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
@@ -13,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
@@ -35,7 +37,7 @@ public final class Journal implements AutoCloseable {
     private static final String SUFFIX = ".log";
 
     private final Path folder;
-    private final long segmentBytes;
+    private long segmentBytes;
 
     /** The segment files by start position. */
     private final ConcurrentSkipListMap<Long, Path> segments = new ConcurrentSkipListMap<>();
@@ -47,6 +49,7 @@ public final class Journal implements AutoCloseable {
     private volatile long end;
     private volatile boolean isUnwritable;
     private long truncatedBytes;
+    private boolean hadCorruptTail;
 
     /**
      * Opens or creates a journal.
@@ -69,7 +72,7 @@ public final class Journal implements AutoCloseable {
             activeSegment = createSegment(0);
         } else {
             activeSegmentStart = segments.lastKey();
-            activeSegment = FileChannel.open(segments.get(activeSegmentStart), WRITE);
+            activeSegment = FileChannel.open(segments.get(activeSegmentStart), READ, WRITE);
             truncateTornTail();
         }
     }
@@ -87,9 +90,21 @@ public final class Journal implements AutoCloseable {
                 validEnd = reader.position();
             }
         }
+        hadCorruptTail = !isPartialRecord(validEnd);
         activeSegment.truncate(validEnd - activeSegmentStart);
         truncatedBytes = end - validEnd;
         end = validEnd;
+    }
+
+    /** Returns whether the bytes from the position on are what an interrupted write leaves. */
+    private boolean isPartialRecord(long position) throws IOException {
+        if (end - position < HEADER_BYTES) {
+            return true;
+        }
+        var header = ByteBuffer.allocate(HEADER_BYTES);
+        activeSegment.read(header, position - activeSegmentStart);
+        return header.getInt(8) == (int) position
+                && position + HEADER_BYTES + header.getInt(4) > end;
     }
 
     private FileChannel createSegment(long start) throws IOException {
@@ -126,8 +141,13 @@ public final class Journal implements AutoCloseable {
      * Writes and fsyncs the buffered records and makes them visible to readers. After a failure,
      * the journal must be reopened before further writes.
      */
-    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     public void commit() throws IOException {
+        commit(true);
+    }
+
+    /** Like {@link #commit()}. Without the fsync, the records survive only a process crash. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
+    public void commit(boolean isSynced) throws IOException {
         if (isUnwritable) {
             throw new IOException(
                     "the journal in " + folder + " is closed or an earlier write failed");
@@ -143,7 +163,9 @@ public final class Journal implements AutoCloseable {
             while (bytes.hasRemaining()) {
                 activeSegment.write(bytes, end - activeSegmentStart + bytes.position());
             }
-            activeSegment.force(false);
+            if (isSynced) {
+                activeSegment.force(false);
+            }
         } catch (IOException | RuntimeException e) {
             isUnwritable = true;
             throw e;
@@ -181,6 +203,21 @@ public final class Journal implements AutoCloseable {
     public void skipTo(long position) throws IOException {
         commit();
         end = Math.max(end, position);
+    }
+
+    /** Returns whether the bytes removed on open may have held committed records. */
+    public boolean hadCorruptTail() {
+        return hadCorruptTail;
+    }
+
+    /** Sets the size at which a new segment is started. Requires the writing thread. */
+    public void setSegmentBytes(long bytes) {
+        segmentBytes = bytes;
+    }
+
+    /** Returns the start positions of the segments in ascending order. */
+    public List<Long> segmentStarts() {
+        return List.copyOf(segments.keySet());
     }
 
     /** Returns the start position of the oldest segment. */

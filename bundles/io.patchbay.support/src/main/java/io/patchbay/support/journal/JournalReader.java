@@ -18,13 +18,14 @@ import java.util.zip.CRC32C;
  * thread-safe.
  */
 public final class JournalReader implements AutoCloseable {
-    private static final int BUFFER_BYTES = 256 << 10;
+    /** The size of the buffer for a long scan. */
+    public static final int BUFFER_BYTES = 256 << 10;
 
     private final Journal journal;
     private final CRC32C checksum = new CRC32C();
     private @Nullable FileChannel channel;
     private long segmentStart = -1;
-    private byte[] buffer = new byte[BUFFER_BYTES];
+    private byte[] buffer;
 
     /**
      * The unread bytes are {@code buffer[offset, limit)}. The first corresponds to {@code
@@ -37,6 +38,14 @@ public final class JournalReader implements AutoCloseable {
     private long corruptBytes;
 
     public JournalReader(Journal journal, long position) {
+        this(journal, position, BUFFER_BYTES);
+    }
+
+    /**
+     * @param bufferBytes the initial size of the buffer, which grows to hold any record
+     */
+    public JournalReader(Journal journal, long position, int bufferBytes) {
+        this.buffer = new byte[bufferBytes];
         this.journal = journal;
         this.position = position;
     }
@@ -58,6 +67,18 @@ public final class JournalReader implements AutoCloseable {
 
     /** Returns the next record, or {@code null} at the current end of the journal. */
     public byte @Nullable [] next() throws IOException {
+        return next(true);
+    }
+
+    /**
+     * Like {@link #next}, but returns {@code null} instead of searching for the next valid record.
+     * Use it at an untrusted position, from which the search could take quadratic time.
+     */
+    public byte @Nullable [] nextIfValid() throws IOException {
+        return next(false);
+    }
+
+    private byte @Nullable [] next(boolean skipsCorruptBytes) throws IOException {
         while (true) {
             seek(journal.start());
             long start = openSegment();
@@ -78,6 +99,9 @@ public final class JournalReader implements AutoCloseable {
                 byte[] record = Arrays.copyOfRange(buffer, from, from + length);
                 skipTo(position + Journal.HEADER_BYTES + length);
                 return record;
+            }
+            if (!skipsCorruptBytes) {
+                return null;
             }
             // Without a complete header, the segment ends here or its file is truncated.
             long skipped = fill(Journal.HEADER_BYTES) ? 1 : end - position;

@@ -78,7 +78,7 @@ public enum MemoryPolicy {
     /** What one session may queue beyond its outbound limit once it is left behind. */
     SESSION_BACKLOG(Kind.CHARGED, 1, 4),
 
-    /** The retained events and event histories of all realms. */
+    /** The retained events of all realms, and the events that wait for their history. */
     STORED_EVENTS(Kind.CHARGED, 1, 3),
 
     /** The routes of all other nodes. They get less while the node is more than a quarter full. */

@@ -1,0 +1,335 @@
+package io.patchbay.core.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.patchbay.api.session.WampException;
+import io.patchbay.core.RouterKit;
+import io.patchbay.spi.history.EventLogs;
+import io.patchbay.testkit.TestClient;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.WampError;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Tests {@code wamp.history.*} with the real event logs. */
+class HistoryReadTest {
+    private static final String READ = "wamp.history.read";
+    private static final String TOPIC = "com.example.orders";
+    private static final String RULE = "'history': [{'uri': 'com.example.', 'match': 'prefix'}]";
+
+    private final RouterKit kit = new RouterKit(2);
+    private final TestClient publisher = kit.joinAs(0, "publisher", "staff");
+    private final TestClient alice = kit.joinAs(1, "alice", "staff");
+    private EventLogFixture logs;
+
+    private record Page(List<Object> values, String position, boolean hasMore) {}
+
+    @BeforeEach
+    void startEventLogs(@TempDir Path directory) {
+        logs = new EventLogFixture(kit, directory);
+        logs.configure(RULE);
+    }
+
+    @AfterEach
+    void closeAndCheckForLeaks() {
+        logs.close();
+        kit.close();
+    }
+
+    private void publish(Object... values) {
+        for (Object value : values) {
+            publish(TOPIC, Dict.EMPTY, value);
+        }
+    }
+
+    private void publish(String topic, Dict options, Object value) {
+        publisher.publish(topic, options.with("acknowledge", true), Payload.of(value));
+        publisher.next(Message.Published.class);
+    }
+
+    private static long call(TestClient client, String topic, Object... keywords) {
+        var kwargs = new HashMap<String, Object>();
+        for (int i = 0; i < keywords.length; i += 2) {
+            kwargs.put((String) keywords[i], keywords[i + 1]);
+        }
+        return client.call(READ, Payload.of(List.of(topic), kwargs));
+    }
+
+    private static Page page(TestClient client) {
+        Dict page =
+                Dict.copyOf(
+                        (Map<?, ?>) client.next(Message.Result.class).payload().args().getFirst());
+        List<Object> values =
+                ((List<?>) page.get("events"))
+                        .stream()
+                                .<Object>map(
+                                        event ->
+                                                ((List<?>) ((Map<?, ?>) event).get("args"))
+                                                        .getFirst())
+                                .toList();
+        return new Page(values, page.string("position"), page.bool("more", true));
+    }
+
+    private static Page read(TestClient client, Object... keywords) {
+        call(client, TOPIC, keywords);
+        return page(client);
+    }
+
+    private static Message.Error error(TestClient client, Object... keywords) {
+        call(client, TOPIC, keywords);
+        return client.next(Message.Error.class);
+    }
+
+    @Test
+    void replaysMissedEventsAndThenWaitsForLiveOnes() {
+        publish(0L);
+        Page first = read(alice, "after", null);
+        publish(1L, 2L, 3L);
+        publish("com.example.other", Dict.EMPTY, 4L);
+
+        Page second = read(kit.join(), "after", first.position, "limit", 2L);
+        Page third = read(alice, "after", second.position);
+        call(alice, TOPIC, "after", third.position);
+        assertThat(alice.received()).isEmpty();
+        publish(5L);
+
+        assertThat(first.values).isEmpty();
+        assertThat(second.values).containsExactly(1L, 2L);
+        assertThat(second.hasMore).isTrue();
+        assertThat(third.values).containsExactly(3L);
+        assertThat(third.hasMore).isFalse();
+        assertThat(page(alice).values).containsExactly(5L);
+    }
+
+    @Test
+    void endsWaitAtTimeoutOrCancellationOrDisconnect() {
+        String position = read(alice).position;
+        call(alice, TOPIC, "after", position, "wait", 1000L);
+        kit.advance(Duration.ofSeconds(1));
+        assertThat(page(alice).values).isEmpty();
+
+        alice.cancel(call(alice, TOPIC, "after", position), "kill");
+        assertThat(alice.next(Message.Error.class).error()).isEqualTo(WampError.CANCELED);
+        publish(1L);
+        assertThat(alice.received()).isEmpty();
+
+        call(alice, TOPIC, "after", read(alice).position);
+        alice.disconnect(); // closing the fixture finds any memory or timer that remains
+    }
+
+    @Test
+    void reportsGapWithPositionsToContinueFrom() {
+        logs.configure("'history': [{'uri': 'com.example.orders', 'events_max': 2}]");
+        String position = read(alice).position;
+        publish(1L, 2L, 3L);
+
+        Message.Error gap = error(alice, "after", position);
+        publish(4L);
+
+        assertThat(gap.error()).isEqualTo(EventLogs.GAP);
+        assertThat(read(alice, "after", gap.payload().kwargs().get("position")).values)
+                .containsExactly(4L);
+        Object oldest = error(alice, "after", position).payload().kwargs().get("oldest");
+        assertThat(read(alice, "after", oldest).values).containsExactly(3L, 4L);
+        assertThat(read(alice, "start", "earliest").values).containsExactly(3L, 4L);
+    }
+
+    @Test
+    void keepsPositionValidWhenAnotherRuleTakesPrecedence() {
+        String position = read(alice).position;
+        publish(1L);
+        logs.configure(RULE.replace("[", "[{'uri': 'com.example.orders'}, "));
+        publish(2L);
+
+        assertThat(read(alice, "after", position).values).containsExactly(1L, 2L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void reportsGapAfterRuleWasRemovedAndAddedAgain(boolean isStopped) {
+        String position = read(alice).position;
+        if (isStopped) {
+            logs.stop();
+        }
+        logs.configure("'history': []");
+        publish(1L);
+        kit.advance(Duration.ofMillis(1));
+        logs.configure(RULE);
+        if (isStopped) {
+            logs.start();
+        }
+
+        assertThat(error(alice, "after", position).error()).isEqualTo(EventLogs.GAP);
+    }
+
+    @Test
+    void holdsPublicationsWhileLogsRestart() {
+        String position = read(alice).position;
+        logs.stop();
+        publisher.publish(TOPIC, 1L);
+        assertThat(error(alice, "after", position).error()).isEqualTo(WampError.UNAVAILABLE);
+        logs.start();
+
+        assertThat(read(alice, "after", position).values).containsExactly(1L);
+    }
+
+    @Test
+    void appliesAudienceOfLiveEvents() {
+        TestClient bob = kit.joinAs(0, "bob", "guest");
+        String position = read(alice).position;
+        publish(TOPIC, Dict.of("eligible_authrole", List.of("staff")), "staff");
+        publish(TOPIC, Dict.of("exclude_authid", List.of("alice")), "not alice");
+        publish(TOPIC, Dict.of("exclude", List.of(bob.session())), "not bob");
+        publish(TOPIC, Dict.of("exclude_me", false), "all");
+
+        assertThat(read(alice, "after", position).values)
+                .containsExactly("staff", "not bob", "all");
+        assertThat(read(bob, "after", position).values).containsExactly("not alice", "all");
+        assertThat(read(publisher, "after", position).values).containsExactly("all");
+    }
+
+    @Test
+    void appliesRevocationToWaitingRead() {
+        String position = read(alice).position;
+        call(alice, TOPIC, "after", position);
+        kit.realms(
+                RouterKit.OPEN_REALM
+                        .replace("\"wamp.subscribe\", ", "")
+                        .replace("\"authmethods\"", RULE.replace('\'', '"') + ", \"authmethods\""));
+        publish(1L);
+
+        assertThat(alice.next(Message.Error.class).error()).isEqualTo(WampError.NOT_AUTHORIZED);
+        assertThat(error(alice, "after", position).error()).isEqualTo(WampError.NOT_AUTHORIZED);
+    }
+
+    @Test
+    void fitsPagesIntoCallersMessageSize() {
+        TestClient small = kit.joinWithMaxMessageSize(2048);
+        String position = read(small).position;
+        publish("a".repeat(1200), "b".repeat(1200), "c".repeat(3000), "d");
+
+        Page first = read(small, "after", position);
+        Page second = read(small, "after", first.position);
+        Message.Error tooLarge = error(small, "after", second.position);
+
+        assertThat(first.values).containsExactly("a".repeat(1200));
+        assertThat(second.values).containsExactly("b".repeat(1200));
+        assertThat(tooLarge.error()).isEqualTo(WampError.PAYLOAD_SIZE_EXCEEDED);
+        assertThat(read(small, "after", tooLarge.payload().kwargs().get("position")).values)
+                .containsExactly("d");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "after, AAAA",
+        "after, '%'",
+        "start, now",
+        "wait, soon",
+        "limit, all",
+        "match, regex",
+        "name, a b"
+    })
+    void rejectsInvalidKeyword(String keyword, String value) {
+        Message.Error error = error(alice, keyword, value);
+
+        assertThat(error.error()).isEqualTo(WampError.INVALID_ARGUMENT);
+        assertThat((String) error.payload().args().getFirst()).startsWith("argument '" + keyword);
+    }
+
+    @Test
+    void readsPatternOnlyIfOneRuleCoversIt() {
+        publish(1L);
+        call(alice, "com.example.", "match", "prefix", "start", "earliest");
+        assertThat(page(alice).values).containsExactly(1L);
+
+        call(alice, "com..orders", "match", "wildcard");
+        assertThat(alice.next(Message.Error.class).error())
+                .hasToString("wamp.error.history_unavailable");
+    }
+
+    @Test
+    void advancesDurableSubscriptionOnlyByAcknowledgement() {
+        read(alice, "name", "billing", "start", "latest");
+        publish(1L, 2L);
+        Page page = read(alice, "name", "billing", "limit", 1L);
+        logs.stop();
+        logs.start();
+
+        assertThat(read(kit.joinAs(0, "alice", "staff"), "name", "billing").values)
+                .containsExactly(1L, 2L);
+        read(alice, "name", "billing", "after", page.position);
+        assertThat(
+                        read(kit.joinAs(0, "alice", "staff"), "name", "billing", "start", "latest")
+                                .values)
+                .containsExactly(2L);
+    }
+
+    @Test
+    void keepsDurableSubscriptionToItsUserAndTopic() {
+        read(alice, "name", "billing", "start", "latest");
+
+        assertThat(error(publisher, "name", "billing").error()).isEqualTo(EventLogs.GAP);
+        call(alice, "com.example.other", "name", "billing");
+        assertThat(alice.next(Message.Error.class).error()).isEqualTo(WampError.INVALID_ARGUMENT);
+        publisher.call("wamp.history.unsubscribe", "billing");
+        assertThat(publisher.next(Message.Result.class).payload().args()).containsExactly(false);
+        alice.call("wamp.history.unsubscribe", "billing");
+        assertThat(alice.next(Message.Result.class).payload().args()).containsExactly(true);
+        assertThat(error(alice, "name", "billing").error()).isEqualTo(EventLogs.GAP);
+    }
+
+    @Test
+    void expiresOnlyUnusedDurableSubscriptions() {
+        read(alice, "name", "unused", "start", "latest");
+        read(alice, "name", "used", "start", "latest");
+        for (int i = 0; i < 3; i++) {
+            kit.advance(EventLogFixture.EXPIRY.dividedBy(2));
+            read(alice, "name", "used", "wait", 0L);
+        }
+
+        assertThat(error(alice, "name", "unused").error()).isEqualTo(EventLogs.GAP);
+    }
+
+    @Test
+    void countsDurableSubscriptionsAgainstQuotas() {
+        logs.configure(
+                RULE
+                        + ", 'quotas': {'durable_subscriptions_max': 2, 'user_durable_subscriptions_max': 1}");
+        String position = read(alice, "name", "a", "start", "latest").position;
+        Message.Error ofUser = error(alice, "name", "b", "after", position);
+        read(publisher, "name", "a", "start", "latest");
+        Message.Error ofRealm =
+                error(kit.joinAs(0, "bob", "guest"), "name", "a", "start", "latest");
+
+        assertThat(ofUser.error()).isEqualTo(WampException.QUOTA_EXCEEDED);
+        assertThat(ofUser.payload().args())
+                .containsExactly("realm quota exceeded: user_durable_subscriptions_max is 1");
+        assertThat(ofRealm.payload().args())
+                .containsExactly("realm quota exceeded: durable_subscriptions_max is 2");
+    }
+
+    @Test
+    void failsReadWhoseAcknowledgementIsNotStored() {
+        read(alice, "name", "billing", "start", "latest");
+        publish(1L);
+        String position = read(alice, "name", "billing").position;
+        logs.store().setDiskFull(true);
+
+        assertThat(error(alice, "name", "billing", "after", position).error())
+                .isEqualTo(WampError.UNAVAILABLE);
+    }
+}

@@ -1,0 +1,64 @@
+package io.patchbay.eventlog;
+
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.session.WampException;
+import io.patchbay.json.InvalidJsonException;
+import io.patchbay.json.Json;
+import io.patchbay.spi.history.ReadRequest;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The stored record of a durable subscription.
+ *
+ * @param position the acknowledged position, as clients see it
+ * @param lastUsedMillis the time of a recent read, in epoch milliseconds
+ */
+record DurableSubscription(
+        String name,
+        String authprovider,
+        String authid,
+        String match,
+        String topic,
+        String position,
+        long lastUsedMillis) {
+
+    /** Decodes a record, or returns empty if it is malformed. */
+    static Optional<DurableSubscription> decode(byte[] json) {
+        try {
+            ConfigReader fields = ConfigReader.of("durable subscription", Json.readUntrusted(json));
+            String position = fields.getString("position");
+            return Optional.of(
+                    new DurableSubscription(
+                            fields.getString("name"),
+                            fields.get("authprovider").asString(""),
+                            fields.get("authid").asString(""),
+                            fields.getString("match"),
+                            fields.get("topic").asString(""),
+                            Position.parse(position).format(),
+                            fields.get("last_used").asLong()));
+        } catch (InvalidJsonException | ConfigException | WampException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the fields in a new, modifiable map. */
+    Map<String, Object> toJson() {
+        var fields = new LinkedHashMap<String, Object>();
+        fields.put("name", name);
+        fields.put("authprovider", authprovider);
+        fields.put("authid", authid);
+        fields.put("match", match);
+        fields.put("topic", topic);
+        fields.put("position", position);
+        fields.put("last_used", lastUsedMillis);
+        return fields;
+    }
+
+    boolean isFor(ReadRequest request) {
+        return match.equals(request.match().wireName()) && topic.equals(request.topic().toString());
+    }
+}

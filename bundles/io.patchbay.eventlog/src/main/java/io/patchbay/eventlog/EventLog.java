@@ -1,0 +1,304 @@
+package io.patchbay.eventlog;
+
+import io.patchbay.api.session.WampException;
+import io.patchbay.spi.history.LogId;
+import io.patchbay.spi.realm.HistoryRule;
+import io.patchbay.support.health.ProblemKind;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The log of one history rule. It batches the work of one round into one commit. If its files fail,
+ * it refuses all work until they can be opened again. Confined to the thread of the logs.
+ */
+final class EventLog {
+    private static final Logger LOG = LoggerFactory.getLogger(EventLog.class);
+    private static final long REOPEN_DELAY_NANOS = Duration.ofSeconds(5).toNanos();
+
+    private final LogId id;
+    private final long key;
+    private final LogContext context;
+    private final LogCounters counters = new LogCounters();
+
+    /** Searches run one at a time, because each holds a result that is not charged yet. */
+    private final Set<LogSearch> searches = new LinkedHashSet<>();
+
+    private List<CompletableFuture<Void>> uncommitted = new ArrayList<>();
+    private HistoryRule rule;
+    private LogStorage storage;
+
+    /** The parts that need open files, or {@code null} after a failure. */
+    private @Nullable Open open;
+
+    private @Nullable String error;
+    private long failedAtNanos;
+    private boolean hasLostEvents;
+
+    private record Open(LogReplication replication, LogReaders readers) {}
+
+    /** An operation on the files. */
+    private interface Operation {
+        void run(Open parts) throws IOException;
+    }
+
+    /**
+     * How far a position is behind the log.
+     *
+     * @param events the number of retained events after it
+     * @param millis the age of the oldest of them
+     */
+    record Lag(long events, long millis, boolean hasGap) {
+        static final Lag UNKNOWN = new Lag(0, 0, false);
+    }
+
+    EventLog(LogId id, HistoryRule rule, LogContext context) {
+        this.id = id;
+        this.key = Keys.ofLog(id);
+        this.rule = rule;
+        this.context = context;
+        this.storage = new LogStorage(key, rule, context);
+        open();
+    }
+
+    private void open() {
+        try {
+            storage.open(hasLostEvents);
+            hasLostEvents = false;
+            open =
+                    new Open(
+                            new LogReplication(id, storage, context, counters),
+                            new LogReaders(storage, context.nodes(), counters));
+            error = null;
+            if (context.problems().clear(ProblemKind.HISTORY_UNWRITABLE, subject())) {
+                LOG.info("The history of {} in realm {} works again", id.uri(), id.realm());
+            }
+        } catch (IOException e) {
+            fail(e);
+        }
+    }
+
+    private String subject() {
+        return id.realm() + " " + id.match().wireName() + " " + id.uri();
+    }
+
+    private void attempt(Operation operation) {
+        try {
+            if (open != null) {
+                operation.run(open);
+            }
+        } catch (IOException e) {
+            fail(e);
+        }
+    }
+
+    private void fail(IOException cause) {
+        error = cause.toString();
+        failedAtNanos = context.loop().nanoTime();
+        if (context.problems().raise(ProblemKind.HISTORY_UNWRITABLE, subject(), error)) {
+            LOG.error(
+                    "Failed to access the history of {} in realm {}: {}; its events are not recorded"
+                            + " until a retry succeeds",
+                    id.uri(),
+                    id.realm(),
+                    error);
+        }
+        uncommitted.forEach(this::onLost);
+        uncommitted.clear();
+        close(failure());
+    }
+
+    private static WampException failure() {
+        return Errors.unavailable("the files of the event history cannot be accessed");
+    }
+
+    /** Subscribers have received the event, so readers must learn that it is missing. */
+    private void onLost(CompletableFuture<Void> publication) {
+        counters.writeFailures++;
+        if (!hasLostEvents) {
+            hasLostEvents = true;
+            storage.markIncomplete();
+        }
+        publication.completeExceptionally(failure());
+    }
+
+    LogId id() {
+        return id;
+    }
+
+    long key() {
+        return key;
+    }
+
+    boolean isFailed() {
+        return open == null;
+    }
+
+    void setRule(HistoryRule newRule) {
+        rule = newRule;
+        attempt(parts -> storage.setRule(newRule));
+    }
+
+    void append(long publication, Uri topic, byte[] body, CompletableFuture<Void> stored) {
+        if (isFailed()) {
+            onLost(stored);
+            return;
+        }
+        uncommitted.add(stored);
+        attempt(parts -> storage.append(publication, topic, body));
+    }
+
+    /** Adds a read, or looks at it again. */
+    void read(PendingRead read) {
+        if (open == null) {
+            read.result.completeExceptionally(failure());
+        } else if (!read.result.isDone()) {
+            open.readers.wake(read);
+        }
+    }
+
+    void cancel(PendingRead read) {
+        attempt(parts -> parts.readers.remove(read));
+    }
+
+    void search(LogSearch search) {
+        if (isFailed()) {
+            search.result.completeExceptionally(failure());
+        } else {
+            searches.add(search);
+        }
+    }
+
+    void cancel(LogSearch search) {
+        searches.remove(search);
+    }
+
+    void onRecords(Peer peer, ReplicationMessage.Records records) {
+        attempt(parts -> parts.replication.onRecords(peer, records));
+    }
+
+    void onPeersChanged() {
+        attempt(
+                parts -> {
+                    storage.followNodeName();
+                    parts.replication.onPeersChanged();
+                });
+    }
+
+    void onNodeRemoved(long origin) {
+        attempt(parts -> storage.abandon(origin));
+    }
+
+    /** Opens the files again some time after a failure. */
+    void retryIfDue() {
+        if (isFailed() && context.loop().nanoTime() - failedAtNanos >= REOPEN_DELAY_NANOS) {
+            storage = new LogStorage(key, rule, context);
+            open();
+        }
+    }
+
+    /** Commits, replicates, answers readers and evicts. Returns whether another round is needed. */
+    boolean run() {
+        try {
+            return open != null && run(open);
+        } catch (IOException e) {
+            fail(e);
+            return false;
+        }
+    }
+
+    private boolean run(Open parts) throws IOException {
+        storage.commit();
+        if (!uncommitted.isEmpty()) {
+            counters.appended += uncommitted.size();
+            parts.replication.awaitConfirmation(uncommitted);
+            uncommitted = new ArrayList<>();
+        }
+        parts.replication.run();
+        boolean isSynced = parts.replication.isSynced();
+        // Eviction comes last, so that waiting readers and nodes get even a burst that exceeds it.
+        boolean hasMoreReads = parts.readers.run(isSynced);
+        boolean hasMoreEvictions = storage.evict();
+        boolean hasMoreSearches = isSynced && !hasMoreEvictions && stepSearch();
+        return hasMoreReads || hasMoreEvictions || hasMoreSearches;
+    }
+
+    private boolean stepSearch() throws IOException {
+        if (!searches.isEmpty()) {
+            LogSearch search = searches.iterator().next();
+            search.step(storage, context.nodes());
+            if (search.result.isDone()) {
+                searches.remove(search);
+            }
+        }
+        return !searches.isEmpty();
+    }
+
+    Lag lagOf(Position position) {
+        if (isFailed()) {
+            return Lag.UNKNOWN;
+        }
+        try (var cursor = new LogCursor(storage, context.nodes(), position, 0)) {
+            boolean hasGap = cursor.isAtGap();
+            cursor.skipGaps();
+            LogEntry oldest = cursor.peek();
+            long age = oldest == null ? 0 : context.clock().millis() - oldest.event().timeMillis();
+            return new Lag(cursor.remaining(), Math.max(0, age), hasGap);
+        } catch (IOException e) {
+            fail(e);
+            return Lag.UNKNOWN;
+        }
+    }
+
+    LogStatus status() {
+        return new LogStatus(
+                id,
+                rule.isDurable(),
+                storage.count(),
+                storage.bytes(),
+                counters.appended,
+                counters.unreplicated,
+                counters.writeFailures,
+                counters.gaps,
+                error);
+    }
+
+    /** Ends this node's stream, after its last event. */
+    void seal() {
+        attempt(parts -> storage.own().seal());
+    }
+
+    /** Returns whether the connected nodes have all events of this node, and the seal. */
+    boolean isHandedOver() {
+        return open == null || open.replication.isSealConfirmed();
+    }
+
+    /** Closes the files, and fails all that waits. */
+    private void close(WampException cause) {
+        if (open != null) {
+            open.replication.close(cause);
+            open.readers.close(cause);
+            open = null;
+        }
+        searches.forEach(search -> search.result.completeExceptionally(cause));
+        searches.clear();
+        storage.close();
+    }
+
+    /** Writes the buffered events, and closes the log. */
+    void stop(WampException cause) {
+        run();
+        close(cause);
+        context.problems().clear(ProblemKind.HISTORY_UNWRITABLE, subject());
+    }
+}

@@ -1,0 +1,166 @@
+package io.patchbay.eventlog;
+
+import io.patchbay.api.bridge.Sink;
+import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.management.ManagementProcedures;
+import io.patchbay.api.metrics.MetricSource;
+import io.patchbay.spi.cluster.Cluster;
+import io.patchbay.spi.cluster.ClusterProtocol;
+import io.patchbay.spi.cluster.Node;
+import io.patchbay.spi.cluster.NodeRemovalListener;
+import io.patchbay.spi.history.EventLogs;
+import io.patchbay.spi.store.Store;
+import io.patchbay.support.concurrent.DedicatedEventLoop;
+import io.patchbay.support.reload.LiveSettings;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Hashtable;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+
+/** The Declarative Services component that runs the {@link EventLogService}. */
+@Component(
+        name = EventLogSettings.PID,
+        immediate = true,
+        service = {ManagementProcedures.class, MetricSource.class})
+public final class EventLogComponent implements ManagementProcedures, MetricSource {
+    private static final Logger LOG = LoggerFactory.getLogger(EventLogComponent.class);
+    private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(3);
+
+    private final DedicatedEventLoop loop = new DedicatedEventLoop("patchbay-eventlog");
+    private final Set<Cluster> clusters = ConcurrentHashMap.newKeySet();
+    private final LiveSettings<EventLogSettings> settings;
+    private final EventLogService service;
+    private final List<ServiceRegistration<?>> clusterServices = new ArrayList<>();
+    private @Nullable ServiceRegistration<EventLogs> registration;
+
+    @Activate
+    public EventLogComponent(
+            BundleContext bundle, Map<String, Object> properties, @Reference Store store) {
+        settings = new LiveSettings<>(EventLogSettings.class, LiveSettings.baseDirectory(bundle));
+        settings.load(properties);
+        service =
+                new EventLogService(
+                        settings::get,
+                        store,
+                        new StoredMembership(store, clusters),
+                        loop,
+                        InstantSource.system(),
+                        systemBootId());
+    }
+
+    /** Registers the services by hand, because they must be withdrawn in a certain order. */
+    @Activate
+    void activate(BundleContext bundle) {
+        service.start();
+        registration = bundle.registerService(EventLogs.class, service, new Hashtable<>());
+        clusterServices.add(
+                bundle.registerService(NodeRemovalListener.class, service, new Hashtable<>()));
+        clusterServices.add(
+                bundle.registerService(ClusterProtocol.class, service, new Hashtable<>()));
+    }
+
+    /** Without Linux's boot ID, every crash counts as one of the operating system. */
+    private static String systemBootId() {
+        try {
+            return Keys.hex(Keys.of(Files.readString(Path.of("/proc/sys/kernel/random/boot_id"))));
+        } catch (IOException e) {
+            return UUID.randomUUID().toString();
+        }
+    }
+
+    @Modified
+    void modified(Map<String, Object> properties) {
+        settings.update(properties, changed -> {});
+    }
+
+    /** Keeps the channels open until the other nodes have the last events. */
+    @Deactivate
+    void deactivate() {
+        if (registration != null) {
+            registration.unregister();
+        }
+        try {
+            service.handOver().get(HAND_OVER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException | ExecutionException e) {
+            LOG.warn("Not all nodes have confirmed the event history; they fetch the rest later");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        service.close();
+        clusterServices.forEach(ServiceRegistration::unregister);
+        loop.stopAndAwait();
+        settings.close();
+    }
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    void addCluster(Cluster cluster) {
+        clusters.add(cluster);
+    }
+
+    void removeCluster(Cluster cluster) {
+        clusters.remove(cluster);
+    }
+
+    @Override
+    public Collection<ManagementProcedure> procedures() {
+        return new HistoryProcedures(service).procedures();
+    }
+
+    @Override
+    public void collect(Sink sink) {
+        service.metrics().collect(sink);
+    }
+
+    /** The store knows the members that are down, and the node's name without a cluster bundle. */
+    private record StoredMembership(Store store, Set<Cluster> clusters) implements Membership {
+        @Override
+        public String self() {
+            return clusters.stream()
+                    .map(cluster -> cluster.self().name())
+                    .findAny()
+                    .orElseGet(store::nodeName);
+        }
+
+        @Override
+        public Set<String> members() {
+            return store.peerNames();
+        }
+
+        @Override
+        public Set<String> reachable() {
+            String self = self();
+            return clusters.stream()
+                    .flatMap(cluster -> cluster.reachableNodes().stream())
+                    .map(Node::name)
+                    .filter(name -> !name.equals(self))
+                    .collect(Collectors.toSet());
+        }
+    }
+}

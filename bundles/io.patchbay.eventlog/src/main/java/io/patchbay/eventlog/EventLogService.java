@@ -1,0 +1,589 @@
+package io.patchbay.eventlog;
+
+import io.patchbay.api.metrics.MetricSource;
+import io.patchbay.api.session.WampException;
+import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.eventlog.ReplicationMessage.Fetch;
+import io.patchbay.eventlog.ReplicationMessage.Records;
+import io.patchbay.spi.cluster.ClusterChannel;
+import io.patchbay.spi.cluster.ClusterProtocol;
+import io.patchbay.spi.cluster.Node;
+import io.patchbay.spi.cluster.NodeRemovalListener;
+import io.patchbay.spi.history.EventLogs;
+import io.patchbay.spi.history.EventPage;
+import io.patchbay.spi.history.EventQuery;
+import io.patchbay.spi.history.EventReader;
+import io.patchbay.spi.history.LogId;
+import io.patchbay.spi.history.ReadRequest;
+import io.patchbay.spi.history.SubscriptionName;
+import io.patchbay.spi.realm.HistoryRule;
+import io.patchbay.spi.store.Store;
+import io.patchbay.support.health.ProblemReporter;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The logs of a node. One thread does all their work in rounds: it applies the queued operations in
+ * order and then runs each affected log once, which makes a group commit. Thread-safe.
+ */
+public final class EventLogService implements EventLogs, ClusterProtocol, NodeRemovalListener {
+    private static final Logger LOG = LoggerFactory.getLogger(EventLogService.class);
+    private static final Duration TICK = Duration.ofSeconds(1);
+    private static final int TICKS_PER_SWEEP = 10;
+
+    /** The time that even a read without a wait gets to catch up. */
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);
+
+    private final LogContext context;
+    private final EventLoopExecutor loop;
+    private final DurableSubscriptions subscriptions;
+    private final LogMetrics metrics;
+    private final CompletableFuture<Void> handedOver = new CompletableFuture<>();
+
+    private final Map<LogId, EventLog> logs = new LinkedHashMap<>();
+    private final Map<Long, EventLog> logsByKey = new HashMap<>();
+    private final Set<EventLog> due = new LinkedHashSet<>();
+    private State state = State.LOADING;
+    private long ticks;
+
+    /** Guards the following three fields. */
+    private final Object inboxLock = new Object();
+
+    private List<Runnable> inbox = new ArrayList<>();
+    private boolean isRoundScheduled;
+    private boolean isStopping;
+
+    private enum State {
+        /** The core may be about to open further logs, so other nodes wait for their records. */
+        LOADING,
+        RUNNING,
+        /** The streams are sealed, and other nodes fetch their last events. */
+        HANDING_OVER,
+        CLOSED
+    }
+
+    /**
+     * Creates the service, which opens no file before its first log.
+     *
+     * @param loop the thread of the logs, whose tasks block
+     * @param systemBootId changes when the operating system restarts; part of a file name
+     */
+    public EventLogService(
+            Supplier<EventLogSettings> settings,
+            Store store,
+            Membership membership,
+            EventLoopExecutor loop,
+            InstantSource clock,
+            String systemBootId) {
+        var directory = new LogDirectory(settings.get().directory());
+        this.context =
+                new LogContext(
+                        directory,
+                        new Nodes(membership),
+                        loop,
+                        clock,
+                        systemBootId,
+                        settings,
+                        new ProblemReporter());
+        this.loop = loop;
+        this.subscriptions = new DurableSubscriptions(store, context);
+        this.metrics = new LogMetrics(subscriptions::expired);
+    }
+
+    /** Starts the timers. */
+    public void start() {
+        schedule(this::tick, TICK);
+        schedule(this::endStart, context.settings().get().replicationTimeout());
+    }
+
+    private void endStart() {
+        context.nodes().endStart();
+        if (state == State.LOADING) {
+            state = State.RUNNING;
+        }
+        due.addAll(logs.values());
+    }
+
+    private void submit(Runnable operation) {
+        synchronized (inboxLock) {
+            inbox.add(operation);
+            if (isRoundScheduled) {
+                return;
+            }
+            isRoundScheduled = true;
+        }
+        loop.execute(this::runRound);
+    }
+
+    /** Submits an operation for a client, unless the service is stopping. */
+    private <T> CompletableFuture<T> submitRequest(Consumer<CompletableFuture<T>> operation) {
+        var result = new CompletableFuture<T>();
+        Runnable guarded =
+                () -> {
+                    try {
+                        operation.accept(result);
+                    } catch (WampException e) {
+                        result.completeExceptionally(e);
+                    } catch (RuntimeException e) {
+                        result.completeExceptionally(e);
+                        throw e;
+                    }
+                };
+        return trySubmit(guarded) ? result : CompletableFuture.failedFuture(stopped());
+    }
+
+    private boolean trySubmit(Runnable operation) {
+        synchronized (inboxLock) {
+            if (!isStopping) {
+                submit(operation);
+            }
+            return !isStopping;
+        }
+    }
+
+    private static WampException stopped() {
+        return Errors.unavailable("the event history is stopping");
+    }
+
+    private EventLoopExecutor.Timer schedule(Runnable operation, Duration delay) {
+        return loop.schedule(() -> submit(operation), delay);
+    }
+
+    private void runRound() {
+        List<Runnable> operations;
+        synchronized (inboxLock) {
+            operations = inbox;
+            inbox = new ArrayList<>();
+            isRoundScheduled = false;
+        }
+        operations.forEach(EventLogService::runIsolated);
+        List<EventLog> affected = List.copyOf(due);
+        due.clear();
+        affected.forEach(log -> runIsolated(() -> run(log)));
+        if (state == State.HANDING_OVER
+                && logs.values().stream().allMatch(EventLog::isHandedOver)) {
+            handedOver.complete(null);
+        }
+    }
+
+    private void run(EventLog log) {
+        if (log.run()) {
+            submit(() -> due.add(log));
+        }
+    }
+
+    /** Keeps a defect in one operation from dropping the events that are queued behind it. */
+    private static void runIsolated(Runnable operation) {
+        try {
+            operation.run();
+        } catch (RuntimeException e) {
+            LOG.error("An operation of the event history failed unexpectedly", e);
+        }
+    }
+
+    private void tick() {
+        if (state == State.CLOSED) {
+            return;
+        }
+        schedule(this::tick, TICK);
+        if (!logs.isEmpty()) {
+            context.nodes().refresh();
+        }
+        if (state == State.RUNNING) {
+            logs.values().forEach(EventLog::retryIfDue);
+        }
+        due.addAll(logs.values());
+        declineUnservedFetches();
+        metrics.setLogs(logs.values().stream().map(EventLog::status).toList());
+        if (++ticks % TICKS_PER_SWEEP == 0) {
+            sweep();
+        }
+    }
+
+    private void sweep() {
+        var lags = new HashMap<LogId, LogMetrics.Subscriptions>();
+        for (DurableSubscription subscription : subscriptions.expire()) {
+            Position position = Position.parse(subscription.position());
+            EventLog log = logsByKey.get(position.log());
+            if (log != null) {
+                lags.merge(
+                        log.id(),
+                        LogMetrics.Subscriptions.of(log.lagOf(position)),
+                        LogMetrics.Subscriptions::merge);
+            }
+        }
+        metrics.setSubscriptions(lags);
+    }
+
+    @Override
+    public void open(LogId id, HistoryRule rule) {
+        trySubmit(
+                () -> {
+                    EventLog log = logs.get(id);
+                    if (log == null) {
+                        context.nodes().refresh();
+                        log = new EventLog(id, rule, context);
+                        logs.put(id, log);
+                        logsByKey.put(log.key(), log);
+                    } else {
+                        log.setRule(rule);
+                    }
+                    due.add(log);
+                });
+    }
+
+    @Override
+    public void delete(LogId id) {
+        trySubmit(
+                () -> {
+                    discard(id);
+                    try {
+                        LogDirectory.delete(context.directory().of(Keys.ofLog(id)));
+                    } catch (IOException e) {
+                        logFailedDeletion(e);
+                    }
+                });
+    }
+
+    @Override
+    public void retainOnly(Set<LogId> retained) {
+        trySubmit(
+                () -> {
+                    state = State.RUNNING;
+                    List.copyOf(logs.keySet()).stream()
+                            .filter(id -> !retained.contains(id))
+                            .forEach(this::discard);
+                    declineUnservedFetches();
+                    try {
+                        context.directory()
+                                .retainOnly(
+                                        retained.stream()
+                                                .map(Keys::ofLog)
+                                                .collect(Collectors.toSet()));
+                    } catch (IOException e) {
+                        logFailedDeletion(e);
+                    }
+                });
+    }
+
+    private void discard(LogId id) {
+        EventLog log = logs.remove(id);
+        if (log != null) {
+            logsByKey.remove(log.key());
+            log.stop(Errors.unavailable("the history rule was removed"));
+        }
+    }
+
+    private static void logFailedDeletion(IOException cause) {
+        LOG.warn(
+                "Failed to delete the history of a removed rule: {}; retrying at the next start",
+                cause.toString());
+    }
+
+    @Override
+    public @Nullable CompletableFuture<Void> append(
+            List<LogId> ids, long publication, Uri topic, byte[] body) {
+        var writes = new ArrayList<CompletableFuture<Void>>(ids.size());
+        ids.forEach(id -> writes.add(new CompletableFuture<>()));
+        Runnable append =
+                () -> {
+                    for (int i = 0; i < ids.size(); i++) {
+                        EventLog log = logs.get(ids.get(i));
+                        if (log == null) {
+                            writes.get(i).complete(null); // the rule was just removed
+                        } else {
+                            log.append(publication, topic, body, writes.get(i));
+                            due.add(log);
+                        }
+                    }
+                };
+        return trySubmit(append)
+                ? writes.stream().reduce(CompletableFuture::allOf).orElseThrow()
+                : null;
+    }
+
+    @Override
+    public CompletableFuture<EventPage> read(ReadRequest request, EventReader reader) {
+        return submitRequest(result -> read(request, reader, result));
+    }
+
+    private void read(
+            ReadRequest request, EventReader reader, CompletableFuture<EventPage> result) {
+        SubscriptionName name = request.subscription();
+        Optional<String> stored =
+                name == null
+                        ? Optional.empty()
+                        : subscriptions.find(name, request).map(DurableSubscription::position);
+        String start =
+                Optional.ofNullable(request.after()).or(() -> stored).orElse(request.start());
+        var read = new PendingRead(request, start, reader);
+        EventLog log = logFor(request, read.position);
+        var saved = new CompletableFuture<Void>();
+        if (name == null) {
+            saved.complete(null);
+        } else {
+            read.onStartResolved =
+                    position -> forward(subscriptions.save(name, request, position), saved);
+        }
+        if (read.position != null) {
+            read.onStartResolved.accept(read.position);
+        }
+        // A failure of either ends the call at once.
+        forward(read.result.thenCompose(page -> saved.thenApply(done -> page)), result);
+        forward(saved.thenCompose(done -> read.result), result);
+        await(log, read, result);
+    }
+
+    private static <T> void forward(CompletableFuture<T> source, CompletableFuture<T> target) {
+        source.whenComplete(
+                (value, failure) -> {
+                    if (failure == null) {
+                        target.complete(value);
+                    } else {
+                        target.completeExceptionally(failure);
+                    }
+                });
+    }
+
+    /** Returns the log of a position, or else the first one, which reports the gap. */
+    private EventLog logFor(ReadRequest request, @Nullable Position position) {
+        EventLog log = position == null ? null : logsByKey.get(position.log());
+        return log != null && request.logs().contains(log.id())
+                ? log
+                : require(request.logs().getFirst());
+    }
+
+    private EventLog require(LogId id) {
+        EventLog log = logs.get(id);
+        if (log == null) {
+            throw Errors.unavailable("the history rule was removed");
+        }
+        return log;
+    }
+
+    /** Passes a read to its log, and withdraws it when the call has ended. */
+    private void await(EventLog log, PendingRead read, CompletableFuture<EventPage> result) {
+        Duration wait = read.hasWaited ? Duration.ZERO : read.request.timeout();
+        var timers = new ArrayList<EventLoopExecutor.Timer>(2);
+        if (!read.hasWaited) {
+            timers.add(schedule(() -> wake(log, read, false), wait));
+        }
+        timers.add(schedule(() -> wake(log, read, true), wait.plus(CATCH_UP_TIMEOUT)));
+        log.read(read);
+        due.add(log);
+        result.whenComplete(
+                (page, failure) -> {
+                    timers.forEach(EventLoopExecutor.Timer::cancel);
+                    if (read.result.cancel(false)) {
+                        submit(() -> log.cancel(read));
+                    }
+                });
+    }
+
+    private void wake(EventLog log, PendingRead read, boolean isOverdue) {
+        read.hasWaited = true;
+        read.isOverdue = isOverdue;
+        log.read(read);
+        due.add(log);
+    }
+
+    @Override
+    public CompletableFuture<EventPage> query(EventQuery query, EventReader reader) {
+        return submitRequest(
+                result -> {
+                    EventLog log = require(query.log());
+                    var search = new LogSearch(query, reader, result);
+                    log.search(search);
+                    due.add(log);
+                    result.whenComplete((page, failure) -> submit(() -> log.cancel(search)));
+                });
+    }
+
+    @Override
+    public CompletableFuture<Boolean> unsubscribe(SubscriptionName name) {
+        return submitRequest(
+                result -> forward(subscriptions.delete(DurableSubscriptions.keyOf(name)), result));
+    }
+
+    /** Returns the logs of a realm. */
+    CompletableFuture<List<LogStatus>> statusOf(Uri realm) {
+        return submitRequest(
+                result -> result.complete(logsOf(realm).map(EventLog::status).toList()));
+    }
+
+    private Stream<EventLog> logsOf(Uri realm) {
+        return logs.values().stream().filter(log -> log.id().realm().equals(realm));
+    }
+
+    /** A realm without history rules has no prefix, and its subscriptions are left to expire. */
+    private Optional<String> subscriptionPrefixOf(Uri realm) {
+        return logsOf(realm)
+                .findFirst()
+                .map(log -> DurableSubscriptions.realmPrefix(realm, log.id().generation()));
+    }
+
+    /** A durable subscription as operators see it. */
+    record SubscriptionStatus(String id, DurableSubscription subscription, EventLog.Lag lag) {}
+
+    /** Returns the first subscriptions of a realm that pass a filter. */
+    CompletableFuture<List<SubscriptionStatus>> subscriptionsOf(
+            Uri realm, Predicate<DurableSubscription> filter, int limit) {
+        return submitRequest(
+                result ->
+                        result.complete(
+                                subscriptionPrefixOf(realm)
+                                        .map(prefix -> subscriptionsOf(prefix, filter, limit))
+                                        .orElse(List.of())));
+    }
+
+    private List<SubscriptionStatus> subscriptionsOf(
+            String prefix, Predicate<DurableSubscription> filter, int limit) {
+        return subscriptions.list(prefix).entrySet().stream()
+                .filter(entry -> filter.test(entry.getValue()))
+                .limit(limit)
+                .map(entry -> statusOf(entry.getKey().substring(prefix.length()), entry.getValue()))
+                .toList();
+    }
+
+    private SubscriptionStatus statusOf(String id, DurableSubscription subscription) {
+        Position position = Position.parse(subscription.position());
+        EventLog log = logsByKey.get(position.log());
+        return new SubscriptionStatus(
+                id, subscription, log == null ? new EventLog.Lag(0, 0, true) : log.lagOf(position));
+    }
+
+    /** Deletes a subscription by its ID. The result tells whether it existed. */
+    CompletableFuture<Boolean> deleteSubscription(Uri realm, String id) {
+        return submitRequest(
+                result ->
+                        subscriptionPrefixOf(realm)
+                                .ifPresentOrElse(
+                                        prefix ->
+                                                forward(subscriptions.delete(prefix + id), result),
+                                        () -> result.complete(false)));
+    }
+
+    MetricSource metrics() {
+        return metrics;
+    }
+
+    @Override
+    public String name() {
+        return "eventlog";
+    }
+
+    @Override
+    public ConnectionHandler open(ClusterChannel channel, Node node, int index) {
+        var listener =
+                new Peer.Listener() {
+                    @Override
+                    public void onMessage(Peer peer, ReplicationMessage message) {
+                        submit(() -> receive(peer, message));
+                    }
+
+                    @Override
+                    public void onClosed(Peer peer) {
+                        submit(() -> changePeers(nodes -> nodes.remove(peer)));
+                    }
+                };
+        var peer = new Peer(channel, node.name(), listener);
+        submit(() -> changePeers(nodes -> nodes.add(peer)));
+        return peer;
+    }
+
+    private void changePeers(Consumer<Nodes> change) {
+        change.accept(context.nodes());
+        logs.values().forEach(EventLog::onPeersChanged);
+        due.addAll(logs.values());
+    }
+
+    private void receive(Peer peer, ReplicationMessage message) {
+        EventLog log = logsByKey.get(message.log());
+        if (message instanceof Fetch fetch) {
+            peer.fetches().put(fetch.log(), fetch);
+            declineIfUnserved(peer, fetch);
+        } else if (message instanceof Records records && log != null) {
+            log.onRecords(peer, records);
+        }
+        if (log != null) {
+            due.add(log);
+        }
+    }
+
+    private void declineUnservedFetches() {
+        for (Peer peer : context.nodes().peers()) {
+            List.copyOf(peer.fetches().values()).forEach(fetch -> declineIfUnserved(peer, fetch));
+        }
+    }
+
+    /** Keeps the readers of another node from waiting for a log that this node cannot serve. */
+    private void declineIfUnserved(Peer peer, Fetch fetch) {
+        EventLog log = logsByKey.get(fetch.log());
+        if (fetch.isUrgent() && state != State.LOADING && (log == null || log.isFailed())) {
+            peer.fetches().remove(fetch.log());
+            peer.send(new Records(fetch.log(), fetch.id(), true, List.of()));
+        }
+    }
+
+    @Override
+    public void onNodeRemoved(String node) {
+        trySubmit(
+                () -> {
+                    logs.values().forEach(log -> log.onNodeRemoved(Keys.of(node)));
+                    due.addAll(logs.values());
+                });
+    }
+
+    /**
+     * Refuses further events and seals the streams of this node.
+     *
+     * @return a future that completes when the connected nodes have all of them
+     */
+    public CompletableFuture<Void> handOver() {
+        synchronized (inboxLock) {
+            isStopping = true;
+            submit(
+                    () -> {
+                        state = State.HANDING_OVER;
+                        logs.values().forEach(EventLog::seal);
+                        due.addAll(logs.values());
+                    });
+        }
+        return handedOver;
+    }
+
+    /** Closes the files after the queued operations, and fails what still waits. */
+    public void close() {
+        synchronized (inboxLock) {
+            isStopping = true;
+            submit(
+                    () -> {
+                        state = State.CLOSED;
+                        logs.values().forEach(log -> log.stop(stopped()));
+                        context.problems().close();
+                    });
+        }
+    }
+}

@@ -1,0 +1,136 @@
+package io.patchbay.eventlog;
+
+import static io.patchbay.api.management.ManagementProcedure.inRealm;
+import static io.patchbay.api.management.Schema.BOOLEAN;
+import static io.patchbay.api.management.Schema.INTEGER;
+import static io.patchbay.api.management.Schema.STRING;
+import static io.patchbay.api.management.Schema.object;
+
+import io.patchbay.api.management.ManagementCall;
+import io.patchbay.api.management.ManagementError;
+import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.management.ManagementProcedures;
+import io.patchbay.api.management.Parameter;
+import io.patchbay.api.management.Schema;
+import io.patchbay.eventlog.EventLogService.SubscriptionStatus;
+import io.patchbay.wamp.Payload;
+
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The {@code bondy.history.*} management procedures. */
+record HistoryProcedures(EventLogService logs) implements ManagementProcedures {
+    private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
+
+    private static final Schema LOG =
+            object("HistoryLog")
+                    .required(STRING, "uri", "match")
+                    .required(INTEGER, "events", "bytes")
+                    .required(BOOLEAN, "is_durable")
+                    .optional(STRING, "error");
+
+    private static final Schema SUBSCRIPTION =
+            object("DurableSubscription")
+                    .required(
+                            STRING,
+                            "id",
+                            "name",
+                            "authid",
+                            "authprovider",
+                            "topic",
+                            "match",
+                            "position")
+                    .required(INTEGER.describedAs("Epoch milliseconds"), "last_used")
+                    .required(
+                            INTEGER.describedAs("Events of the rule's log after the position"),
+                            "lag_events")
+                    .required(INTEGER.describedAs("Age of the oldest of them"), "lag_ms")
+                    .required(BOOLEAN, "has_gap");
+
+    @Override
+    public Collection<ManagementProcedure> procedures() {
+        return List.of(
+                inRealm("history.list", "List this node's copies of the event logs")
+                        .returns(LOG.list())
+                        .route("GET /realms/{realm}/history")
+                        .runs(
+                                call ->
+                                        logs.statusOf(call.realm())
+                                                .thenApply(HistoryProcedures::describeLogs)),
+                inRealm(
+                                "history.subscription.list",
+                                "List the durable subscriptions and their lag",
+                                Parameter.SEARCH,
+                                Parameter.LIMIT)
+                        .returns(SUBSCRIPTION.list())
+                        .route("GET /realms/{realm}/durable_subscriptions")
+                        .handledBy(this::listSubscriptions),
+                inRealm(
+                                "history.subscription.delete",
+                                "Delete a durable subscription",
+                                Parameter.required("id", STRING))
+                        .route("DELETE /realms/{realm}/durable_subscriptions/{id}", 204)
+                        .runs(this::deleteSubscription));
+    }
+
+    private static List<Map<String, Object>> describeLogs(List<LogStatus> statuses) {
+        return statuses.stream().map(HistoryProcedures::describe).toList();
+    }
+
+    private static Map<String, Object> describe(LogStatus log) {
+        var fields = new LinkedHashMap<String, Object>();
+        fields.put("uri", log.id().uri().toString());
+        fields.put("match", log.id().match().wireName());
+        fields.put("events", log.events());
+        fields.put("bytes", log.bytes());
+        fields.put("is_durable", log.isDurable());
+        if (log.error() != null) {
+            fields.put("error", log.error());
+        }
+        return fields;
+    }
+
+    private CompletionStage<Payload> listSubscriptions(ManagementCall call) {
+        Predicate<String> search = call.searchFilter();
+        Predicate<DurableSubscription> filter =
+                each -> Stream.of(each.name(), each.authid(), each.topic()).anyMatch(search);
+        return logs.subscriptionsOf(call.realm(), filter, call.limit())
+                .thenApply(
+                        found ->
+                                call.listResult(
+                                        found.stream().map(HistoryProcedures::describe).toList()));
+    }
+
+    private static Map<String, Object> describe(SubscriptionStatus status) {
+        Map<String, Object> fields = status.subscription().toJson();
+        fields.put("id", status.id());
+        fields.put("lag_events", status.lag().events());
+        fields.put("lag_ms", status.lag().millis());
+        fields.put("has_gap", status.lag().hasGap());
+        return fields;
+    }
+
+    private CompletionStage<Void> deleteSubscription(ManagementCall call) {
+        String id = call.stringArg("id");
+        CompletionStage<Boolean> deletion =
+                ID.matcher(id).matches()
+                        ? logs.deleteSubscription(call.realm(), id)
+                        : CompletableFuture.completedStage(false);
+        return deletion.thenAccept(
+                existed -> {
+                    if (!existed) {
+                        throw ManagementError.exception(
+                                ManagementError.NOT_FOUND,
+                                "there is no such durable subscription",
+                                "id");
+                    }
+                });
+    }
+}

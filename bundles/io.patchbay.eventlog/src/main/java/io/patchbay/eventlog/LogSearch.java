@@ -1,0 +1,181 @@
+package io.patchbay.eventlog;
+
+import io.patchbay.spi.history.EventPage;
+import io.patchbay.spi.history.EventQuery;
+import io.patchbay.spi.history.EventQuery.Bound;
+import io.patchbay.spi.history.EventReader;
+import io.patchbay.spi.history.LoggedEvent;
+import io.patchbay.wamp.WampError;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Runs an {@link EventQuery}, one segment per step. A log has no index, so it first looks for the
+ * publications that bound the range, from the newest segment on. Confined to the thread of the
+ * logs.
+ */
+final class LogSearch {
+    private static final int MAX_RESULT_BYTES = 1 << 20;
+
+    final CompletableFuture<EventPage> result;
+    private final EventQuery query;
+    private final EventReader reader;
+    private final Map<Bound, LogEntry> bounds = new EnumMap<>(Bound.class);
+    private final Deque<Segment> segments = new ArrayDeque<>();
+
+    /** The best matches so far, in the order of the result. */
+    private final TreeSet<LogEntry> matches;
+
+    private final Comparator<LogEntry> order;
+    private long matchedBytes;
+    private Phase phase = Phase.NEW;
+
+    private enum Phase {
+        NEW,
+        FINDING_BOUNDS,
+        MATCHING
+    }
+
+    private record Segment(StreamId stream, long start, long end) {}
+
+    LogSearch(EventQuery query, EventReader reader, CompletableFuture<EventPage> result) {
+        this.query = query;
+        this.reader = reader;
+        this.result = result;
+        this.order = query.isReverse() ? LogEntry.ORDER.reversed() : LogEntry.ORDER;
+        this.matches = new TreeSet<>(order);
+    }
+
+    /** Performs one step. The search has ended when its {@link #result} is done. */
+    void step(LogStorage storage, Nodes nodes) throws IOException {
+        if (phase == Phase.NEW) {
+            enter(Phase.FINDING_BOUNDS, storage, true);
+        }
+        if (phase == Phase.FINDING_BOUNDS && bounds.size() == query.bounds().size()) {
+            enter(Phase.MATCHING, storage, query.isReverse());
+        }
+        if (segments.isEmpty()) {
+            finish(storage, nodes);
+        } else {
+            scan(segments.removeFirst(), storage);
+        }
+    }
+
+    private void enter(Phase next, LogStorage storage, boolean isNewestFirst) {
+        phase = next;
+        var newestFirst = new ArrayList<Segment>();
+        for (LogStream stream : storage.streams().reversed()) {
+            long end = stream.end();
+            for (long start : stream.segmentStarts().reversed()) {
+                newestFirst.add(new Segment(stream.id(), start, end));
+                end = start;
+            }
+        }
+        segments.clear();
+        segments.addAll(isNewestFirst ? newestFirst : newestFirst.reversed());
+    }
+
+    private void scan(Segment segment, LogStorage storage) throws IOException {
+        LogStream stream = find(segment.stream, storage);
+        if (stream == null) {
+            return;
+        }
+        boolean isExhausted = false;
+        try (var events =
+                stream.read(Math.max(segment.start, stream.start()), segment.end - segment.start)) {
+            for (LogEntry entry = events.next();
+                    entry != null && entry.offset() < segment.end;
+                    entry = events.next()) {
+                if (phase == Phase.FINDING_BOUNDS) {
+                    findBounds(entry);
+                } else if (isFull() && order.compare(entry, matches.last()) > 0) {
+                    isExhausted = true;
+                } else if (isInRange(entry) && reader.accepts(entry.event())) {
+                    add(entry);
+                }
+            }
+        }
+        if (isExhausted) { // the remaining segments of the stream are even further from the start
+            segments.removeIf(other -> other.stream.equals(segment.stream));
+        }
+    }
+
+    private static @Nullable LogStream find(StreamId id, LogStorage storage) {
+        return storage.streamsOf(id.origin()).get(id.epoch());
+    }
+
+    private void findBounds(LogEntry entry) {
+        for (Map.Entry<Bound, Long> bound : query.bounds().entrySet()) {
+            if (bound.getValue() == entry.event().publication()) {
+                bounds.put(bound.getKey(), entry);
+            }
+        }
+    }
+
+    private boolean isInRange(LogEntry entry) {
+        for (Map.Entry<Bound, LogEntry> bound : bounds.entrySet()) {
+            int comparison = LogEntry.ORDER.compare(entry, bound.getValue());
+            boolean isInRange =
+                    switch (bound.getKey()) {
+                        case FROM_PUBLICATION -> comparison >= 0;
+                        case AFTER_PUBLICATION -> comparison > 0;
+                        case BEFORE_PUBLICATION -> comparison < 0;
+                        case UNTIL_PUBLICATION -> comparison <= 0;
+                    };
+            if (!isInRange) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean isFull() {
+        return matches.size() >= query.limit() || matchedBytes >= MAX_RESULT_BYTES;
+    }
+
+    private void add(LogEntry entry) {
+        matchedBytes += matches.add(entry) ? entry.size() : 0;
+        while (matches.size() > query.limit()
+                || matchedBytes - matches.last().size() >= MAX_RESULT_BYTES) {
+            matchedBytes -= matches.removeLast().size();
+        }
+    }
+
+    private void finish(LogStorage storage, Nodes nodes) {
+        for (Map.Entry<Bound, Long> bound : query.bounds().entrySet()) {
+            // Eviction during the search could have shortened the result.
+            if (!isRetained(bounds.get(bound.getKey()), storage)) {
+                String text =
+                        "argument '%s' is %d, expected the ID of a publication in the event history"
+                                .formatted(bound.getKey().keyword(), bound.getValue());
+                result.completeExceptionally(Errors.of(WampError.INVALID_ARGUMENT, text));
+                return;
+            }
+        }
+        List<LoggedEvent> events = matches.stream().map(LogEntry::event).toList();
+        if (LogReaders.tryReserve(reader, events)) {
+            result.complete(new EventPage(events, "", false, nodes.unreachable()));
+        } else {
+            result.completeExceptionally(Errors.noMemory());
+        }
+    }
+
+    private static boolean isRetained(@Nullable LogEntry entry, LogStorage storage) {
+        if (entry == null) {
+            return false;
+        }
+        LogStream stream = find(entry.stream(), storage);
+        return stream != null && stream.start() <= entry.offset();
+    }
+}

@@ -1,0 +1,21 @@
+package io.patchbay.eventlog;
+
+import io.patchbay.spi.history.LogId;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The size of this node's copy of a log, and its totals since it was opened.
+ *
+ * @param error why the files cannot be accessed, or {@code null}
+ */
+record LogStatus(
+        LogId id,
+        boolean isDurable,
+        long events,
+        long bytes,
+        long appended,
+        long unreplicated,
+        long writeFailures,
+        long gaps,
+        @Nullable String error) {}

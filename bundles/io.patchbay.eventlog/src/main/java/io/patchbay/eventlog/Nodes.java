@@ -1,0 +1,77 @@
+package io.patchbay.eventlog;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** The members of the cluster and the channels to them. Confined to the thread of the logs. */
+final class Nodes {
+    private final Membership membership;
+    private final Map<String, Peer> peers = new TreeMap<>();
+    private long self;
+    private Set<Long> members = Set.of();
+    private List<String> unreachable = List.of();
+    private boolean isStarting = true;
+    private boolean isConnecting;
+
+    Nodes(Membership membership) {
+        this.membership = membership;
+        refresh();
+    }
+
+    /** Reads the membership again. */
+    void refresh() {
+        var others = new TreeSet<>(membership.members());
+        Set<String> reachable = membership.reachable();
+        others.addAll(reachable);
+        others.addAll(peers.keySet());
+        self = Keys.of(membership.self());
+        members = others.stream().map(name -> Keys.of(name)).collect(Collectors.toSet());
+        unreachable = others.stream().filter(name -> !peers.containsKey(name)).toList();
+        isConnecting = isStarting && !peers.keySet().containsAll(reachable);
+    }
+
+    /** Stops waiting for the channels to reachable nodes, which may not have this bundle. */
+    void endStart() {
+        isStarting = false;
+        refresh();
+    }
+
+    /** Returns whether this node has just started, and a reachable node has no channel yet. */
+    boolean isConnecting() {
+        return isConnecting;
+    }
+
+    /** Returns the key of this node as an origin. */
+    long self() {
+        return self;
+    }
+
+    boolean isMember(long origin) {
+        return members.contains(origin);
+    }
+
+    /** Returns the names of the members without a channel. */
+    List<String> unreachable() {
+        return unreachable;
+    }
+
+    /** Returns the nodes with an open channel. */
+    Collection<Peer> peers() {
+        return peers.values();
+    }
+
+    void add(Peer peer) {
+        peers.put(peer.name(), peer);
+        refresh();
+    }
+
+    void remove(Peer peer) {
+        peers.remove(peer.name(), peer);
+        refresh();
+    }
+}

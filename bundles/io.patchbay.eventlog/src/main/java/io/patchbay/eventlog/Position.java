@@ -1,0 +1,105 @@
+package io.patchbay.eventlog;
+
+import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.ByteSink;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What a reader has consumed of one log: an epoch and an offset for each origin node. It includes
+ * the earlier epochs of that node, and nothing of a node that it does not name. Immutable.
+ *
+ * @param log the key of the log
+ * @param marks the marks by origin
+ */
+record Position(long log, SortedMap<Long, Mark> marks) {
+    private static final int VERSION = 1;
+
+    /** An offset in the stream of an epoch. */
+    record Mark(long epoch, long offset) {
+        /** The mark before the first epoch. */
+        static final Mark NONE = new Mark(0, 0);
+    }
+
+    /** Returns the position before all events of a log. */
+    static Position startOf(long log) {
+        return new Position(log, new TreeMap<>());
+    }
+
+    /**
+     * Parses a client's position.
+     *
+     * @throws WampException if the text is not a position
+     */
+    static Position parse(String text) {
+        try {
+            var buffer = ByteBuffer.wrap(Base64.getUrlDecoder().decode(text));
+            if (buffer.get() == VERSION) {
+                Position position = startOf(buffer.getLong());
+                for (long count = readNumber(buffer); count > 0; count--) {
+                    position.marks.put(
+                            buffer.getLong(), new Mark(readNumber(buffer), readNumber(buffer)));
+                }
+                if (!buffer.hasRemaining()) {
+                    return position;
+                }
+            }
+        } catch (IllegalArgumentException | BufferUnderflowException e) {
+            // reported below
+        }
+        throw Errors.of(
+                WampError.INVALID_ARGUMENT,
+                "argument 'after' is not the position of an earlier result");
+    }
+
+    /** Returns the form for clients, in URL-safe Base64. */
+    String format() {
+        var sink = new ByteSink();
+        sink.put(VERSION, log);
+        writeNumber(sink, marks.size());
+        marks.forEach(
+                (origin, mark) -> {
+                    sink.putLong(origin);
+                    writeNumber(sink, mark.epoch);
+                    writeNumber(sink, mark.offset);
+                });
+        byte[] bytes = Arrays.copyOf(sink.array(), sink.length());
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+    }
+
+    /** Returns the position after the entries, which follow this position. */
+    Position after(List<LogEntry> entries) {
+        var advanced = new TreeMap<>(marks);
+        for (LogEntry entry : entries) {
+            advanced.put(entry.stream().origin(), new Mark(entry.stream().epoch(), entry.end()));
+        }
+        return new Position(log, advanced);
+    }
+
+    /** Writes a non-negative number in unsigned LEB128. */
+    private static void writeNumber(ByteSink sink, long number) {
+        long rest = number;
+        for (; rest >= 0x80; rest >>>= 7) {
+            sink.put((int) rest | 0x80);
+        }
+        sink.put((int) rest);
+    }
+
+    private static long readNumber(ByteBuffer buffer) {
+        long number = 0;
+        for (int shift = 0; shift < Long.SIZE - 1; shift += 7) {
+            byte next = buffer.get();
+            number |= (long) (next & 0x7f) << shift;
+            if (next >= 0) {
+                return number;
+            }
+        }
+        throw new IllegalArgumentException("the number exceeds 63 bits");
+    }
+}

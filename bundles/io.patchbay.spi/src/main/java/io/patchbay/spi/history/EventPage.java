@@ -1,0 +1,16 @@
+package io.patchbay.spi.history;
+
+import java.util.List;
+
+/**
+ * The result of reading a log.
+ *
+ * @param position the position after the events; empty for a query
+ * @param hasMore whether the reader has yet to catch up
+ * @param unreachableNodes the members that may hold events that this node lacks
+ */
+public record EventPage(
+        List<LoggedEvent> events,
+        String position,
+        boolean hasMore,
+        List<String> unreachableNodes) {}

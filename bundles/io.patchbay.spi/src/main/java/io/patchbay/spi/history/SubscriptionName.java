@@ -1,0 +1,11 @@
+package io.patchbay.spi.history;
+
+import io.patchbay.wamp.Uri;
+
+/**
+ * The identity of a durable subscription: its realm, its user and the name that the user chose.
+ *
+ * @param generation see {@link LogId#generation}
+ */
+public record SubscriptionName(
+        Uri realm, long generation, String authprovider, String authid, String name) {}
