@@ -179,6 +179,9 @@ final class SessionReport implements Report {
                 : isListed.and(view -> searchableValues(view).anyMatch(contains));
     }
 
+    /**
+     * One pending invocation does not count, because this query is one for the management session.
+     */
     private static boolean isBusy(SessionView view, long now) {
         return Column.RATE_IN.of(view, now) + Column.RATE_OUT.of(view, now) >= MIN_INTERNAL_RATE
                 || view.pendingInvocations() > 1

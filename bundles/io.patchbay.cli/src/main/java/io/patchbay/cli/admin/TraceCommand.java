@@ -46,6 +46,7 @@ public final class TraceCommand {
     private final Terminal terminal;
     private final AdminClient client;
     private final String realm;
+    private boolean isStopped;
 
     private TraceCommand(Invocation invocation) throws IOException {
         var connection = new Connection(invocation);
@@ -82,8 +83,7 @@ public final class TraceCommand {
         long count = invocation.getLong(COUNT);
         Object started = client.send("POST", traces, request());
         String path = traces + "/" + Values.text(started, "id");
-        var stopOnSignal = new Thread(() -> stop(path));
-        Runtime.getRuntime().addShutdownHook(stopOnSignal);
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(path)));
         try {
             terminal.info(
                     "Tracing in realm %s for %s (press Ctrl-C to stop)"
@@ -91,7 +91,6 @@ public final class TraceCommand {
             follow(path, count == 0 ? Long.MAX_VALUE : count);
         } finally {
             stop(path);
-            Runtime.getRuntime().removeShutdownHook(stopOnSignal);
         }
     }
 
@@ -180,7 +179,12 @@ public final class TraceCommand {
                         + Values.text(step, "peer_session");
     }
 
-    private void stop(String path) {
+    /** Runs when the command ends or the process gets a signal, whichever is first. */
+    private synchronized void stop(String path) {
+        if (isStopped) {
+            return;
+        }
+        isStopped = true;
         try {
             client.send("DELETE", path, null);
         } catch (IOException | CommandException e) {

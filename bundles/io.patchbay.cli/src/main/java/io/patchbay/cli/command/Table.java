@@ -2,6 +2,7 @@ package io.patchbay.cli.command;
 
 import io.patchbay.json.Json;
 
+import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -50,6 +51,9 @@ public record Table(List<String> columns) {
             return Instant.ofEpochMilli(time.longValue())
                     .truncatedTo(ChronoUnit.SECONDS)
                     .toString();
+        }
+        if (value instanceof Double number && Double.isFinite(number)) {
+            return BigDecimal.valueOf(number).stripTrailingZeros().toPlainString();
         }
         return Terminal.escape(Values.text(value));
     }
