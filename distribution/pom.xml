@@ -96,7 +96,7 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.auth.jwt</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.identity.endpoints</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.gateway.outbound</artifactId></dependency>
-    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.eventlog</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.eventlog</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.relay</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.identity.oauth2server</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.identity.oidcclient</artifactId></dependency>
@@ -104,7 +104,7 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.auth.cookie</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.auth.oauth2</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.management.wamp</artifactId></dependency>
-    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.traffic</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.traffic</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.management.rest</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.console</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.gateway.rest</artifactId></dependency>

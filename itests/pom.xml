@@ -52,7 +52,7 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.auth.jwt</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.identity.endpoints</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.gateway.outbound</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.eventlog</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.eventlog</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.relay</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.identity.oauth2server</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.identity.oidcclient</artifactId><scope>test</scope></dependency>
@@ -60,7 +60,7 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.auth.cookie</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.auth.oauth2</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.management.wamp</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.traffic</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.traffic</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.management.rest</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.console</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.gateway.rest</artifactId><scope>test</scope></dependency>
