@@ -71,7 +71,8 @@ public final class Dealer {
             Supplier<BuiltInProcedures> builtIns) {
         this.registry = new RouteRegistry<>(policy.uri());
         this.remote =
-                new RemoteRegistrations(registry, advertisingPeers, policy.memory().remoteRoutes());
+                new RemoteRegistrations(
+                        registry, advertisingPeers, policy.memory().remoteRegistrations());
         this.registrations = new RegistrationTable(registry, remote, peers, listener);
         this.builtIns = builtIns;
     }

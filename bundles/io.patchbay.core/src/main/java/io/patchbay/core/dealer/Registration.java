@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 
 /**
@@ -119,6 +120,15 @@ public final class Registration extends RegistryEntry {
 
     boolean tracksLoad() {
         return balancers.balancer().usesLoad();
+    }
+
+    /** Keeps an entry that is evicted between its calls from always choosing the first target. */
+    void randomizeRotation() {
+        CallTarget[] all = targets;
+        int steps = all.length < 2 ? 0 : ThreadLocalRandom.current().nextInt(all.length);
+        for (int i = 0; i < steps; i++) {
+            balancers.balancer().choose(all, 0);
+        }
     }
 
     boolean hasMultipleTargets() {

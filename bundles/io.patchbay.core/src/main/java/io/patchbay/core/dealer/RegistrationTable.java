@@ -309,6 +309,7 @@ public final class RegistrationTable {
         if (entry.applyRouteUpdate(peer, route)) {
             entry.callees().forEach(callee -> revokeSuperseded(callee, isForced));
         }
+        remote.evictIfUnused(entry);
     }
 
     /**

@@ -12,10 +12,10 @@ import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Queue;
+import java.util.SequencedSet;
 import java.util.function.Supplier;
 
 /**
@@ -24,18 +24,13 @@ import java.util.function.Supplier;
  * evicts in FIFO order. Thread-safe.
  */
 final class RemoteRegistrations {
-    /** The cache takes this fraction of what its account may hold, to leave room for summaries. */
-    private static final int CACHE_DIVISOR = 8;
-
     private static final int MIN_CACHED = 16;
 
     private final RouteRegistry<Registration> registry;
     private final Supplier<RemoteDealer[]> peers;
     private final MemoryAccount cacheMemory;
-    private final Queue<Cached> cache = new ArrayDeque<>();
-
-    /** Does not reference the entry, which may have been removed long before its eviction. */
-    private record Cached(UriPattern pattern, long bytes) {}
+    private final SequencedSet<UriPattern> cache = new LinkedHashSet<>();
+    private volatile boolean hasEvicted;
 
     RemoteRegistrations(
             RouteRegistry<Registration> registry,
@@ -90,11 +85,12 @@ final class RemoteRegistrations {
                         registration -> {
                             load(registration);
                             registration.isCached = true;
+                            if (!registration.isEmpty()) {
+                                add(pattern);
+                            }
                         });
-        long bytes = RouteRegistry.sizeOf(uri);
-        cacheMemory.adjust(bytes);
-        synchronized (cache) {
-            cache.add(new Cached(pattern, bytes));
+        if (entry != null && hasEvicted) {
+            entry.randomizeRotation();
         }
         // Evicting two lets the cache shrink, and keeps the cost of a call constant.
         evictIfFull();
@@ -102,21 +98,44 @@ final class RemoteRegistrations {
         return entry;
     }
 
+    private void add(UriPattern pattern) {
+        synchronized (cache) {
+            if (cache.add(pattern)) {
+                cacheMemory.adjust(RouteRegistry.sizeOf(pattern.uri()));
+            }
+        }
+    }
+
+    private void remove(UriPattern pattern) {
+        synchronized (cache) {
+            if (cache.remove(pattern)) {
+                cacheMemory.adjust(-RouteRegistry.sizeOf(pattern.uri()));
+            }
+        }
+    }
+
     private void evictIfFull() {
-        Cached oldest;
+        UriPattern oldest;
         synchronized (cache) {
             if (cache.size() <= MIN_CACHED
-                    || cacheMemory.bytes() <= cacheMemory.threshold(Use.STATE) / CACHE_DIVISOR) {
+                    || cacheMemory.bytes() <= cacheMemory.threshold(Use.STATE)) {
                 return;
             }
-            oldest = cache.remove();
+            oldest = cache.getFirst();
+            remove(oldest);
         }
-        cacheMemory.adjust(-oldest.bytes);
+        hasEvicted = true;
         registry.update(
-                oldest.pattern.match(),
-                oldest.pattern.uri(),
-                null,
-                registration -> registration.isCached = false);
+                oldest.match(), oldest.uri(), null, registration -> registration.isCached = false);
+    }
+
+    /** Stops caching an entry without remote callees. Requires the registry entry lock. */
+    void evictIfUnused(Registration registration) {
+        if (registration.isCached
+                && registration.calleeCount() == registration.localCalleeCount()) {
+            registration.isCached = false;
+            remove(registration.pattern());
+        }
     }
 
     /**

@@ -125,6 +125,9 @@ public final class RouteSummary {
             memory.adjust(growth);
         } else if (!tryReserve(growth)) {
             isComplete = false;
+            // Events for a stale key would reach nobody, whereas a missing one causes duplicates.
+            memory.adjust(-sizeOf(shardKeys(pattern)));
+            shardKeys.remove(pattern.fingerprint());
             return false;
         }
         if (route.shardKeys().isEmpty()) {

@@ -23,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Tests what the first node knows about the routes of the others, and what that costs it. */
@@ -153,6 +154,78 @@ class RemoteRoutesTest {
         assertThat(near.received()).isEmpty();
         near.yield(invocation);
         far.next(Message.Result.class);
+    }
+
+    @Test
+    void releasesCachedRegistrationWithItsLastCallee() {
+        far.register(URI);
+        near.call(URI);
+        far.next(Message.Invocation.class);
+
+        far.disconnect();
+        nodes.settle();
+
+        assertThat(memory.remoteRoutes().used()).isZero();
+    }
+
+    @Test
+    void keepsRoomForSummariesBesideTheCachesOfManyRealms() {
+        memory.setLimit(16 << 20);
+        List<String> realms = IntStream.range(0, 20).mapToObj(i -> "tenant" + i).toList();
+        String template = RouterKit.OPEN_REALM.strip().replaceAll("^\\[|]$", "");
+        List<String> definitions =
+                Stream.concat(Stream.of(RouterKit.REALM), realms.stream())
+                        .map(realm -> template.replace(RouterKit.REALM, realm))
+                        .toList();
+        IntStream.range(0, 3).forEach(i -> nodes.get(i).realms(definitions.toString()));
+        for (String realm : realms) {
+            TestClient callee = nodes.get(2).connect();
+            callee.join(realm);
+            var table = node.realms().find(Uri.of(realm)).orElseThrow().dealer().registrations();
+            for (int i = 0; i < 400; i++) {
+                callee.register(URI + i);
+                assertThat(table.find(Uri.of(URI + i))).isNotNull();
+            }
+        }
+
+        far.subscribe(URI);
+        nodes.settle();
+
+        assertThat(node.counters().routesRejected.sum()).isZero();
+    }
+
+    @Test
+    void balancesCallsOfMoreProceduresThanAreCached() {
+        memory.setLimit(4 << 20);
+        List<TestClient> callees = List.of(nodes.client(1), far);
+        for (TestClient callee : callees) {
+            for (int i = 0; i < 300; i++) {
+                callee.register(URI + i, Dict.of("invoke", "roundrobin"));
+            }
+        }
+
+        for (int i = 0; i < 600; i++) {
+            near.call(URI + i % 300);
+        }
+
+        for (TestClient callee : callees) {
+            assertThat(callee.received(Message.Invocation.class)).hasSizeGreaterThan(100);
+        }
+    }
+
+    @Test
+    void forgetsShardKeysWhoseSuccessorsDoNotFit() {
+        far.subscribe(URI, Dict.of("nkey", "old"));
+        near.subscribe(URI, Dict.of("nkey", "near"));
+        MemoryAccount others = fillRouteBudget();
+        far.subscribe(URI, Dict.of("nkey", "new".repeat(20)));
+        TestClient publisher = nodes.client(0);
+
+        for (int i = 0; i < 50; i++) {
+            publisher.publish(URI, Dict.of("rkey", "resource" + i), Payload.EMPTY);
+            assertThat(near.received().size() + far.received().size()).isPositive();
+        }
+        others.close();
     }
 
     @ParameterizedTest

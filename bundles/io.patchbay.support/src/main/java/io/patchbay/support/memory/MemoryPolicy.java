@@ -84,6 +84,9 @@ public enum MemoryPolicy {
     /** The routes of all other nodes. They get less while the node is more than a quarter full. */
     REMOTE_ROUTES(Kind.CHARGED, 1, 8),
 
+    /** The part of the routes of other nodes that caches called registrations. */
+    REMOTE_REGISTRATIONS(Kind.CHARGED, 1, 64),
+
     /** The proxies of callers on other nodes. Above this, idle ones are closed. */
     REMOTE_CALLERS(Kind.CHARGED, 1, 16),
 

@@ -43,6 +43,12 @@ public final class NodeMemory {
     private final MemoryBudget remoteRoutes =
             new MemoryBudget(
                     "the routes of other nodes", root, this::remoteRoutesLimit, RESERVE_WEIGHT);
+    private final MemoryBudget remoteRegistrations =
+            new MemoryBudget(
+                    "the called registrations of other nodes",
+                    remoteRoutes,
+                    () -> MemoryPolicy.REMOTE_REGISTRATIONS.of(limit()),
+                    RESERVE_WEIGHT);
     private final Map<Uri, WeakReference<RealmMemory>> realms = new ConcurrentHashMap<>();
     private volatile long limit;
     private volatile long nativeLimit;
@@ -105,6 +111,11 @@ public final class NodeMemory {
     /** Returns the budget for the routes of other nodes. Its accounts must accept a refusal. */
     public MemoryBudget remoteRoutes() {
         return remoteRoutes;
+    }
+
+    /** Returns the part of {@link #remoteRoutes} that all realms share for cached registrations. */
+    public MemoryBudget remoteRegistrations() {
+        return remoteRegistrations;
     }
 
     /** The routes get so little of the free memory that a full realm keeps room for messages. */

@@ -42,6 +42,11 @@ public final class RealmMemory extends MemoryBudget {
         return node.remoteRoutes();
     }
 
+    /** Returns {@link NodeMemory#remoteRegistrations}, which is not part of this budget. */
+    public MemoryBudget remoteRegistrations() {
+        return node.remoteRegistrations();
+    }
+
     /** Opens an account for data that outlives sessions. The owner names it in the log. */
     public StorageAccount openStorage(String owner) {
         return new StorageAccount(node, openUnsheddable(owner));
