@@ -435,6 +435,18 @@ public final class Broker {
     }
 
     /**
+     * Returns a forwarded event in the form that another node retains without dispatching it, or
+     * {@code null} if the event is not retained.
+     */
+    public static @Nullable Publish toRetainOnly(Publish forwarded) {
+        if (!forwarded.options().has(PublishOptions.PUBLISHED)) {
+            return null;
+        }
+        Dict options = forwarded.options().with(PublishOptions.RETAIN_ONLY, true);
+        return new Publish(forwarded.request(), options, forwarded.topic(), forwarded.payload());
+    }
+
+    /**
      * Returns whether the session may currently publish the message, and rejects the request if
      * not.
      */
@@ -629,7 +641,7 @@ public final class Broker {
         return count == all.length ? interested : Arrays.copyOf(interested, count);
     }
 
-    /** Returns whether a connected peer is known to have the same subscription. */
+    /** Returns whether a connected or suspended peer is known to have the same subscription. */
     private boolean hasRemoteSubscribers(Subscription subscription) {
         RemoteRealm[] all = peers.advertisingRealms();
         if (all.length == 0) {
@@ -637,7 +649,7 @@ public final class Broker {
         }
         UriPattern pattern = subscription.pattern();
         for (RemoteRealm peer : all) {
-            if (!peer.isDisconnected() && peer.routes().subscriptions().contains(pattern)) {
+            if (!peer.isLost() && peer.routes().subscriptions().contains(pattern)) {
                 return true;
             }
         }

@@ -1,5 +1,6 @@
 package io.patchbay.core.cluster;
 
+import io.patchbay.core.broker.Broker;
 import io.patchbay.core.dealer.Dealer;
 import io.patchbay.core.dealer.RemoteDealer;
 import io.patchbay.core.realm.Realm;
@@ -89,6 +90,8 @@ final class PeerRealm implements RemoteDealer {
             isRecorded = next.apply(route);
         }
         if (route.isRegistration()) {
+            // The registry ignores a suspended peer, and this object may be newer than the outage.
+            needsRefresh |= isSuspended();
             realm.dealer().registrations().applyRouteUpdate(this, route);
         }
         return isRecorded;
@@ -249,6 +252,7 @@ final class PeerRealm implements RemoteDealer {
         PeerForwardingSession proxy =
                 peerNode.isReady() ? proxyAt(ordered ? 0 : peerNode.channelOf(publisher)) : null;
         if (proxy == null) {
+            forwardRetained(publisher, message);
             peerNode.onEventDropped(publisher.counters(), realm);
             realm.policy().monitor().onDropped();
             RequestTrace.ofForwarded(realm.policy(), message)
@@ -261,6 +265,21 @@ final class PeerRealm implements RemoteDealer {
             proxy.session.loopState().enqueue(publisher, size, task);
         } else {
             proxy.session.handOff(publisher, size, task);
+        }
+    }
+
+    /**
+     * Keeps the retained events of a peer current while its data channels connect, because they
+     * have been announced already. Delivery on the control channel could break the order.
+     */
+    private void forwardRetained(RouterSession publisher, Publish message) {
+        Publish retained = Broker.toRetainOnly(message);
+        PeerForwardingSession control = retained == null ? null : proxyAt(0);
+        if (retained != null && control != null) {
+            control.session.handOff(
+                    publisher,
+                    retained.payload().length(),
+                    () -> control.publish(publisher, retained));
         }
     }
 

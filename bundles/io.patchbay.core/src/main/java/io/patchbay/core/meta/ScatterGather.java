@@ -47,6 +47,10 @@ final class ScatterGather {
     private final Consumer<ScatterGather> onComplete;
     private final List<String> pendingNodes = new ArrayList<>();
     private final List<String> failedNodes = new ArrayList<>();
+
+    /** The nodes that could not be asked, although their sessions still count. */
+    private final List<String> unreachableNodes = new ArrayList<>();
+
     private final List<Payload> results = new ArrayList<>();
 
     /** The decoded results of a {@link #query}. */
@@ -135,10 +139,16 @@ final class ScatterGather {
         deadline = loop.schedule(this::complete, TIMEOUT);
         var request = new Message.Call(0, Dict.EMPTY, procedure, arguments);
         for (RemoteRealm peer : peers) {
-            String node = peer.node();
-            pendingNodes.add(node);
-            peer.query(caller, request, response -> loop.execute(() -> onResponse(node, response)));
+            pendingNodes.add(peer.node());
+            peer.query(caller, request, response -> loop.execute(() -> onResponse(peer, response)));
         }
+    }
+
+    private void onResponse(RemoteRealm peer, @Nullable Message response) {
+        if (response == null && deadline != null && !peer.isLost()) {
+            unreachableNodes.add(peer.node());
+        }
+        onResponse(peer.node(), response);
     }
 
     /**
@@ -156,6 +166,7 @@ final class ScatterGather {
             }
             if (strategy == MergeStrategy.ANY) {
                 pendingNodes.clear();
+                unreachableNodes.clear();
             }
         } else if (response instanceof Message.Error error) {
             failedNodes.add(node);
@@ -179,10 +190,9 @@ final class ScatterGather {
     }
 
     private void respond(long request, MergeStrategy strategy, int limit) {
-        Dict details =
-                pendingNodes.isEmpty()
-                        ? Dict.EMPTY
-                        : Dict.of(UNANSWERED_NODES, List.copyOf(pendingNodes));
+        List<String> nodes =
+                Stream.concat(pendingNodes.stream(), unreachableNodes.stream()).toList();
+        Dict details = nodes.isEmpty() ? Dict.EMPTY : Dict.of(UNANSWERED_NODES, nodes);
         if (!caller.send(merge(request, details, strategy, limit))) {
             caller.send(tooLarge(request, details, MetaCall.TOO_LARGE));
         }
@@ -226,10 +236,11 @@ final class ScatterGather {
                 .flatMap(List::stream);
     }
 
-    /** Returns the sorted names of the nodes that timed out or responded with an error. */
+    /** Returns the sorted names of the nodes that were unreachable, timed out or failed. */
     Set<String> unansweredNodes() {
         var nodes = new TreeSet<>(pendingNodes);
         nodes.addAll(failedNodes);
+        nodes.addAll(unreachableNodes);
         return nodes;
     }
 

@@ -29,6 +29,11 @@ public interface RemoteRealm {
     /** Returns whether the peer is unreachable, but still gets what is sent if it returns soon. */
     boolean isSuspended();
 
+    /** Returns whether the peer is disconnected and will not resume. */
+    default boolean isLost() {
+        return isDisconnected() && !isSuspended();
+    }
+
     /** Returns the routes received from the peer. The instance changes when they are resynced. */
     PeerRoutes routes();
 

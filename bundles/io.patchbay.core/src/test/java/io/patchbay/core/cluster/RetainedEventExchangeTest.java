@@ -102,6 +102,20 @@ class RetainedEventExchangeTest {
     }
 
     @Test
+    void retainsEventThatIsPublishedBeforeAllChannelsAreOpen() {
+        nodes.get(0).linkWithoutSettling(nodes.get(1));
+        InMemoryChannel late = nodes.get(0).channels().getLast().other();
+        late.freeze();
+        nodes.settle();
+
+        retain(nodes.client(1), EVENTS);
+        late.unfreeze();
+        nodes.settle();
+
+        assertThat(fetched()).isEqualTo(EVENTS + 1);
+    }
+
+    @Test
     void fetchesTheRestFromAnotherNodeIfTheFirstIsSuspended() {
         List<byte[]> frames = startJoin();
         while (fetched() == 0) {

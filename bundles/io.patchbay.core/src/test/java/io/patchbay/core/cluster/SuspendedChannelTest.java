@@ -166,6 +166,47 @@ class SuspendedChannelTest {
     }
 
     @Test
+    void resolvesConflictWithFirstRouteThatArrivesBeforeAllChannelsResume() {
+        List<InMemoryChannel> channels = nodes.get(0).channels();
+        setSuspended(true);
+        far.register(PROCEDURE);
+        nodes.get(0).skewClock(Duration.ofSeconds(1));
+        near.register(PROCEDURE);
+
+        for (InMemoryChannel channel : channels) {
+            channel.setSuspended(false);
+            channel.other().setSuspended(false);
+            nodes.settle();
+        }
+
+        near.expectDisconnect(CloseReason.TRY_AGAIN_LATER);
+    }
+
+    @Test
+    void namesSuspendedNodeInMetaResult() {
+        setSuspended(true);
+
+        near.call("wamp.subscription.list");
+
+        assertThat(near.next(Message.Result.class).details().get("x_unanswered"))
+                .isEqualTo(List.of("n2"));
+    }
+
+    @Test
+    void doesNotAnnounceDeletionOfSubscriptionThatSuspendedNodeHas() {
+        TestClient observer = nodes.client(0);
+        observer.subscribe("wamp.subscription.on_delete");
+        far.subscribe(TOPIC);
+        near.subscribe(TOPIC);
+        setSuspended(true);
+
+        near.disconnect();
+        nodes.settle();
+
+        assertThat(observer.received()).isEmpty();
+    }
+
+    @Test
     void exchangesOnlyWhatHasChanged() {
         for (int i = 0; i < 200; i++) {
             near.register(PROCEDURE + i);
