@@ -25,6 +25,9 @@ import java.util.function.LongConsumer;
  * among all members, including the relay.
  */
 final class MetaApiWatcher {
+    /** The detail with which a cluster marks a response that lacks the entries of some nodes. */
+    private static final String UNANSWERED_NODES = "x_unanswered";
+
     private final RelayClient client;
     private final MirroredEntryKind kind;
     private final RejectionLog rejectionLog;
@@ -33,11 +36,14 @@ final class MetaApiWatcher {
     /** The entries that the mirror knows. */
     private final Set<Long> trackedIds = new HashSet<>();
 
-    /** Entries from the previous session that have not yet been found in the current one. */
+    /** Entries that were tracked before the last listing, and have not yet been found again. */
     private final Set<Long> unconfirmedIds = new HashSet<>();
 
     private int pendingQueries;
     private boolean isRejected;
+
+    /** Whether the entries must be listed again, because some of them may have been missed. */
+    private boolean isStale;
 
     MetaApiWatcher(RelayClient client, RouteMirror mirror, RejectionLog rejectionLog) {
         this.client = client;
@@ -56,11 +62,21 @@ final class MetaApiWatcher {
         synchronize();
     }
 
-    /** Synchronizes again if a request was rejected. */
+    /** Synchronizes again if a request was rejected or entries may have been missed. */
     void retry() {
-        if (isRejected && client.isOpen()) {
-            synchronize();
+        if (!client.isOpen()) {
+            return;
         }
+        if (isRejected) {
+            synchronize();
+        } else if (isStale && pendingQueries == 0) {
+            list();
+        }
+    }
+
+    /** Has the next {@link #retry} list the entries, because meta events may have been lost. */
+    void markStale() {
+        isStale = true;
     }
 
     /** Subscribes to the meta events and lists the existing entries. */
@@ -70,7 +86,22 @@ final class MetaApiWatcher {
         subscribe(kind.joinEvent, args -> withIdOfOtherSession(args, this::onMemberAdded));
         subscribe(kind.leaveEvent, args -> withIdOfOtherSession(args, this::onMemberRemoved));
         subscribe("on_delete", args -> withId(args.get(1), this::remove));
+        list();
+    }
+
+    private void list() {
+        isStale = false;
+        // Not with the response, which may lack entries whose meta events have overtaken it.
+        unconfirmedIds.addAll(trackedIds);
         query("list", Payload.EMPTY, this::onListed);
+    }
+
+    private static boolean isIncomplete(Message response) {
+        return switch (response) {
+            case Message.Result result -> result.details().has(UNANSWERED_NODES);
+            case Message.Error error -> error.details().has(UNANSWERED_NODES);
+            default -> false;
+        };
     }
 
     /** Subscribes to a meta event, whose arguments are a session ID and the entry or its ID. */
@@ -141,12 +172,13 @@ final class MetaApiWatcher {
             if (!isRejected) {
                 rejectionLog.remove(kind.metaPrefix);
             }
-            unconfirmedIds.addAll(trackedIds);
             for (Object list : byPolicy.values()) {
                 if (list instanceof List<?> ids) {
                     ids.forEach(id -> withId(id, this::refresh));
                 }
             }
+        } else {
+            unconfirmedIds.clear();
         }
     }
 
@@ -160,7 +192,7 @@ final class MetaApiWatcher {
             unconfirmedIds.remove(id);
             checkResponse(error);
         } else if (!(firstResult(response) instanceof Map<?, ?> details)) {
-            remove(id);
+            removeIfCertain(id, response);
         } else if (isHeldByRelay(id)) {
             query(kind.listMembersProcedure, Payload.of(id), it -> onMembers(id, details, it));
         } else {
@@ -189,6 +221,12 @@ final class MetaApiWatcher {
             unconfirmedIds.remove(id); // it had other members, and may still have them
             checkResponse(error);
         } else {
+            removeIfCertain(id, response);
+        }
+    }
+
+    private void removeIfCertain(long id, Message response) {
+        if (!isIncomplete(response)) {
             remove(id);
         }
     }
@@ -209,6 +247,10 @@ final class MetaApiWatcher {
                 kind.metaPrefix + procedure,
                 arguments,
                 response -> {
+                    if (isIncomplete(response)) {
+                        isStale = true;
+                        unconfirmedIds.clear();
+                    }
                     handler.accept(response);
                     pendingQueries--;
                     if (pendingQueries == 0) {

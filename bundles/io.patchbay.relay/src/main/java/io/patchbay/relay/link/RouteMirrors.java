@@ -3,6 +3,8 @@ package io.patchbay.relay.link;
 import io.patchbay.relay.spec.RealmSpec;
 import io.patchbay.relay.spec.RelayRoute;
 import io.patchbay.relay.spec.RelayRoute.Direction;
+import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Uri;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +14,8 @@ import java.util.List;
  * event loop.
  */
 final class RouteMirrors {
+    private static final Uri GAP_TOPIC = Uri.of("bondy.cluster.gap");
+
     private final RelayClient remoteClient;
     private final List<RouteMirror> mirrors;
     private final List<MetaApiWatcher> watchers = new ArrayList<>();
@@ -62,9 +66,26 @@ final class RouteMirrors {
         mirrors.stream()
                 .filter(mirror -> !isResumed || mirror.client() == remoteClient)
                 .forEach(RouteMirror::open);
-        watchers.stream()
-                .filter(watcher -> !isResumed || watcher.client() == remoteClient)
-                .forEach(MetaApiWatcher::open);
+        List<MetaApiWatcher> opening =
+                watchers.stream()
+                        .filter(watcher -> !isResumed || watcher.client() == remoteClient)
+                        .toList();
+        opening.stream().map(MetaApiWatcher::client).distinct().forEach(this::watchGaps);
+        opening.forEach(MetaApiWatcher::open);
+    }
+
+    /** Ignores a refusal, because other routers do not have the topic. */
+    private void watchGaps(RelayClient client) {
+        var onGap =
+                new RelayClient.EntryHandler() {
+                    @Override
+                    public void onEvent(Message.Event event) {
+                        watchers.stream()
+                                .filter(watcher -> watcher.client() == client)
+                                .forEach(MetaApiWatcher::markStale);
+                    }
+                };
+        client.subscribe(GAP_TOPIC, onGap, response -> {});
     }
 
     /** Retries rejected requests. */
