@@ -24,7 +24,7 @@ final class TlsMemoryHandler extends ChannelInboundHandlerAdapter {
     /** The estimate for either provider until the peer has authenticated, and for the JDK's. */
     static final int HANDSHAKE_BYTES = 24 * 1024;
 
-    // As measured by "bench load idle" for an idle connection.
+    // Estimates for an idle connection; "bench/capacity.sh tls" shows the real sizes.
     private static final long BORINGSSL_HEAP_BYTES = MemoryPolicy.objectBytes(2048);
     private static final int BORINGSSL_NATIVE_BYTES = 8 * 1024;
 
