@@ -392,7 +392,9 @@ public abstract class SerializerContract {
                 .isEqualTo(DiagnosticNotation.of(message));
         if (message instanceof Message.WithPayload carrier) {
             String args = DiagnosticNotation.of(carrier.payload().args());
-            assertThat(transcoded(carrier.payload())).isEqualTo(args);
+            // A format without non-finite numbers writes null, also for an overflow such as 3e768.
+            String finiteArgs = args.replaceAll("-?Infinity|NaN", "null");
+            assertThat(transcoded(carrier.payload())).isIn(args, finiteArgs);
         }
         return true;
     }
