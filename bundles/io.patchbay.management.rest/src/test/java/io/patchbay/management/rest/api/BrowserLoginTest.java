@@ -11,6 +11,7 @@ import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;
 import io.patchbay.http.spi.HttpCredentials;
 import io.patchbay.json.Json;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -53,10 +54,13 @@ class BrowserLoginTest {
     private static LocalSession sessionFailingWith(Uri error) {
         InvocationHandler handler =
                 (proxy, method, arguments) ->
-                        method.getName().equals("identity")
-                                ? Identity.ofUser("admin", "password")
-                                : CompletableFuture.failedStage(
-                                        new WampException(error, Payload.EMPTY));
+                        switch (method.getName()) {
+                            case "identity" -> Identity.ofUser("admin", "password");
+                            case "realm" -> RealmDirectory.MASTER;
+                            default ->
+                                    CompletableFuture.failedStage(
+                                            new WampException(error, Payload.EMPTY));
+                        };
         return (LocalSession)
                 Proxy.newProxyInstance(
                         LocalSession.class.getClassLoader(),
