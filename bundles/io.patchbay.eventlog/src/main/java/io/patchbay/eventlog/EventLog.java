@@ -263,7 +263,7 @@ final class EventLog {
     LogStatus status() {
         return new LogStatus(
                 id,
-                rule.isDurable(),
+                rule,
                 storage.count(),
                 storage.bytes(),
                 counters.appended,

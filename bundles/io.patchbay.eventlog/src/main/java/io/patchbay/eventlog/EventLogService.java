@@ -447,20 +447,24 @@ public final class EventLogService implements EventLogs, ClusterProtocol, NodeRe
     /** A durable subscription as operators see it. */
     record SubscriptionStatus(String id, DurableSubscription subscription, EventLog.Lag lag) {}
 
-    /** Returns the first subscriptions of a realm that pass a filter. */
+    /** Returns the first subscriptions of a realm after an ID that pass a filter. */
     CompletableFuture<List<SubscriptionStatus>> subscriptionsOf(
-            Uri realm, Predicate<DurableSubscription> filter, int limit) {
+            Uri realm, String after, Predicate<DurableSubscription> filter, int limit) {
         return submitRequest(
                 result ->
                         result.complete(
                                 subscriptionPrefixOf(realm)
-                                        .map(prefix -> subscriptionsOf(prefix, filter, limit))
+                                        .map(
+                                                prefix ->
+                                                        subscriptionsOf(
+                                                                prefix, after, filter, limit))
                                         .orElse(List.of())));
     }
 
     private List<SubscriptionStatus> subscriptionsOf(
-            String prefix, Predicate<DurableSubscription> filter, int limit) {
+            String prefix, String after, Predicate<DurableSubscription> filter, int limit) {
         return subscriptions.list(prefix).entrySet().stream()
+                .dropWhile(entry -> entry.getKey().compareTo(prefix + after) <= 0)
                 .filter(entry -> filter.test(entry.getValue()))
                 .limit(limit)
                 .map(entry -> statusOf(entry.getKey().substring(prefix.length()), entry.getValue()))

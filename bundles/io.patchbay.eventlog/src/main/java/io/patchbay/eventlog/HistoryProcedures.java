@@ -32,7 +32,7 @@ record HistoryProcedures(EventLogService logs) implements ManagementProcedures {
     private static final Schema LOG =
             object("HistoryLog")
                     .required(STRING, "uri", "match")
-                    .required(INTEGER, "events", "bytes")
+                    .required(INTEGER, "events", "bytes", "events_max", "bytes_max", "age_max_s")
                     .required(BOOLEAN, "is_durable")
                     .optional(STRING, "error");
 
@@ -68,7 +68,8 @@ record HistoryProcedures(EventLogService logs) implements ManagementProcedures {
                                 "history.subscription.list",
                                 "List the durable subscriptions and their lag",
                                 Parameter.SEARCH,
-                                Parameter.LIMIT)
+                                Parameter.LIMIT,
+                                Parameter.keyword("after", STRING))
                         .returns(SUBSCRIPTION.list())
                         .route("GET /realms/{realm}/durable_subscriptions")
                         .handledBy(this::listSubscriptions),
@@ -90,7 +91,10 @@ record HistoryProcedures(EventLogService logs) implements ManagementProcedures {
         fields.put("match", log.id().match().wireName());
         fields.put("events", log.events());
         fields.put("bytes", log.bytes());
-        fields.put("is_durable", log.isDurable());
+        fields.put("events_max", log.rule().events());
+        fields.put("bytes_max", log.rule().bytes());
+        fields.put("age_max_s", log.rule().age().toSeconds());
+        fields.put("is_durable", log.rule().isDurable());
         if (log.error() != null) {
             fields.put("error", log.error());
         }
@@ -101,7 +105,8 @@ record HistoryProcedures(EventLogService logs) implements ManagementProcedures {
         Predicate<String> search = call.searchFilter();
         Predicate<DurableSubscription> filter =
                 each -> Stream.of(each.name(), each.authid(), each.topic()).anyMatch(search);
-        return logs.subscriptionsOf(call.realm(), filter, call.limit())
+        return logs.subscriptionsOf(
+                        call.realm(), call.stringKwarg("after", ""), filter, call.limit())
                 .thenApply(
                         found ->
                                 call.listResult(

@@ -1,6 +1,7 @@
 package io.patchbay.eventlog;
 
 import io.patchbay.spi.history.LogId;
+import io.patchbay.spi.realm.HistoryRule;
 
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 record LogStatus(
         LogId id,
-        boolean isDurable,
+        HistoryRule rule,
         long events,
         long bytes,
         long appended,

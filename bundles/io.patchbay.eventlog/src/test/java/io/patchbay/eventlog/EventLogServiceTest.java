@@ -307,12 +307,14 @@ class EventLogServiceTest {
         cluster.advance(Duration.ofSeconds(10));
 
         EventLogService.SubscriptionStatus status =
-                await(b.service.subscriptionsOf(realm, any -> true, 10)).getFirst();
+                await(b.service.subscriptionsOf(realm, "", any -> true, 10)).getFirst();
 
         assertThat(status.lag().events()).isEqualTo(3);
         assertThat(status.lag().millis()).isBetween(10_000L, 10_100L);
-        assertThat(await(b.service.subscriptionsOf(Uri.of("other"), any -> true, 10))).isEmpty();
+        assertThat(await(b.service.subscriptionsOf(realm, status.id(), any -> true, 10))).isEmpty();
+        assertThat(await(b.service.subscriptionsOf(Uri.of("other"), "", any -> true, 10)))
+                .isEmpty();
         assertThat(await(b.service.deleteSubscription(realm, status.id()))).isTrue();
-        assertThat(await(a.service.subscriptionsOf(realm, any -> true, 10))).isEmpty();
+        assertThat(await(a.service.subscriptionsOf(realm, "", any -> true, 10))).isEmpty();
     }
 }
