@@ -3,6 +3,7 @@ package io.patchbay.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.cli.admin.ConfigApplyCommand;
+import io.patchbay.cli.admin.HistoryCommands;
 import io.patchbay.cli.admin.IntegrationCommands;
 import io.patchbay.cli.admin.NodeCommands;
 import io.patchbay.cli.admin.SecurityCommands;
@@ -97,6 +98,7 @@ public final class Main {
                         SecurityCommands.grant(),
                         SecurityCommands.source(),
                         SecurityCommands.session(),
+                        HistoryCommands.history(),
                         TrafficCommands.top(),
                         TraceCommand.command(),
                         TrafficCommands.failures(),

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Tests the command line against the router of {@code patchbay demo}. Tests that change security
@@ -168,6 +169,54 @@ class CliIT {
             assertThat(subscriber.awaitExit(0).out())
                     .isEqualTo("news.today\ta\\u001b[2J\\u000ab\n".repeat(2));
         }
+    }
+
+    @Test
+    void resumesFromPositionAndReportsGap() {
+        createOpenRealm("ticks");
+        cli.expect(5, "subscribe tick --from earliest -r ticks");
+        cli.run("realm update ticks --set 'history=[{\"uri\":\"tick\",\"events_max\":3}]'");
+        eventually()
+                .until(() -> cli.run("history list -r ticks").startsWith("tick\texact\t0\t3\t"));
+        Stream.of("a", "b", "c").forEach(text -> cli.run("publish tick " + text + " -r ticks"));
+
+        var first = cli.expect(0, "subscribe tick --from earliest -n 1 -r ticks");
+        assertThat(first.out()).isEqualTo("tick\ta\n");
+        String resume = "subscribe tick -n 3 -r ticks " + firstFromOption(first.err());
+        try (var second = cli.start(resume).awaitText("Subscribed")) {
+            cli.run("publish tick d -r ticks");
+            assertThat(second.awaitExit(0).out()).isEqualTo("tick\tb\ntick\tc\ntick\td\n");
+        }
+
+        cli.run("publish tick e -r ticks");
+        String gap = cli.expect(1, resume).err();
+        assertThat(gap).contains("wamp.error.history_gap");
+        assertThat(cli.run("subscribe tick -n 1 --json -r ticks " + firstFromOption(gap)))
+                .contains("\"args\":[\"c\"]", "\"position\":");
+    }
+
+    private static String firstFromOption(String text) {
+        return text.substring(text.indexOf("--from")).lines().findFirst().orElseThrow();
+    }
+
+    @Test
+    void resumesByNameAndListsLag() {
+        createOpenRealm("jobs");
+        cli.run("realm update jobs --set 'history=[{\"uri\":\"job.\",\"match\":\"prefix\"}]'");
+        cli.withInput("open sesame\n").run("user add ann -r jobs --password-file -");
+        cli.run("source add all --method wampcra --cidr 127.0.0.0/8 -r jobs");
+        cli.run("grant add ann call,subscribe * -r jobs");
+        Stream.of("a", "b", "c").forEach(name -> cli.run("publish job." + name + " 1 -r jobs"));
+        Cli ann = cli.withEnv("PATCHBAY_PASSWORD", "open sesame");
+        String next = "subscribe job. -m prefix --durable worker -n 1 -u ann -r jobs";
+
+        assertThat(ann.run(next + " --from earliest")).isEqualTo("job.a\t1\n");
+        assertThat(ann.run(next)).isEqualTo("job.b\t1\n");
+
+        String listed = cli.run("history subscriptions -r jobs");
+        assertThat(listed).contains("\tworker\tann\tjob.\tprefix\t1\t");
+        cli.run("history unsubscribe " + listed.split("\t")[0] + " -r jobs");
+        assertThat(ann.expect(1, next).err()).contains("wamp.error.history_gap");
     }
 
     @Test

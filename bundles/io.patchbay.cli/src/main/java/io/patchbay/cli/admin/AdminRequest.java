@@ -139,7 +139,8 @@ final class AdminRequest {
     private static String describe(String placeholder) {
         return switch (placeholder) {
             case "uri" -> "URI of the realm.";
-            case "session", "api" -> "ID of the " + placeholder.replace("api", "API") + ".";
+            case "session", "subscription", "api" ->
+                    "ID of the " + placeholder.replace("api", "API") + ".";
             case "revision" -> "Revision number.";
             default -> "Name of the " + placeholder + ".";
         };

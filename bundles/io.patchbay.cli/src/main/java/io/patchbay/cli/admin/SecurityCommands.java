@@ -52,7 +52,7 @@ public final class SecurityCommands {
                     "File with the new password; - for standard input. Default: a prompt.");
     private static final Option NO_PASSWORD =
             Option.flag("--no-password", "Create the user without a password.");
-    private static final Option SEARCH =
+    static final Option SEARCH =
             Option.of("--search", "TEXT", "List only the entries that contain this text.");
     static final Option MATCH =
             Option.of(

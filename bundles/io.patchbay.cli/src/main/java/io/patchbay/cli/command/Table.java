@@ -47,7 +47,9 @@ public record Table(List<String> columns) {
     private static String cell(Object item, String column) {
         String path = column.substring(column.indexOf('=') + 1);
         Object value = Values.get(item, path);
-        if (value instanceof Number time && path.matches("time|ts") && time.longValue() > 0) {
+        if (value instanceof Number time
+                && path.matches("time|ts|last_used")
+                && time.longValue() > 0) {
             return Instant.ofEpochMilli(time.longValue())
                     .truncatedTo(ChronoUnit.SECONDS)
                     .toString();

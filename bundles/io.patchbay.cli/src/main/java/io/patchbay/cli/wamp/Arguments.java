@@ -1,6 +1,7 @@
 package io.patchbay.cli.wamp;
 
 import io.patchbay.cli.command.CommandException;
+import io.patchbay.cli.command.Terminal;
 import io.patchbay.cli.command.Values;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
@@ -11,6 +12,7 @@ import io.patchbay.wamp.format.ValueWriter;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -50,6 +52,14 @@ public record Arguments(List<?> args, Map<?, ?> kwargs) {
 
     Map<String, Object> toJson() {
         return new TreeMap<>(Map.of("args", args, "kwargs", kwargs));
+    }
+
+    /** Prints the payload of an event or invocation on one line, on a terminal with its time. */
+    void printLine(Terminal terminal, Instant time, String uri) {
+        String prefix = terminal.isInteractive() ? "%tT.%<tL\t".formatted(time.toEpochMilli()) : "";
+        terminal.out()
+                .println(prefix + Terminal.escape(uri) + "\t" + Terminal.escape(format(false)));
+        terminal.out().flush();
     }
 
     /**

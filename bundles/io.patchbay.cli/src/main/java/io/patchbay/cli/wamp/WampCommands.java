@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
-import java.time.LocalTime;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -104,10 +104,14 @@ public final class WampCommands {
     public static Command subscribe() {
         return command(
                 Command.of("subscribe", "Print the events of a topic.")
+                        .details(
+                                "With --from or --durable, the topic needs a history rule. The command then prints every event or fails with wamp.error.history_gap; see docs/guides/resuming.md.")
                         .example(
                                 "com.example. --match prefix",
-                                "com.example.news --count 1 --json --url wss://router.example.com/ws")
-                        .options(TOPIC, MATCH, LIMIT),
+                                "com.example.news --count 1 --json --url wss://router.example.com/ws",
+                                "com.example.orders --from earliest",
+                                "com.example.orders --durable billing --from latest --user alice")
+                        .options(TOPIC, MATCH, LIMIT, HistoryReader.FROM, HistoryReader.DURABLE),
                 "subscribe",
                 TOPIC,
                 WampCommands::subscribe);
@@ -174,11 +178,23 @@ public final class WampCommands {
                                 + " "
                                 + action
                                 + invocation.find(MATCH).map(" --match "::concat).orElse("");
+                String note =
+                        HistoryReader.isRequested(invocation)
+                                ? "Resuming also needs wamp.call on "
+                                        + HistoryReader.PROCEDURE
+                                        + ". "
+                                : "";
                 yield new CommandException(
                         ExitCode.DENIED,
                         error.getMessage(),
-                        "To find out why, run: " + suggestion(check, connection));
+                        note + "To find out why, run: " + suggestion(check, connection));
             }
+            case "wamp.error.history_unavailable" ->
+                    new CommandException(
+                            ExitCode.NOT_FOUND,
+                            error.getMessage(),
+                            "List the rules with: " + suggestion("history list", connection));
+            case "wamp.error.history_gap" -> explainGap(error);
             case "wamp.error.no_such_procedure" ->
                     new CommandException(
                             ExitCode.NOT_FOUND,
@@ -187,6 +203,17 @@ public final class WampCommands {
                                     + suggestion("session registrations", connection));
             default -> CommandException.failure(error.getMessage());
         };
+    }
+
+    private static CommandException explainGap(WampErrorException gap) {
+        Map<?, ?> positions = gap.arguments().kwargs();
+        return new CommandException(
+                ExitCode.FAILURE,
+                gap.uri() + ": " + Values.text(gap.arguments().args()),
+                "To continue with the oldest retained event, use --from "
+                        + Values.text(positions, "oldest")
+                        + "\nTo continue with new events, use --from "
+                        + Values.text(positions, "position"));
     }
 
     private static WampSession join(Invocation invocation, Connection connection, URI url)
@@ -274,6 +301,15 @@ public final class WampCommands {
     private static void subscribe(Invocation invocation, WampSession session)
             throws IOException, InterruptedException {
         String topic = checkPattern(invocation, TOPIC);
+        if (HistoryReader.isRequested(invocation)) {
+            if (invocation.has(OPTION)) {
+                throw CommandException.usage(
+                        "--option cannot be combined with --from or --durable");
+            }
+            new HistoryReader(invocation, session, topic, invocation.find(MATCH).orElse("exact"))
+                    .run(invocation.getLong(LIMIT));
+            return;
+        }
         var done = new CompletableFuture<Boolean>();
         Runnable counter = counter(invocation, done);
         session.subscribe(
@@ -362,14 +398,7 @@ public final class WampCommands {
             message.put("details", details);
             terminal.println(Values.json(message));
         } else {
-            String time = terminal.isInteractive() ? "%tT.%<tL\t".formatted(LocalTime.now()) : "";
-            terminal.out()
-                    .println(
-                            time
-                                    + Terminal.escape(uri)
-                                    + "\t"
-                                    + Terminal.escape(arguments.format(false)));
-            terminal.out().flush();
+            arguments.printLine(terminal, Instant.now(), uri);
         }
     }
 
