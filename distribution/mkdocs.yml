@@ -42,6 +42,8 @@ nav:
           - TLS: guides/tls.md
           - Outbound connections: guides/outbound.md
           - Quotas: guides/quotas.md
+      - Applications:
+          - Resuming after a disconnect: guides/resuming.md
       - HTTP and REST:
           - HTTP listeners: guides/http.md
           - REST API gateway: guides/gateway.md

@@ -17,7 +17,7 @@ public final class TcpProxy implements AutoCloseable {
     private final ServerSocket server;
     private final Set<Tunnel> tunnels = ConcurrentHashMap.newKeySet();
     private final Set<String> blockedClients = ConcurrentHashMap.newKeySet();
-    private final int targetPort;
+    private volatile int targetPort;
     private final ClientIdentifier identifier;
     private volatile boolean isBlocked;
 
@@ -44,6 +44,11 @@ public final class TcpProxy implements AutoCloseable {
 
     public int port() {
         return server.getLocalPort();
+    }
+
+    /** Sends new connections to another port. */
+    public void setTargetPort(int port) {
+        targetPort = port;
     }
 
     public int connectionCount() {

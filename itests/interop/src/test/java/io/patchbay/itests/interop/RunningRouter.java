@@ -12,7 +12,7 @@ import java.util.Map;
 /**
  * The built distribution, started by its script in a separate base directory, with all transports
  * (including TLS) on ephemeral ports. It has the realms {@code realm1}, {@link #RESTRICTED_REALM}
- * and those of the test resource {@code security_config.json}.
+ * and those of {@code docs/examples/history} and of the test resource {@code security_config.json}.
  */
 final class RunningRouter extends RouterLauncher {
     /** A realm that only allows subscribing and calling under {@code com.example.}. */
@@ -46,6 +46,12 @@ final class RunningRouter extends RouterLauncher {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Starts the router again after it has exited. Its listeners get new ports. */
+    void restart(Map<String, String> environment) throws IOException {
+        environment.forEach(this::setEnv);
+        launch(READY);
     }
 
     private void configure() throws IOException {
@@ -93,6 +99,8 @@ final class RunningRouter extends RouterLauncher {
                 },
                 """
                         .formatted(RESTRICTED_REALM)
+                + Files.readString(OrderReader.EXAMPLES.resolve("realm.json"))
+                + ","
                 + Files.readString(Path.of("src/test/resources/security_config.json"))
                         .strip()
                         .substring(1);
