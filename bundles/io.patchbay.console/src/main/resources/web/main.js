@@ -14,6 +14,7 @@ import { bridgesPage } from './pages/bridges.js';
 import { bundlesPage, featuresPage } from './pages/bundles.js';
 import { clusterPage } from './pages/cluster.js';
 import { grantsPage, sourcesPage } from './pages/grants.js';
+import { historyPage } from './pages/history.js';
 import { loginView } from './pages/login.js';
 import { logLevelsPage } from './pages/log-levels.js';
 import { mappingPage } from './pages/mapping.js';
@@ -31,7 +32,7 @@ const POLL_INTERVAL_MS = 2000;
 
 const SECTIONS = {
   Monitoring: [overviewPage, clusterPage],
-  Routing: [sessionsPage, registrationsPage, subscriptionsPage, playgroundPage],
+  Routing: [sessionsPage, registrationsPage, subscriptionsPage, historyPage, playgroundPage],
   'Access control': [realmsPage, usersPage, groupsPage, grantsPage, sourcesPage, permissionsPage],
   Integration: [apisPage, bridgesPage],
   System: [bundlesPage, featuresPage, logLevelsPage],

@@ -168,6 +168,25 @@ class ConsoleIT {
     }
 
     @Test
+    void showsLagOfDurableSubscriptionAndDeletesIt() throws IOException {
+        browser.evaluate("location.hash = '#/history?realm=shop'");
+        user.sees("shop.orders exact Recording Yes 0 of 10,000").sees("No durable subscriptions");
+        String url = router.url(Transport.WEBSOCKET);
+        try (var reader = new OrderReader("orders-wampy.js", url, true, folder)) {
+            user.sees("orders-wampy.js billing shop.orders exact Up to date");
+        }
+
+        try (var publisher = new OrderPublisher("console")) {
+            publisher.connect(router);
+            publisher.publish(3);
+        }
+
+        user.sees("Yes 3 of 10,000").sees("Behind").checkAccessibility();
+        user.click("Delete orders-wampy.js of billing").submit("Delete subscription");
+        user.sees("No durable subscriptions");
+    }
+
+    @Test
     void installsFeatureAndShowsWhyBundleWasRejected() throws IOException {
         user.visit("Features")
                 .click("Install mqtt")
