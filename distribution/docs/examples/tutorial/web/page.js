@@ -5,19 +5,40 @@ function showStatus(text) {
     document.querySelector('[role=status]').textContent = text;
 }
 
-function showRow(topic, celsius, range) {
+function addReading(topic, celsius) {
     if (!rows.has(topic)) {
-        rows.set(topic, document.querySelector('tbody').insertRow());
+        const row = document.querySelector('tbody').insertRow();
+        const [name, now, min, max, count] = Array.from({ length: 5 }, () => row.insertCell());
+        name.textContent = topic;
+        rows.set(topic, { now, min, max, count });
     }
-    const row = rows.get(topic);
-    row.replaceChildren();
-    for (const value of [topic, celsius, range?.min, range?.max]) {
-        row.insertCell().textContent = value;
+    const { now, count } = rows.get(topic);
+    now.textContent = celsius;
+    count.textContent = Number(count.textContent) + 1;
+}
+
+function showRanges(summary) {
+    for (const [topic, { min, max }] of rows) {
+        min.textContent = summary[topic]?.min;
+        max.textContent = summary[topic]?.max;
     }
 }
 
-function showError(error) {
-    showStatus(`Request failed: ${error.error}`);
+let position = null;
+
+async function readSensors(session) {
+    while (session.isOpen) {
+        try {
+            const page = await session.call('wamp.history.read', ['sensors.'], { match: 'prefix', after: position });
+            page.events.forEach(({ topic, args: [{ celsius }] }) => addReading(topic, celsius));
+            position = page.position;
+            session.call('greenhouse.summary').then(showRanges, () => showRanges({}));
+        } catch (error) {
+            showStatus(`Request failed: ${error.error}`);
+            position = error.kwargs?.position ?? position;
+            await new Promise((resolve) => setTimeout(resolve, 1000));
+        }
+    }
 }
 
 form.onsubmit = (event) => {
@@ -28,14 +49,13 @@ form.onsubmit = (event) => {
         authid: form.user.value,
         authmethods: ['password'],
         onchallenge: () => form.password.value,
+        max_retries: -1,
+        max_retry_delay: 3,
     });
     connection.onopen = (session, { authid }) => {
         form.hidden = true;
         showStatus(`Logged in as ${authid}`);
-        session.subscribe('sensors.', async ([{ celsius }], kwargs, { topic }) => {
-            const summary = await session.call('greenhouse.summary').catch(showError);
-            showRow(topic, celsius, summary?.[topic]);
-        }, { match: 'prefix' }).catch(showError);
+        readSensors(session);
     };
     connection.onclose = (reason, details) => {
         form.hidden = details.will_retry;

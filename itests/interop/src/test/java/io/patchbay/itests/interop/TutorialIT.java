@@ -113,9 +113,18 @@ class TutorialIT {
             shell.run("node service.js");
 
             shell.run("patchbay stop");
-            logIn(browser, "http://127.0.0.1:18180/greenhouse/");
-            awaitRow(browser, "sensors.north");
+            try (Browser second = Browser.start(folder.resolve("second"))) {
+                logIn(second, "http://127.0.0.1:18180/greenhouse/");
+                awaitRow(second, "sensors.north");
+            }
             shell.run("ConsoleConsumer");
+
+            shell.run("sensors/west");
+            assertThat(browser.evaluate("document.body.innerText").asText())
+                    .contains("Not connected")
+                    .doesNotContain("sensors.west");
+            shell.run("patchbay start");
+            browser.await("rows.get('sensors.west')?.count.textContent === '3'");
 
             shell.run("kill");
             assertThat(shell.isFinished()).isTrue();
