@@ -90,7 +90,7 @@ final class BaselineWorkload {
         return driver;
     }
 
-    private static byte[] natsMessage(String subjects, String payload) {
+    static byte[] natsMessage(String subjects, String payload) {
         return (subjects + " " + payload.length() + "\r\n" + payload).getBytes(US_ASCII);
     }
 

@@ -36,7 +36,7 @@ final class LoadOptions {
             required = true,
             description =
                     "rs://host:port, ws://host:port/path, the same over TLS as rss:// and wss://,"
-                            + " relay[+tls]://host:port and nats[+tls]://host:port (rpc and pubsub only),"
+                            + " relay[+tls]://host:port and nats[+tls]://host:port (not all workloads),"
                             + " or mqtt://host:port (mqtt only)")
     private String url = "";
 

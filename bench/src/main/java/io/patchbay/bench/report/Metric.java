@@ -29,6 +29,6 @@ enum Metric {
         if (this != THROUGHPUT) {
             return field;
         }
-        return (run.text("workload").equals("pubsub") ? "events" : "calls") + field;
+        return (run.number("events" + field).isPresent() ? "events" : "calls") + field;
     }
 }

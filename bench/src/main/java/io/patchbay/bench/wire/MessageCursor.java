@@ -73,6 +73,11 @@ public final class MessageCursor {
         return data;
     }
 
+    /** Returns the index of the next byte in {@link #array()}. */
+    public int position() {
+        return position;
+    }
+
     /** Returns the exclusive end index of the message in {@link #array()}. */
     public int end() {
         return end;
