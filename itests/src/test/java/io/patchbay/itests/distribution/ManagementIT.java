@@ -449,6 +449,21 @@ class ManagementIT {
     }
 
     @Test
+    @Exercises("bondy.audit.list")
+    void onlyMasterRealmReadsAuditLog() throws IOException {
+        try (Caller admin = router.admin();
+                Caller operator = router.operator()) {
+            admin.result("bondy.log.level.reset", "com.audited");
+
+            assertThat(operator.call("bondy.audit.list").error())
+                    .isEqualTo(ManagedRouter.NOT_AUTHORIZED);
+            var entries = (List<?>) ((Map<?, ?>) admin.result("bondy.audit.list")).get("entries");
+            assertThat(entries.getFirst().toString())
+                    .contains("bondy.log.level.reset", "com.audited", "node=");
+        }
+    }
+
+    @Test
     @Exercises({"bondy.log.level.list", "bondy.log.level.set", "bondy.log.level.reset"})
     void onlyMasterRealmChangesLogLevels() throws IOException {
         Map<String, String> entry = Map.of("logger", "com.example", "level", "DEBUG");
