@@ -1,18 +1,21 @@
 // Starts the console, opens the page of the current location and refreshes its data.
 //
-// A page has an id, a title, a description, an icon, optionally isPerRealm, and open(params). That
-// function returns an instance with the resources to load, view() and optionally actions().
+// A page has an id, a title, a description, an icon, optionally isPerRealm and allowsAllRealms, and
+// open(params). That function returns an instance with the resources to load, view() and optionally
+// actions().
 
-import { currentLogin, loginEvents } from './core/api.js';
+import { currentLogin, loginEvents, tenantRealm } from './core/api.js';
 import { monitor } from './core/monitor.js';
-import { realms, selectRealm } from './core/realms.js';
+import { ALL_REALMS, realms, selectRealm } from './core/realms.js';
 import { currentLocation } from './core/router.js';
 import { applyTheme } from './core/theme.js';
 import { html, mount, update } from './core/view.js';
 import { apisPage } from './pages/apis.js';
+import { auditPage } from './pages/audit.js';
 import { bridgesPage } from './pages/bridges.js';
 import { bundlesPage, featuresPage } from './pages/bundles.js';
 import { clusterPage } from './pages/cluster.js';
+import { failuresPage } from './pages/failures.js';
 import { grantsPage, sourcesPage } from './pages/grants.js';
 import { historyPage } from './pages/history.js';
 import { loginView } from './pages/login.js';
@@ -23,6 +26,11 @@ import { permissionsPage } from './pages/permissions.js';
 import { playgroundPage } from './pages/playground.js';
 import { realmsPage } from './pages/realms.js';
 import { registrationsPage, sessionsPage, subscriptionsPage } from './pages/routing.js';
+import { relaysPage } from './pages/relays.js';
+import { sessionPage } from './pages/session.js';
+import { topSessionsPage, topUrisPage } from './pages/top.js';
+import { tracePage } from './pages/trace.js';
+import { trafficPage } from './pages/traffic.js';
 import { groupsPage, usersPage } from './pages/users.js';
 import { emptyState } from './ui/elements.js';
 import { actionEvents, closeDialog, overlays } from './ui/overlays.js';
@@ -31,13 +39,13 @@ import { shell } from './ui/shell.js';
 const POLL_INTERVAL_MS = 2000;
 
 const SECTIONS = {
-  Monitoring: [overviewPage, clusterPage],
+  Monitoring: [overviewPage, trafficPage, topSessionsPage, topUrisPage, failuresPage, tracePage, clusterPage],
   Routing: [sessionsPage, registrationsPage, subscriptionsPage, historyPage, playgroundPage],
   'Access control': [realmsPage, usersPage, groupsPage, grantsPage, sourcesPage, permissionsPage],
-  Integration: [apisPage, bridgesPage],
-  System: [bundlesPage, featuresPage, logLevelsPage],
+  Integration: [apisPage, bridgesPage, relaysPage],
+  System: [bundlesPage, featuresPage, logLevelsPage, auditPage],
 };
-const PAGES = [...Object.values(SECTIONS).flat(), mappingPage];
+const PAGES = [...Object.values(SECTIONS).flat(), mappingPage, sessionPage];
 const NOT_FOUND = {
   title: 'Page not found',
   open: () => ({ view: () => emptyState('signpost-split', 'There is no such page', 'Choose one from the menu.') }),
@@ -48,10 +56,35 @@ let current = null;
 
 const resources = () => current?.instance?.resources ?? [];
 
+/** A tenant's administrator gets only the pages of their realm. */
+const isAvailable = (page) => !tenantRealm() || page.isPerRealm || page === sessionPage;
+
+function menu() {
+  const sections = Object.entries(SECTIONS).map(([section, pages]) => [section, pages.filter(isAvailable)]);
+  return Object.fromEntries(sections.filter(([, pages]) => pages.length > 0));
+}
+
+function findPage(id) {
+  const page = PAGES.find((candidate) => candidate.id === id) ?? NOT_FOUND;
+  return isAvailable(page) ? page : trafficPage;
+}
+
+async function realmOf(page, requested) {
+  if (tenantRealm()) {
+    return tenantRealm();
+  }
+  await realms.load();
+  const isSpecific = requested && requested !== ALL_REALMS;
+  if (isSpecific) {
+    return selectRealm(requested);
+  }
+  return page.allowsAllRealms ? ALL_REALMS : selectRealm();
+}
+
 async function openPage() {
   closeDialog();
   const { page: id, params } = currentLocation();
-  const page = PAGES.find((candidate) => candidate.id === id) ?? NOT_FOUND;
+  const page = findPage(id);
   const opened = currentLogin() && { page };
   current = opened;
   document.title = `${opened ? page.title : 'Log in'} · Patchbay`;
@@ -59,22 +92,25 @@ async function openPage() {
     return;
   }
   if (page.isPerRealm) {
-    await realms.load();
+    opened.realm = await realmOf(page, params.realm);
     if (current !== opened) {
       return;
     }
-    opened.realm = selectRealm(params.realm);
   }
-  opened.instance = page.open({ ...params, realm: opened.realm });
+  opened.instance = page.open({ ...params, realm: opened.realm ?? params.realm });
   resources().forEach((resource) => resource.load());
   update();
 }
 
-/** Polls live resources, and others only until they load. A denial is final, since it is logged. */
-function poll() {
-  if (current) {
+function pollMonitor() {
+  if (current && !tenantRealm()) {
     monitor.poll();
   }
+}
+
+/** Polls live resources, and others only until they load. A denial is final, since it is logged. */
+function poll() {
+  pollMonitor();
   if (!document.hidden) {
     resources()
       .filter((resource) => resource.error?.status !== 403)
@@ -85,9 +121,7 @@ function poll() {
 
 function start() {
   openPage();
-  if (current) {
-    monitor.poll();
-  }
+  pollMonitor();
 }
 
 addEventListener('hashchange', () => {
@@ -103,4 +137,4 @@ actionEvents.addEventListener('change', () => resources().forEach((resource) => 
 setInterval(poll, POLL_INTERVAL_MS);
 applyTheme();
 start();
-mount(() => html`${current ? shell(SECTIONS, current) : loginView()}${overlays()}`);
+mount(() => html`${current ? shell(menu(), current) : loginView()}${overlays()}`);

@@ -26,10 +26,19 @@ export function path(strings, ...values) {
   return String.raw({ raw: strings }, ...values.map(encodeURIComponent));
 }
 
-/** Returns the authid and CSRF token, or null if the user is not logged in. */
+/** Returns the authid, the CSRF token and a tenant's realm, or null if the user is not logged in. */
 export function currentLogin() {
   const login = JSON.parse(localStorage.getItem(LOGIN_KEY));
   return login?.expires_at > Date.now() / 1000 ? login : null;
+}
+
+/** Returns the realm to which the user is confined, or undefined for a user of the master realm. */
+export function tenantRealm() {
+  return currentLogin()?.realm;
+}
+
+function realmHeader(realm) {
+  return realm ? { 'x-patchbay-realm': realm } : {};
 }
 
 function setLogin(login, detail) {
@@ -76,7 +85,7 @@ function parse({ status, text }) {
 
 async function request(method, target, { query, body } = {}) {
   const token = currentLogin()?.csrf_token;
-  const headers = { 'x-csrf-token': token ?? 'none' };
+  const headers = { 'x-csrf-token': token ?? 'none', ...realmHeader(tenantRealm()) };
   const isJar = body instanceof Blob;
   if (body !== undefined) {
     headers['content-type'] = isJar ? 'application/java-archive' : 'application/json';
@@ -101,13 +110,16 @@ export function getPublic(target) {
   return send('GET', target, { timeoutMs: 10_000 });
 }
 
-export async function logIn(username, password) {
+/** @param realmName the realm of a tenant's administrator, or empty for the master realm */
+export async function logIn(username, password, realmName) {
+  const realm = ['', 'master', MASTER_REALM].includes(realmName) ? undefined : realmName;
   const bytes = new TextEncoder().encode(`${username}:${password}`);
   const headers = {
     authorization: `Basic ${btoa(String.fromCharCode(...bytes))}`,
     'x-csrf-token': 'none',
+    ...realmHeader(realm),
   };
-  setLogin(parse(await send('POST', '/login', { headers })));
+  setLogin({ ...parse(await send('POST', '/login', { headers })), realm });
 }
 
 /** Logs out. Without the token the cookie is useless, even if the revocation fails. */

@@ -5,6 +5,9 @@ import { Resource } from './resource.js';
 
 const SELECTED_KEY = 'patchbay.realm';
 
+/** Stands for all realms on the pages that can combine them. */
+export const ALL_REALMS = '*';
+
 export const realms = new Resource(() => api.get('/realms'));
 
 /** Selects the requested realm, else the last one if it still exists, else the first tenant. */

@@ -1,11 +1,14 @@
 import { api, path } from '../core/api.js';
 import { dateTime, integer, json } from '../core/format.js';
 import { monitor } from '../core/monitor.js';
+import { realms } from '../core/realms.js';
 import { Resource } from '../core/resource.js';
 import { html, nothing } from '../core/view.js';
-import { badge, button, emptyState, iconButton, loaded, status, withNote } from '../ui/elements.js';
+import { badge, button, emptyState, iconButton, loaded, mono, status, withNote } from '../ui/elements.js';
 import { confirmDialog, jsonDialog, showDialog, toast, toastFailure } from '../ui/overlays.js';
 import { filteredTable, table } from '../ui/table.js';
+
+const HTTP_METHODS = ['get', 'head', 'post', 'put', 'patch', 'delete', 'options'];
 
 const EXAMPLE = {
   id: 'com.example.hello',
@@ -76,6 +79,31 @@ function showHistory(current) {
   showDialog(`Revisions of ${current.id}`, () => loaded(history, (rows) => table(rows, spec)));
 }
 
+function routesOf({ servers, paths = {} }) {
+  const base = servers?.[0]?.url.replace(/\/$/, '') ?? '';
+  return Object.entries(paths).flatMap(([template, item]) => HTTP_METHODS
+    .filter((method) => item[method])
+    .map((method) => ({ method: method.toUpperCase(), url: base + template, summary: item[method].summary })));
+}
+
+function showRoutes({ id }) {
+  const routes = new Resource(async () => {
+    const { versions } = await api.get(path`/api_specs/${id}`);
+    const exports = (versions ? Object.keys(versions) : [null]).map((version) => api.get(path`/api_specs/${id}/openapi`, { version }));
+    return (await Promise.all(exports)).flatMap(routesOf);
+  });
+  const spec = {
+    key: (route) => `${route.method} ${route.url}`,
+    columns: [
+      { title: 'Method', cell: (route) => badge(route.method) },
+      { title: 'Path', cell: (route) => withNote(mono(route.url), route.summary) },
+    ],
+    empty: emptyState('signpost-split', 'No routes'),
+  };
+  routes.load();
+  showDialog(`Routes of ${id}`, () => loaded(routes, (rows) => table(rows, spec)), true);
+}
+
 function remove({ id }) {
   confirmDialog('Delete API', `The gateway will stop serving ${id}.`, async () => {
     await api.delete(path`/api_specs/${id}`);
@@ -88,14 +116,20 @@ function responses(id, statusPrefix = '') {
   return integer(monitor.data?.scrape.sum('patchbay_gateway_responses_total', filter));
 }
 
+function apiState({ active, error, realm_uri: realm }) {
+  if (active && realms.data?.every(({ uri }) => uri !== realm)) {
+    return withNote(status('no realm', 'danger'), `Realm ${realm} does not exist.`, 'danger-emphasis');
+  }
+  return withNote(active ? status('active', 'success') : status('failed', 'danger'), error, 'danger-emphasis');
+}
+
 const APIS = {
   noun: 'API',
   key: (row) => row.id,
   text: (row) => `${row.id} ${row.name ?? ''} ${row.realm_uri}`,
   columns: [
     { title: 'API', cell: (row) => withNote(html`<strong>${row.id}</strong>`, row.name !== row.id && row.name) },
-    { title: 'State', cell: (row) =>
-      withNote(row.active ? status('active', 'success') : status('failed', 'danger'), row.error, 'danger-emphasis') },
+    { title: 'State', cell: apiState },
     { title: 'Realm', cell: (row) => row.realm_uri },
     { title: 'Revision', cell: (row) => withNote(row.revision, dateTime(row.ts)) },
     { title: 'Responses', isNumeric: true, cell: (row) => responses(row.id) },
@@ -103,6 +137,7 @@ const APIS = {
     { title: '5xx', isNumeric: true, cell: (row) => responses(row.id, '5') },
   ],
   actions: (row) => html`
+    ${iconButton(`Show the routes of ${row.id}`, 'signpost-split', () => showRoutes(row))}
     ${iconButton(`Download the OpenAPI document of ${row.id}`, 'download', () => downloadOpenApi(row).catch(toastFailure))}
     ${iconButton(`Show the revisions of ${row.id}`, 'clock-history', () => showHistory(row))}
     ${iconButton(`Delete ${row.id}`, 'trash', () => remove(row))}
@@ -118,7 +153,7 @@ export const apisPage = {
   open() {
     const apis = new Resource(loadStatuses);
     return {
-      resources: [apis],
+      resources: [apis, realms],
       actions: () => button('Load API', 'plus-lg', () => loadDialog('Load an API', EXAMPLE)),
       view: filteredTable(apis, APIS),
     };

@@ -14,6 +14,8 @@ import { MATCH_POLICIES } from './grants.js';
 import { editMapping, lag, mappingState, removeMapping, route, setPaused } from './mapping.js';
 
 const CONNECTOR_PREFIX = 'BridgeConnector:';
+/** The connectors whose sources take their topics from the option "topics". */
+const TOPIC_CONNECTORS = ['kafka', 'mqtt'];
 const OUTBOUND = 'WAMP to broker';
 const INBOUND = 'Broker to WAMP';
 
@@ -61,17 +63,19 @@ function editLink({ error, ...definition }) {
   });
 }
 
-function removeLink({ name }) {
-  confirmDialog('Remove link', `This closes and removes link ${name}.`, async () => {
+async function removeLink({ name }) {
+  const users = (await api.get('/bridges')).filter(({ bridge }) => bridge === name).map((mapping) => mapping.name);
+  const consequence = users.length ? `These mappings cannot deliver without it: ${users.join(', ')}.` : 'No mapping uses it.';
+  confirmDialog('Remove link', `This closes and removes link ${name}. ${consequence}`, async () => {
     await api.delete(path`/bridge_links/${name}`);
     return `Removed link ${name}.`;
   });
 }
 
-function toMapping({ name, bridge, direction, realm, topic, match, target, source }) {
+function toMapping({ name, bridge, direction, realm, topic, match, target, source, from }) {
   return direction === OUTBOUND
     ? { name, bridge, match: { realm, topic, options: { match } }, action: { topic: target || undefined } }
-    : { name, bridge, from: { topics: source, encoding: 'json' }, action: { type: 'wamp_publish', realm, topic } };
+    : { name, bridge, from: from ?? { topics: source, encoding: 'json' }, action: { type: 'wamp_publish', realm, topic } };
 }
 
 async function addMapping() {
@@ -81,6 +85,7 @@ async function addMapping() {
     return;
   }
   const isOutbound = (input) => input.direction === OUTBOUND;
+  const hasTopics = (input) => TOPIC_CONNECTORS.includes(links.find(({ name }) => name === input.bridge).connector);
   formDialog({
     title: 'Add a mapping',
     text: 'To add filters, keys or retry settings, edit the mapping afterwards.',
@@ -89,13 +94,18 @@ async function addMapping() {
       { name: 'direction', label: 'Direction', type: 'tabs', options: [OUTBOUND, INBOUND] },
       { name: 'name', label: 'Name', isRequired: true, isHalfWidth: true },
       { name: 'bridge', label: 'Link', type: 'select', options: links.map(({ name }) => name), isHalfWidth: true },
-      { name: 'source', label: 'Broker topic', isRequired: true, when: (input) => !isOutbound(input),
-        help: 'Its records are decoded as JSON.' },
+      { name: 'source', label: 'Broker topic', member: 'from/topics', isRequired: true,
+        when: (input) => !isOutbound(input) && hasTopics(input), help: 'Its records are decoded as JSON.' },
+      { name: 'from', label: 'Source options', type: 'json', value: { topic: 'orders', encoding: 'json' }, rows: 4,
+        isRequired: true, when: (input) => !isOutbound(input) && !hasTopics(input), help: 'The connector defines the keys.' },
       { name: 'realm', label: 'Realm', type: realms.data ? 'select' : 'text', value: selectRealm(),
         options: realms.data?.map(({ uri }) => uri) },
-      { name: 'topic', label: 'WAMP topic', placeholder: 'com.example.orders', isRequired: true, isHalfWidth: true },
-      { name: 'match', label: 'Match', type: 'select', options: MATCH_POLICIES, isHalfWidth: true, when: isOutbound },
-      { name: 'target', label: 'Broker topic or URL path', when: isOutbound, help: 'By default, the topic of the event.' },
+      { name: 'topic', label: 'WAMP topic', member: 'match/topic', placeholder: 'com.example.orders',
+        isRequired: true, isHalfWidth: true },
+      { name: 'match', label: 'Match', member: 'match/options', type: 'select', options: MATCH_POLICIES,
+        isHalfWidth: true, when: isOutbound },
+      { name: 'target', label: 'Broker topic or URL path', member: 'action/topic', when: isOutbound,
+        help: 'By default, the topic of the event.' },
     ],
     action: async (values) => {
       await api.post('/bridges', toMapping(values));
@@ -149,7 +159,7 @@ const LINKS = {
     { title: 'Address', cell: (row) => mono(String(row[ADDRESS_FIELDS[row.connector]?.name] ?? '–')) },
   ],
   actions: (row) => html`
-    ${iconButton(`Remove link ${row.name}`, 'trash', () => removeLink(row))}
+    ${iconButton(`Remove link ${row.name}`, 'trash', () => removeLink(row).catch(toastFailure))}
     ${iconButton(`Edit link ${row.name}`, 'pencil', () => editLink(row))}`,
   empty: emptyState('link-45deg', 'No links', 'Add a link to a webhook, an MQTT broker or Kafka.'),
 };

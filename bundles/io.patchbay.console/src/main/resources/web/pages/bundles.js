@@ -11,6 +11,7 @@ const LEVELS = { active: 'success', waiting: 'warning', failed: 'danger', reject
 const DEPLOYMENT_HINT = 'This needs "api.enabled" in io.patchbay.deployer.cfg and the permission patchbay.deploy.';
 
 const isDeployed = (bundle) => bundle.source?.startsWith('deploy/');
+const isInstalled = (bundle) => ['active', 'waiting', 'failed'].includes(bundle.state);
 
 /** Sorts problems first, then the jars in deploy/, and the platform last. */
 function byRelevance(a, b) {
@@ -37,14 +38,24 @@ function upload() {
 }
 
 function rollBack({ name }) {
-  confirmDialog('Roll back', `This restores the previous version of ${name}. ${DEPLOYMENT_HINT}`, async () => {
+  confirmDialog('Roll back', `This stops ${name} and starts its previous version. ${DEPLOYMENT_HINT}`, async () => {
     await api.post(path`/bundles/${name}/rollback`);
     return `Rolled back ${name}.`;
   });
 }
 
-function remove({ name }) {
-  confirmDialog('Remove bundle', `This deletes all jars of ${name} from deploy/. ${DEPLOYMENT_HINT}`, async () => {
+function whatStops(name, bundles) {
+  const running = bundles.find((bundle) => bundle.name === name && isDeployed(bundle) && isInstalled(bundle));
+  if (!running) {
+    return 'None of them is running.';
+  }
+  const services = running.provides?.length ? `, and with it ${running.provides.join(', ')}` : '';
+  return `The running version ${running.version} will stop${services}.`;
+}
+
+function remove({ name }, bundles) {
+  const text = `This deletes all jars of ${name} from deploy/. ${whatStops(name, bundles)} ${DEPLOYMENT_HINT}`;
+  confirmDialog('Remove bundle', text, async () => {
     await api.delete(path`/bundles/${name}`);
     return `Removed ${name}.`;
   });
@@ -61,13 +72,17 @@ const BUNDLES = {
       withNote(status(bundle.state, LEVELS[bundle.state] ?? 'secondary'), failureReason(bundle)) },
     { title: 'Provides', cell: (bundle) => badges(bundle.provides) },
   ],
-  actions: (bundle) => (isDeployed(bundle) ? html`
-    ${['active', 'waiting', 'failed'].includes(bundle.state)
-      ? iconButton(`Roll back ${bundle.name}`, 'arrow-counterclockwise', () => rollBack(bundle))
-      : nothing}
-    ${iconButton(`Remove ${bundle.name}`, 'trash', () => remove(bundle))}` : nothing),
   empty: emptyState('box-seam', 'No bundles'),
 };
+
+/** A removal deletes all jars of a bundle, so the row of a spare jar does not offer it. */
+function bundleActions(bundle, bundles) {
+  const isSpare = !isInstalled(bundle)
+    && bundles.some((other) => other.name === bundle.name && isDeployed(other) && isInstalled(other));
+  return isDeployed(bundle) && !isSpare ? html`
+    ${isInstalled(bundle) ? iconButton(`Roll back ${bundle.name}`, 'arrow-counterclockwise', () => rollBack(bundle)) : nothing}
+    ${iconButton(`Remove ${bundle.name}`, 'trash', () => remove(bundle, bundles))}` : nothing;
+}
 
 export const bundlesPage = {
   id: 'bundles',
@@ -80,7 +95,7 @@ export const bundlesPage = {
       resources: [bundles],
       isLive: true,
       actions: () => button('Upload bundle', 'upload', upload),
-      view: filteredTable(bundles, BUNDLES),
+      view: filteredTable(bundles, { ...BUNDLES, actions: (bundle) => bundleActions(bundle, bundles.data) }),
     };
   },
 };

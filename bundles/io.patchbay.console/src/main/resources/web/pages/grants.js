@@ -146,7 +146,7 @@ function mergeSources(sources) {
 }
 
 function deleteSource(realm, { key, user, cidr }) {
-  confirmDialog('Delete source', `This deletes the source for ${key}, with all its methods.`, async () => {
+  confirmDialog('Delete source', `This deletes the source for ${key}, with all its methods. Logins that no other source allows will fail.`, async () => {
     await api.delete(path`/realms/${realm}/users/${user}/sources`, { cidr });
     return 'Deleted the source.';
   });

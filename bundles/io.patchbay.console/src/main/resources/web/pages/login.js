@@ -7,11 +7,12 @@ import { brand, themeButton } from '../ui/shell.js';
 const FIELDS = [
   { name: 'username', label: 'Username', autocomplete: 'username', isRequired: true, hasFocus: true },
   { name: 'password', label: 'Password', type: 'password', autocomplete: 'current-password', isRequired: true },
+  { name: 'realm', label: 'Realm', placeholder: 'master', help: 'Only the administrator of a tenant enters one.' },
 ];
 
-async function submit({ username, password }) {
+async function submit({ username, password, realm }) {
   try {
-    await logIn(username, password);
+    await logIn(username, password, realm.toLowerCase());
   } catch (error) {
     throw error.status === 401
       ? new Error('The username or password is wrong, or this user may not log in from your address.')

@@ -1,11 +1,12 @@
 import { bytes, compact, duration, integer, percent, plural } from '../core/format.js';
 import { history, monitor } from '../core/monitor.js';
+import { ALL_REALMS } from '../core/realms.js';
 import { link } from '../core/router.js';
+import { Report, trafficPath } from '../core/traffic.js';
 import { html, nothing } from '../core/view.js';
-import { chart } from '../ui/chart.js';
+import { POWERS_OF_TWO, chart } from '../ui/chart.js';
 import { card, figures, icon, loaded } from '../ui/elements.js';
-
-const POWERS_OF_TWO = Array.from({ length: 44 }, (_, exponent) => 2 ** exponent);
+import { nodeTotals, realmTotals, totalCharts, totalFigures } from './traffic.js';
 
 const CHARTS = [
   { title: 'Messages per second', format: compact, minRange: 10,
@@ -60,11 +61,20 @@ export const overviewPage = {
   id: 'overview',
   title: 'Overview',
   icon: 'speedometer2',
-  description: 'Live activity of this node, for up to the last five minutes.',
-  open: () => ({
-    view: () => loaded(monitor, ({ scrape, alarms }) => html`
-      ${keyFigures(scrape)}
-      ${card('Alarms', alarmList(alarms))}
-      <div class="columns">${CHARTS.map((spec) => card(spec.title, chart(spec, history)))}</div>`),
-  }),
+  description: 'The last five minutes of the cluster, and the state of this node.',
+  open() {
+    const totals = new Report(trafficPath(ALL_REALMS));
+    return {
+      resources: [totals],
+      isLive: true,
+      view: () => html`
+        ${loaded(totals, (data) => totalFigures(ALL_REALMS, data))}
+        ${monitor.data ? card('Alarms of this node', alarmList(monitor.data.alarms)) : nothing}
+        ${totals.data ? html`${totalCharts(totals.data)}${realmTotals(totals.data)}${nodeTotals(totals.data)}` : nothing}
+        <h2 class="mt-2">This node, since the console was opened</h2>
+        ${loaded(monitor, ({ scrape }) => html`
+          ${keyFigures(scrape)}
+          <div class="columns">${CHARTS.map((spec) => card(spec.title, chart(spec, history)))}</div>`)}`,
+    };
+  },
 };

@@ -14,7 +14,7 @@ const MATCHING_GRANTS = {
   empty: nothing,
 };
 
-function verdict(realm, { request, allowed, reason, message, roles, grants }) {
+function verdict(realm, { request, allowed, reason, message, roles, grants, nearest }) {
   const { authid, authrole, permission, uri, match } = request;
   const role = authid === 'anonymous' ? authrole ?? authid : `user/${authid}`;
   const allow = () => addGrant(realm, { roles: [role], uri, match, permissions: [permission] });
@@ -29,7 +29,10 @@ function verdict(realm, { request, allowed, reason, message, roles, grants }) {
         ${reason === 'no_grant' ? button('Add a grant', 'plus-lg', allow, 'default') : nothing}
       </div>
     </div>
-    ${table(grants, MATCHING_GRANTS)}`;
+    ${table(grants, MATCHING_GRANTS)}
+    ${nearest ? html`
+      <h3 class="h6 px-3">The nearest grant that does not match</h3>
+      ${table([nearest], MATCHING_GRANTS)}` : nothing}`;
 }
 
 export const permissionsPage = {

@@ -39,7 +39,17 @@ function create() {
   });
 }
 
+/** The console logs in with a password and continues with a ticket. */
+function locksConsoleOut({ allow_connections: allowsConnections, authmethods }) {
+  const lacksMethod = authmethods && !['password', 'ticket'].every((method) => authmethods.includes(method));
+  return allowsConnections === false || lacksMethod;
+}
+
 async function save(uri, changes) {
+  if (uri === MASTER_REALM && locksConsoleOut(changes)) {
+    throw new Error('This would lock every administrator out of the console: the master realm must allow connections '
+      + 'and the methods password and ticket. To do it anyway, use "patchbay realm update master".');
+  }
   await api.put(realmPath(uri), changes);
   return `Updated realm ${uri}.`;
 }
@@ -59,8 +69,19 @@ function editJson(realm) {
   jsonDialog({ title: `Edit ${realm.uri}`, value: realm, action: (edited) => save(realm.uri, edited) });
 }
 
-function remove({ uri }) {
-  confirmDialog('Delete realm', `This deletes ${uri} with its groups, grants and sources, and ends its sessions.`,
+/** Returns the APIs and mappings of a realm, as far as their features are installed and the user may list them. */
+async function dependents(uri) {
+  const [apis, mappings] = await Promise.all(['/api_specs', '/bridges'].map((target) => api.get(target).catch(() => [])));
+  return [
+    ...apis.filter((spec) => spec.realm_uri === uri).map(({ id }) => `API ${id}`),
+    ...mappings.filter(({ match, action }) => (match ?? action).realm === uri).map((mapping) => `mapping ${mapping.name}`),
+  ];
+}
+
+async function remove({ uri }) {
+  const stopping = await dependents(uri);
+  const consequence = stopping.length ? ` These will stop working: ${stopping.join(', ')}.` : '';
+  confirmDialog('Delete realm', `This deletes ${uri} with its groups, grants and sources, and ends its sessions.${consequence}`,
     async ({ force }) => {
       await api.delete(realmPath(uri), { force });
       return `Deleted realm ${uri}.`;

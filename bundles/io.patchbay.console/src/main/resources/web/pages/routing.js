@@ -4,10 +4,10 @@ import { api } from '../core/api.js';
 import { dateTime, integer, plural } from '../core/format.js';
 import { realmPath } from '../core/realms.js';
 import { PagedList, Resource } from '../core/resource.js';
-import { link } from '../core/router.js';
+import { link, navigate } from '../core/router.js';
 import { html } from '../core/view.js';
 import {
-  badge, badges, card, emptyState, iconButton, iconLink, jsonBlock, loaded, mono, truncated, withNote,
+  badge, badges, button, card, emptyState, iconButton, iconLink, jsonBlock, loaded, mono, truncated, withNote,
 } from '../ui/elements.js';
 import { confirmDialog, showDialog } from '../ui/overlays.js';
 import { pagedTable, searchBox } from '../ui/table.js';
@@ -15,13 +15,14 @@ import { pagedTable, searchBox } from '../ui/table.js';
 const MAX_LISTED_CALLEES = 100;
 
 /** Opens a list whose path and summary are named after the collection. */
-function openList({ realm, search }, { collection, noun, cursorKey, searchLabel, ...spec }) {
+function openList({ realm, search }, { collection, noun, cursorKey, searchLabel, pageActions, ...spec }) {
   const target = `${realmPath(realm)}/${collection}`;
   const list = new PagedList((query) => api.get(target, query), cursorKey, search);
   const summary = new Resource(() => api.get(`${target}_summary`));
   return {
     resources: [list, summary],
     isLive: true,
+    actions: pageActions,
     view: () => card(
       summary.data ? plural(summary.data[collection], noun) : `All ${collection}`,
       pagedTable(list, { key: (row) => row[cursorKey], ...spec }),
@@ -35,8 +36,17 @@ function showResource(title, loader, view) {
   showDialog(title, () => loaded(resource, view));
 }
 
-function endSession(realm, { session, authid }) {
-  confirmDialog('End session', `Session ${session} of ${authid} will be disconnected. The client may reconnect.`,
+export function sessionLink({ realm, session }, content) {
+  return html`<a href=${link('session', { realm, id: session })}>${content}</a>`;
+}
+
+export function showSession(realm, { session }) {
+  showResource(`Session ${session}`, () => api.get(`${realmPath(realm)}/sessions/${session}`), jsonBlock);
+}
+
+export function endSession(realm, { session, authid }) {
+  confirmDialog('End session',
+    `Session ${session} of ${authid} will be disconnected and lose its subscriptions and registrations. The client may reconnect.`,
     async ({ message }) => {
       await api.delete(`${realmPath(realm)}/sessions/${session}`, { message: message || null });
       return `Ended session ${session}.`;
@@ -65,8 +75,9 @@ export const sessionsPage = {
     noun: 'session',
     cursorKey: 'session',
     searchLabel: 'Search by user, role or address',
+    pageActions: () => button('Sort by traffic', 'sort-down', () => navigate('top-sessions', { realm: params.realm }), 'default'),
     columns: [
-      { title: 'Session', cell: (row) => mono(row.session) },
+      { title: 'Session', cell: ({ session }) => sessionLink({ realm: params.realm, session }, mono(session)) },
       { title: 'User', cell: (row) => withNote(truncated(row.authid), row.agent && truncated(row.agent)) },
       { title: 'Role', cell: (row) => badge(row.authrole) },
       { title: 'Method', cell: (row) => row.authmethod },
@@ -75,8 +86,7 @@ export const sessionsPage = {
       { title: 'Node', cell: (row) => truncated(row.node || '–') },
     ],
     actions: (row) => html`
-      ${iconButton(`Show session ${row.session}`, 'info-circle', () => showResource(
-        `Session ${row.session}`, () => api.get(`${realmPath(params.realm)}/sessions/${row.session}`), jsonBlock))}
+      ${iconButton(`Show session ${row.session}`, 'info-circle', () => showSession(params.realm, row))}
       ${iconButton(`End session ${row.session}`, 'x-circle', () => endSession(params.realm, row))}`,
     empty: emptyState('plug', 'No sessions', 'Connect a client, or open a session in the playground.'),
   }),

@@ -7,6 +7,9 @@ import uPlot from '../lib/uplot/uPlot.esm.js';
 const HEIGHT = 180;
 const MIN_WINDOW_S = 30;
 
+/** The increments of an axis that shows bytes. */
+export const POWERS_OF_TWO = Array.from({ length: 44 }, (_, exponent) => 2 ** exponent);
+
 /**
  * A line chart of recent points. Its spec has the series, each with a label, a key of the points
  * and optionally isLimit; a format function for values; minRange, the lowest top of the y axis;

@@ -72,13 +72,16 @@ export function card(title, content, actions = nothing) {
     </section>`;
 }
 
-/** A row of key figures, each with a label, a value and optionally an icon and a note. */
+/** A row of key figures, each with a label, a value and optionally an icon, a note and the href of its details. */
 export function figures(items) {
   return html`
     <div class="figures">
       ${items.map((item) => html`
         <div class="card figure-card">
-          <div class="figure-label">${item.label} ${item.icon ? icon(item.icon) : nothing}</div>
+          <div class="figure-label">
+            ${item.href ? html`<a class="stretched-link" href=${item.href} aria-label="Details of ${item.label}">${item.label}</a>` : item.label}
+            ${item.icon ? icon(item.icon) : nothing}
+          </div>
           <div class="figure-value">${item.value}</div>
           ${item.note ? html`<div class="note text-body-secondary">${item.note}</div>` : nothing}
         </div>`)}

@@ -2,7 +2,25 @@ import { json, sentence } from '../core/format.js';
 import { html, keyed, nothing, update } from '../core/view.js';
 import { alert } from './elements.js';
 
+/** The router names an invalid member by its document and JSON Pointer, as in "data: /groups/0 is …". */
+const INVALID_MEMBER = /^[^:]+: (\/\S+) (.*)$/s;
+
 let lastFormId = 0;
+
+/** An error that a form shows at the field with the given name. */
+export class FieldError extends Error {
+  constructor(field, message) {
+    super(message);
+    this.field = field;
+  }
+}
+
+/** Attributes an error of the router to the field for the invalid member, if there is one. */
+function locate(error, fields) {
+  const [, pointer, problem] = INVALID_MEMBER.exec(error.message) ?? [];
+  const field = pointer && fields.find(({ name, member = name }) => `${pointer}/`.startsWith(`/${member}/`));
+  return field ? new FieldError(field.name, `${field.label} ${problem}`) : error;
+}
 
 function initialInput({ type, value, options }) {
   switch (type) {
@@ -16,13 +34,13 @@ function initialInput({ type, value, options }) {
   }
 }
 
-function parseInput({ type, label }, input) {
+function parseInput({ name, type, label }, input) {
   switch (type) {
     case 'json':
       try {
         return input.trim() ? JSON.parse(input) : undefined;
       } catch (error) {
-        throw new Error(`${label} must be valid JSON: ${error.message}`);
+        throw new FieldError(name, `${label} must be valid JSON: ${error.message}`);
       }
     case 'list': return input.split(',').map((item) => item.trim()).filter(Boolean);
     case 'text': return input.trim();
@@ -35,7 +53,8 @@ function parseInput({ type, label }, input) {
  *
  * A field has a name and a label. Optional properties are type (text, password, list, json, select,
  * tabs, checks, switch or file), value, options, help, placeholder, rows, autocomplete, isRequired,
- * isHalfWidth, hasFocus, and when, a predicate on the current input that shows or hides the field.
+ * isHalfWidth, hasFocus, member (its path in the request, by default its name), and when, a predicate
+ * on the current input that shows or hides the field.
  */
 export class Form {
   input;
@@ -63,7 +82,7 @@ export class Form {
       const entries = this.#visibleFields().map((field) => [field.name, parseInput(field, this.input[field.name])]);
       await this.#onSubmit(Object.fromEntries(entries));
     } catch (error) {
-      this.error = error;
+      this.error = locate(error, this.#visibleFields());
     }
     this.isBusy = false;
     update();
@@ -79,7 +98,7 @@ export class Form {
       <form @submit=${onSubmit}>
         ${intro}
         <div class="fields">${this.#fields.map((field) => (visible.includes(field) ? this.#field(field) : nothing))}</div>
-        ${this.error ? alert(sentence(this.error.message)) : nothing}
+        ${this.error && !visible.some(({ name }) => name === this.error.field) ? alert(sentence(this.error.message)) : nothing}
         <div class="form-buttons">
           ${secondary}
           <button type="submit" class="btn btn-${style}" aria-busy=${this.isBusy}>
@@ -102,6 +121,7 @@ export class Form {
   #field(field) {
     const id = `${this.#id}-${field.name}`;
     const helpId = field.help ? `${id}-help` : nothing;
+    const isInvalid = this.error?.field === field.name;
     let content;
     if (field.type === 'checks') {
       content = this.#checks(field, helpId);
@@ -119,8 +139,9 @@ export class Form {
       content = html`<label for=${id} class="form-label">${field.label}</label>${this.#control(field, id, helpId)}`;
     }
     return html`
-      <div class=${field.isHalfWidth ? 'half' : ''}>
+      <div class="${field.isHalfWidth ? 'half' : ''} ${isInvalid ? 'invalid' : ''}">
         ${content}
+        ${isInvalid ? html`<div class="form-text text-danger-emphasis text-break" role="alert">${this.error.message}</div>` : nothing}
         ${field.help ? html`<div id=${helpId} class="form-text">${field.help}</div>` : nothing}
       </div>`;
   }

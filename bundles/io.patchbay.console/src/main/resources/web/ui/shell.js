@@ -1,9 +1,9 @@
 // The frame around every page: navigation, header and page title.
 
-import { currentLogin, logOut } from '../core/api.js';
+import { currentLogin, logOut, tenantRealm } from '../core/api.js';
 import { plural } from '../core/format.js';
 import { monitor } from '../core/monitor.js';
-import { realms } from '../core/realms.js';
+import { ALL_REALMS, realms } from '../core/realms.js';
 import { link, navigate } from '../core/router.js';
 import { currentTheme, toggleTheme } from '../core/theme.js';
 import { html, keyed, nothing, update } from '../core/view.js';
@@ -56,7 +56,7 @@ function header() {
   return html`
     <header class="topbar">
       <span class="d-lg-none">${iconButton('Menu', 'list', () => setMenuOpen(!isMenuOpen))}</span>
-      <a class="health" href=${link('overview')}>${health()}</a>
+      <a class="health text-truncate" href=${link('overview')}>${tenantRealm() ?? health()}</a>
       <span class="mono text-body-secondary d-none d-sm-inline">${location.host}</span>
       <span class="ms-auto text-truncate">${icon('person-circle')} ${currentLogin()?.authid}</span>
       ${themeButton()}
@@ -66,14 +66,15 @@ function header() {
 
 function realmPicker(page, realm) {
   const onChange = (event) => navigate(page.id, { realm: event.target.value });
-  const uris = new Set([...realms.data?.map(({ uri }) => uri) ?? [], realm]);
+  const uris = new Set([...page.allowsAllRealms ? [ALL_REALMS] : [], ...realms.data?.map(({ uri }) => uri) ?? [], realm]);
   // A user who may not list the realms can still name one.
   return html`
     <div class="input-group realm-picker">
       <label class="input-group-text" for="realm-picker">Realm</label>
       ${realms.data ? html`
         <select id="realm-picker" class="form-select" @change=${onChange}>
-          ${[...uris].map((uri) => html`<option .value=${uri} .selected=${uri === realm}>${uri}</option>`)}
+          ${[...uris].map((uri) => html`
+            <option .value=${uri} .selected=${uri === realm}>${uri === ALL_REALMS ? 'All realms' : uri}</option>`)}
         </select>` : html`<input id="realm-picker" class="form-control" .value=${realm} @change=${onChange}>`}
     </div>`;
 }
@@ -85,7 +86,7 @@ function content({ page, realm, instance }) {
         <h1>${instance?.title ?? page.title}</h1>
         <p>${instance?.description ?? page.description}</p>
       </div>
-      <div class="actions">${realm ? realmPicker(page, realm) : nothing}${instance?.actions?.()}</div>
+      <div class="actions">${realm && !tenantRealm() ? realmPicker(page, realm) : nothing}${instance?.actions?.()}</div>
     </div>
     ${monitor.error?.status === 0
       ? alert('The router does not respond. The data may be out of date; the console keeps trying.')

@@ -7,29 +7,39 @@ const FILTERED_PAGE_SIZE = 100;
 /**
  * Renders a table.
  *
- * @param spec.columns objects with a title, a cell function and optionally isNumeric
+ * @param spec.columns objects with a title, a cell function and optionally isNumeric and a sortKey
  * @param spec.key identifies a row, so that a refresh never moves a button to another row
  * @param spec.actions optionally returns the buttons of a row
  * @param spec.empty the template for a table without rows
+ * @param spec.sort the sortKey by which the rows are in descending order; onSort receives another
+ * @param spec.isDense whether to save width for many columns
  */
-export function table(rows, { columns, key, actions, empty }) {
+export function table(rows, { columns, key, actions, empty, sort, onSort, isDense }) {
   if (rows.length === 0) {
     return empty;
   }
   const alignment = (column) => (column.isNumeric ? 'numeric' : '');
+  const heading = ({ title, sortKey }) => (sortKey ? html`
+    <button type="button" class="sort" @click=${() => onSort(sortKey)}>
+      ${title} ${icon(sortKey === sort ? 'caret-down-fill' : 'chevron-expand')}
+    </button>` : title);
   return html`
     <div class="table-responsive" tabindex="0">
-      <table class="table table-hover">
+      <table class="table table-hover ${isDense ? 'dense' : ''}">
         <thead>
           <tr>
-            ${columns.map((column) => html`<th scope="col" class=${alignment(column)}>${column.title}</th>`)}
+            ${columns.map((column) => html`
+              <th scope="col" class=${alignment(column)} aria-sort=${sort && column.sortKey === sort ? 'descending' : nothing}>
+                ${heading(column)}
+              </th>`)}
             ${actions ? html`<th scope="col"><span class="visually-hidden">Actions</span></th>` : nothing}
           </tr>
         </thead>
         <tbody>
           ${repeat(rows, key, (row) => html`
             <tr>
-              ${columns.map((column) => html`<td class=${alignment(column)}>${column.cell(row)}</td>`)}
+              ${columns.map((column) => html`
+                <td class=${alignment(column)} data-title=${column.title}>${column.cell(row)}</td>`)}
               ${actions ? html`<td class="row-actions">${actions(row)}</td>` : nothing}
             </tr>`)}
         </tbody>
@@ -46,7 +56,7 @@ export function searchBox(label, initialText, onInput) {
     </div>`;
 }
 
-function noMatches() {
+export function noMatches() {
   return emptyState('search', 'No matches', 'Try another search term.');
 }
 

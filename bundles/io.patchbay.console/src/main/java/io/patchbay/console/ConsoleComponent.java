@@ -17,6 +17,7 @@ import org.osgi.service.component.annotations.Modified;
 
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,7 @@ public final class ConsoleComponent {
     private final LiveSettings<ConsoleSettings> settings =
             new LiveSettings<>(ConsoleSettings.class);
     private final BundleContext bundle;
-    private List<ServiceRegistration<HttpRoute>> registrations = List.of();
+    private final List<ServiceRegistration<HttpRoute>> registrations = new ArrayList<>();
 
     @Activate
     public ConsoleComponent(BundleContext bundle, Map<String, Object> properties) {
@@ -47,17 +48,16 @@ public final class ConsoleComponent {
         var console = new ConsoleRoute(page -> changed.webSocketUrl().or(() -> discoverUrl(page)));
         String listener = changed.listener();
         unmount();
-        registrations =
-                List.of(
-                        register(
-                                console,
-                                Map.of(
-                                        HttpRoute.LISTENER,
-                                        listener,
-                                        HttpRoute.ENDPOINT,
-                                        "console")),
-                        register(
-                                new ConsoleRoute.Redirect(), Map.of(HttpRoute.LISTENER, listener)));
+        Map<String, String> onListener = Map.of(HttpRoute.LISTENER, listener);
+        registrations.add(
+                register(
+                        console,
+                        Map.of(HttpRoute.LISTENER, listener, HttpRoute.ENDPOINT, "console")));
+        registrations.add(register(new ConsoleRoute.Redirect("/console"), onListener));
+        // On other listeners, the root belongs to the application.
+        if (listener.equals("admin")) {
+            registrations.add(register(new ConsoleRoute.Redirect("/"), onListener));
+        }
     }
 
     private ServiceRegistration<HttpRoute> register(HttpRoute route, Map<String, ?> properties) {
@@ -73,7 +73,7 @@ public final class ConsoleComponent {
 
     private synchronized void unmount() {
         registrations.forEach(ServiceRegistration::unregister);
-        registrations = List.of();
+        registrations.clear();
     }
 
     /** Looks the listeners up on demand, because they depend on the routes of this component. */

@@ -84,13 +84,8 @@ final class ConsoleRoute implements HttpRoute {
                 + (url.getPort() < 0 ? "" : ":" + url.getPort());
     }
 
-    /** Redirects {@code /console} to the directory, against which relative URLs are resolved. */
-    static final class Redirect implements HttpRoute {
-        @Override
-        public String path() {
-            return "/console";
-        }
-
+    /** Redirects a top-level path to the directory, against which relative URLs are resolved. */
+    record Redirect(String path) implements HttpRoute {
         @Override
         public CompletionStage<HttpResponse> handle(HttpRequest request) {
             return CompletableFuture.completedStage(

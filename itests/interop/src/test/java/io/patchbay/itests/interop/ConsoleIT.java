@@ -125,6 +125,11 @@ class ConsoleIT {
         user.choose("wamp.subscribe").submit("Add");
         user.sees("The grant to user/ann on 'com.shop.echo' (exact) allows").checkAccessibility();
 
+        user.visit("Failures").sees("wamp.call on com.shop.echo").checkAccessibility();
+        user.visit("Trace").fill("Procedure or topic", "com.shop.*").click("Start trace");
+        user.sees("Procedure or topic is").fill("Procedure or topic", "com.shop.");
+        user.fill("Duration", "10 minutes").click("Start trace").sees("Running until");
+
         user.visit("Playground").fill("Procedure or topic", "com.shop.echo");
         user.choose("Register").click("Register an echo").sees("registered com.shop.echo");
         user.choose("Call").fill("Arguments", "[42]").click("Call").sees("result com.shop.echo");
@@ -132,6 +137,10 @@ class ConsoleIT {
         user.choose("Publish").click("Publish").sees("event com.shop.echo").checkAccessibility();
         user.visit("Registrations").sees("com.shop.echo exact single");
         user.visit("Subscriptions").sees("com.shop.echo exact");
+        user.visit("Trace").sees("answered").checkAccessibility().click("Stop").sees("Ended");
+        user.visit("Top URIs").click("Mean duration").sees("com.shop.echo procedure in com.shop");
+        user.visit("Top sessions").click("Queue").click("ann").sees("1 registration");
+        user.checkAccessibility().visit("Audit log").sees("bondy.trace.stop");
 
         user.visit("Grants").click("Edit the grant to user/ann on com.shop.echo");
         user.choose("wamp.call").submit("Save").sees("exact wamp.publish wamp.register");

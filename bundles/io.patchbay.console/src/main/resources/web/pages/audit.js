@@ -1,0 +1,38 @@
+import { dateTime } from '../core/format.js';
+import { Report } from '../core/traffic.js';
+import { badge, emptyState, iconButton, jsonBlock, mono, truncated, withNote } from '../ui/elements.js';
+import { showDialog } from '../ui/overlays.js';
+import { reportCard } from '../ui/report.js';
+
+/** The members that name the object of a change, most specific first. */
+const TARGET_MEMBERS = ['username', 'usernames', 'name', 'id', 'roles', 'uri', 'target_authid', 'target_session', 'logger', 'cidr'];
+
+const target = (entry) => TARGET_MEMBERS.flatMap((member) => entry[member] ?? []).join(', ') || '–';
+
+const ENTRIES = {
+  title: 'Latest changes',
+  member: 'entries',
+  searchLabel: 'Search by user, procedure or object',
+  key: (entry) => JSON.stringify(entry),
+  columns: [
+    { title: 'Time', cell: (entry) => withNote(dateTime(entry.time), truncated(entry.node)) },
+    { title: 'User', cell: (entry) => withNote(truncated(entry.authid), entry.remote) },
+    { title: 'Procedure', cell: (entry) => mono(entry.procedure) },
+    { title: 'Object', cell: (entry) => withNote(truncated(target(entry)), entry.target_realm) },
+    { title: 'Outcome', cell: ({ outcome }) => badge(outcome, outcome === 'done' ? 'success' : 'warning') },
+  ],
+  actions: (entry) =>
+    iconButton(`Show the entry of ${entry.time}`, 'info-circle', () => showDialog('Audit entry', () => jsonBlock(entry))),
+  empty: emptyState('journal-text', 'No entries', 'A node that logs only to its console has none to show.'),
+};
+
+export const auditPage = {
+  id: 'audit',
+  title: 'Audit log',
+  icon: 'journal-text',
+  description: 'Who changed what, from the end of log/audit.log on every node.',
+  open({ search }) {
+    const report = new Report('/audit_log', { search, limit: 100 });
+    return { resources: [report], isLive: true, view: () => reportCard(report, ENTRIES) };
+  },
+};
