@@ -12,7 +12,6 @@ import ch.qos.logback.core.Layout;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
-import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.spi.ContextAware;
 import ch.qos.logback.core.spi.ContextAwareBase;
@@ -117,7 +116,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
 
     private Appender<ILoggingEvent> fileAppender(
             Path directory, String name, Layout<ILoggingEvent> layout, LogSettings settings) {
-        var appender = new RollingFileAppender<ILoggingEvent>();
+        var appender = new ReopeningFileAppender();
         appender.setName(name);
         appender.setFile(directory.resolve(name + ".log").toString());
         appender.setEncoder(encoder(layout));

@@ -23,7 +23,10 @@ public final class Main {
         try {
             var layout = DirectoryLayout.ofSystemProperties();
             switch (command) {
-                case "run" -> Launcher.run(layout);
+                case "run" -> {
+                    ConsoleLogRotation.start(layout.base());
+                    Launcher.run(layout);
+                }
                 case "check" -> System.exit(new InstallationCheck(layout).passes() ? 0 : 1);
                 default -> throw new StartupException(command + ": expected run or check");
             }

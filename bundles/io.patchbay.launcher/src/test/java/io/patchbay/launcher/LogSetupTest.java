@@ -48,6 +48,22 @@ class LogSetupTest {
         assertThat(String.join("", logLines())).doesNotContain("\u001b").hasSizeLessThan(70_000);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void reopensRenamedFile(boolean isReplaced) throws IOException {
+        configure("");
+        Path file = base.resolve("log/patchbay.log");
+        logging.getLogger("acme").info("before");
+
+        Files.move(file, base.resolve("log/old"));
+        if (isReplaced) {
+            Files.createFile(file);
+        }
+        logging.getLogger("acme").info("after");
+
+        assertThat(logLines()).singleElement().asString().contains("after");
+    }
+
     @Test
     void supportsJsonFormat() throws IOException {
         configure("format = json");

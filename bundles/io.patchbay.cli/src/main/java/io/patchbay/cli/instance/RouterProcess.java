@@ -63,11 +63,13 @@ record RouterProcess(Environment environment, LocalInstance instance) {
         ProcessBuilder builder =
                 script(environment, Stream.concat(Stream.of("run"), options.stream()).toList());
         builder.environment().putAll(variables);
+        // The launcher rotates this file.
+        builder.environment().put("PATCHBAY_CONSOLE_LOG", console().toString());
         builder.command().addAll(0, List.of("sh", "-c", "trap '' HUP INT QUIT; exec \"$@\"", "sh"));
         return builder.directory(new File("/"))
                 .redirectInput(new File("/dev/null"))
                 .redirectErrorStream(true)
-                .redirectOutput(console().toFile())
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(console().toFile()))
                 .start();
     }
 
