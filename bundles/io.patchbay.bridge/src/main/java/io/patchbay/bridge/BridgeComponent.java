@@ -24,6 +24,7 @@ import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.spec.SpecNames;
 import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.deploy.ShutdownParticipant;
+import io.patchbay.spi.deploy.UpdateCheck;
 import io.patchbay.spi.store.Store;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.plugin.Providers;
@@ -60,10 +61,15 @@ import java.util.Optional;
             MetricSource.class,
             ReadyCheck.class,
             ShutdownParticipant.class,
+            UpdateCheck.class,
             BridgeComponent.class
         })
 public final class BridgeComponent
-        implements ManagementProcedures, MetricSource, ReadyCheck, ShutdownParticipant {
+        implements ManagementProcedures,
+                MetricSource,
+                ReadyCheck,
+                ShutdownParticipant,
+                UpdateCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(BridgeComponent.class);
 
@@ -221,6 +227,12 @@ public final class BridgeComponent
 
     void removeConverter(ConverterFactory factory) {
         bridges.context().converters().remove(factory);
+    }
+
+    @Override
+    public Baseline beforeUpdate() {
+        return Baseline.allOf(
+                bridges.links().values().stream().map(link -> link.beforeUpdate()).toList());
     }
 
     private static String connectorName(Map<String, Object> properties) {

@@ -8,6 +8,7 @@ import io.patchbay.deployer.framework.ComponentInspector.Component;
 import io.patchbay.deployer.framework.ComponentInspector.State;
 import io.patchbay.deployer.framework.RunningTimeout;
 import io.patchbay.deployer.repository.InvalidBundleException;
+import io.patchbay.spi.deploy.UpdateCheck.Baseline;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
@@ -78,24 +79,25 @@ record BundleTransaction(
     }
 
     private Result install(InstalledBundle next) throws InterruptedException {
-        Failed failure = start(next, List.of());
+        Failed failure = start(next, List.of(), Optional::empty);
         return failure == null ? new Committed() : failure;
     }
 
     private Result replace(InstalledBundle current, InstalledBundle next)
             throws InterruptedException {
         List<Component> before = inspector.components(current.bundle());
+        Baseline baseline = runner.beforeUpdate();
         boolean isStopped = stop(current.bundle());
         if (!isStopped && BundleResolver.isSingleton(current.bundle())) {
             runner.uninstall(next.bundle());
             return new SingletonBlocked();
         }
-        Failed failure = start(next, before);
+        Failed failure = start(next, before, baseline);
         if (failure == null) {
             runner.uninstall(current.bundle());
             return new Committed();
         }
-        boolean isRestored = isStopped && start(current, List.of()) == null;
+        boolean isRestored = isStopped && start(current, List.of(), Optional::empty) == null;
         return new Failed(failure.reason(), failure.cause(), isRestored);
     }
 
@@ -104,15 +106,16 @@ record BundleTransaction(
      * there is no other version to fall back to, so a slow or failed component is only reported.
      *
      * @param before the components of the version that it replaces
+     * @param baseline what worked with that version
      */
-    private @Nullable Failed start(InstalledBundle next, List<Component> before)
+    private @Nullable Failed start(InstalledBundle next, List<Component> before, Baseline baseline)
             throws InterruptedException {
         Bundle bundle = next.bundle();
         Failed failure;
         try {
             runner.start(bundle, next.jar().isShipped() ? null : timeout);
             Optional<String> error =
-                    next.jar().isShipped() ? Optional.empty() : verify(bundle, before);
+                    next.jar().isShipped() ? Optional.empty() : verify(bundle, before, baseline);
             if (error.isEmpty()) {
                 return null;
             }
@@ -130,14 +133,14 @@ record BundleTransaction(
     /**
      * Returns the error of a component that cannot be loaded or has failed. A component that was
      * active in the previous version must also accept its configuration, and get its services
-     * within the timeout.
+     * within the timeout. By then, the users of its services must also work as before.
      */
-    private Optional<String> verify(Bundle bundle, List<Component> before)
+    private Optional<String> verify(Bundle bundle, List<Component> before, Baseline baseline)
             throws InterruptedException {
         var deadline = new RunningTimeout(timeout);
         Optional<String> error = inspector.loadError(bundle);
         while (error.isEmpty()) {
-            Optional<String> waiting = Optional.empty();
+            Optional<String> waiting = baseline.regression();
             for (Component component : inspector.components(bundle)) {
                 State state = component.state();
                 boolean wasActive =

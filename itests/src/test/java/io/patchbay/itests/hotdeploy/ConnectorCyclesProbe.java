@@ -104,7 +104,8 @@ public final class ConnectorCyclesProbe {
             awaitThat(step + " is rejected", () -> isRejected(context, label));
         }
         awaitThat(step + " settles", () -> context.getServiceReference(Deployment.class) == null);
-        isWorking = isGood || (isWorking && !fault.endsWith("open") && !fault.endsWith("send"));
+        // A version that cannot open the link is rolled back; one that cannot send is kept.
+        isWorking = isGood || (isWorking && !fault.endsWith("send"));
         if (isWorking) {
             Path delivered = base.resolve(ScriptedConnector.DELIVERED);
             long size = Files.size(delivered);

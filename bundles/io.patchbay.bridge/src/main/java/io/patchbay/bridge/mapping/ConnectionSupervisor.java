@@ -9,6 +9,7 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.SecretFilter;
+import io.patchbay.spi.deploy.UpdateCheck;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.support.retry.Backoff;
 
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -343,6 +345,27 @@ public final class ConnectionSupervisor implements AutoCloseable {
     /** Returns whether the connection is open and up to date, so that leases remain valid. */
     public boolean isOpen() {
         return connection != null && openedVersion == version && !isClosed;
+    }
+
+    /** Returns a check that a link that works now also opens after its connector is replaced. */
+    public UpdateCheck.Baseline beforeUpdate() {
+        if (!isOpen() || !currentError().isEmpty()) {
+            return Optional::empty;
+        }
+        synchronized (this) {
+            LinkSpec formerSpec = spec;
+            BridgeConnector formerConnector = connector;
+            return () -> regression(formerSpec, formerConnector);
+        }
+    }
+
+    private synchronized Optional<String> regression(
+            @Nullable LinkSpec formerSpec, @Nullable BridgeConnector formerConnector) {
+        boolean hasOnlyConnectorChanged =
+                connector != formerConnector && Objects.equals(spec, formerSpec) && !isClosed;
+        return hasOnlyConnectorChanged && !isOpen()
+                ? Optional.of("link " + name + " no longer opens: " + currentError)
+                : Optional.empty();
     }
 
     /** Waits until the timeout elapses, the link changes or {@link #signal} is called. */

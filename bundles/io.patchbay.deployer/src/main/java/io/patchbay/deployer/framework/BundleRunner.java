@@ -1,9 +1,12 @@
 package io.patchbay.deployer.framework;
 
+import io.patchbay.spi.deploy.UpdateCheck;
+
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
+import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceEvent;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.hooks.service.EventListenerHook;
@@ -13,6 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -235,5 +239,22 @@ public final class BundleRunner {
             Thread.interrupted();
             uninstallNow(bundle);
         }
+    }
+
+    /** Records what the users of plug-ins report as working, before a bundle is replaced. */
+    public UpdateCheck.Baseline beforeUpdate() {
+        var baselines = new ArrayList<UpdateCheck.Baseline>();
+        try {
+            for (var reference : context.getServiceReferences(UpdateCheck.class, null)) {
+                UpdateCheck check = context.getService(reference);
+                if (check != null) {
+                    baselines.add(check.beforeUpdate());
+                    context.ungetService(reference);
+                }
+            }
+        } catch (InvalidSyntaxException e) {
+            throw new IllegalStateException(e); // impossible without a filter
+        }
+        return UpdateCheck.Baseline.allOf(baselines);
     }
 }
