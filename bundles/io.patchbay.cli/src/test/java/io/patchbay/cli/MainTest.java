@@ -65,6 +65,27 @@ class MainTest {
         Main.commands().toCommandLine(arguments).parseArgs(arguments.toArray(String[]::new));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "realm create, realm add",
+        "user create, user add",
+        "bundle remove, bundle delete",
+        "grant delete, grant revoke",
+        "bridge link remove, bridge link delete",
+        "backup create, backup create"
+    })
+    void acceptsSynonymsOfVerbs(String typed, String command) {
+        assertThat(execute(false, typed + " --help")).isZero();
+        assertThat(out.toString()).contains("Usage: patchbay " + command);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"user add ann --password s3cret", "user add ann --password=s3cret"})
+    void omitsValueOfUnknownOption(String line) {
+        assertThat(execute(false, line)).isEqualTo(2);
+        assertThat(err.toString()).contains("'--password'").doesNotContain("s3cret");
+    }
+
     @Test
     void everyCommandHasValidExample() {
         assertThat(commands())

@@ -363,6 +363,9 @@ public final class ConfigReader {
         for (Object name : object().keySet()) {
             String key = String.valueOf(name);
             if (!known.contains(key)) {
+                if (startsWithByteOrderMark(key)) {
+                    throw error("starts with a byte order mark; save it as UTF-8 without one");
+                }
                 String hint =
                         closest(key, known)
                                 .filter(valid -> isSimilar(key, valid))
@@ -371,6 +374,11 @@ public final class ConfigReader {
                 throw child(key, "").error("is an unknown key" + hint);
             }
         }
+    }
+
+    /** File Install decodes a file as ISO 8859-1, which turns the mark into three characters. */
+    private static boolean startsWithByteOrderMark(String key) {
+        return key.startsWith("\uFEFF") || key.startsWith("ï»¿");
     }
 
     /**

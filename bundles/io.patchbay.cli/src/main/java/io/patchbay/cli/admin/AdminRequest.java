@@ -343,6 +343,7 @@ final class AdminRequest {
     private Map<String, String> placeholderValues(Invocation invocation, Connection connection) {
         var values = new HashMap<>(Map.of("realm", connection.realm()));
         placeholders.forEach((name, parameter) -> values.put(name, invocation.get(parameter)));
+        values.computeIfPresent("uri", (name, realm) -> Connection.realmUri(realm));
         return values;
     }
 

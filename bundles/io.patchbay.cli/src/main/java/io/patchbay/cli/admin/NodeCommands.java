@@ -158,7 +158,7 @@ public final class NodeCommands {
                         .example("com.example.mybroker")
                         .details(DEPLOYMENT_NOTE)
                         .renderer(renderer),
-                delete("remove", BUNDLE, "Remove the deployed jars of a bundle.")
+                delete("delete", BUNDLE, "Delete the deployed jars of a bundle.")
                         .example("com.example.mybroker")
                         .details(DEPLOYMENT_NOTE)
                         .confirm("Remove bundle {bundle}?")

@@ -83,7 +83,7 @@ public final class SecurityCommands {
                 "Manage realms.",
                 get("list", "/realms", "List the realms.")
                         .columns("uri", "security=security_status", "authmethods", "description"),
-                post("create", "/realms", "Create a realm.")
+                post("add", "/realms", "Add a realm.")
                         .example("com.example.shop --description 'Orders and prices'")
                         .namedBy("uri", "URI", "URI of the realm")
                         .field("description", DESCRIPTION)

@@ -32,6 +32,16 @@ public final class Command {
     private static final String PROGRAM = "patchbay";
     private static final int HELP_WIDTH = 100;
 
+    /** The commands that a verb selects in a group that has no command of that name. */
+    private static final Map<String, List<String>> SYNONYMS =
+            Map.of(
+                    "create",
+                    List.of("add"),
+                    "delete",
+                    List.of("revoke"),
+                    "remove",
+                    List.of("delete", "revoke"));
+
     private final String name;
     private final String summary;
     private final List<String> details = new ArrayList<>();
@@ -109,7 +119,8 @@ public final class Command {
     }
 
     /** Parses the arguments, runs the selected command and returns its exit code. */
-    public int execute(Environment environment, String... arguments) {
+    public int execute(Environment environment, String... line) {
+        String[] arguments = replaceSynonyms(line);
         Terminal terminal = environment.terminal();
         CommandLine parser =
                 toCommandLine(List.of(arguments)).setOut(terminal.out()).setErr(terminal.err());
@@ -120,7 +131,7 @@ public final class Command {
             ParseResult result = parser.parseArgs(arguments);
             return CommandLine.printHelpIfRequested(result) ? 0 : run(environment, result);
         } catch (ParameterException e) {
-            terminal.info("patchbay: " + e.getMessage());
+            terminal.info("patchbay: " + usageError(e));
             suggestion(e).ifPresent(name -> terminal.info("Did you mean '" + name + "'?"));
             terminal.info(
                     "See '" + e.getCommandLine().getCommandSpec().qualifiedName() + " --help'.");
@@ -139,6 +150,39 @@ public final class Command {
             terminal.err().flush();
         }
         return ExitCode.FAILURE.value();
+    }
+
+    private String[] replaceSynonyms(String[] line) {
+        String[] arguments = line.clone();
+        Command group = this;
+        for (int i = 0; i < arguments.length && group != null; i++) {
+            Map<String, Command> commands = group.subcommands;
+            if (!commands.containsKey(arguments[i])) {
+                arguments[i] =
+                        SYNONYMS.getOrDefault(arguments[i], List.of()).stream()
+                                .filter(commands::containsKey)
+                                .findFirst()
+                                .orElse(arguments[i]);
+            }
+            group = commands.get(arguments[i]);
+        }
+        return arguments;
+    }
+
+    /** Omits the value of an unknown option, which may be a password. */
+    private static String usageError(ParameterException failure) {
+        return unknownOption(failure)
+                .map(option -> "Unknown option: '" + option + "'")
+                .orElse(String.valueOf(failure.getMessage()));
+    }
+
+    private static Optional<String> unknownOption(ParameterException failure) {
+        return failure instanceof UnmatchedArgumentException unmatched
+                ? unmatched.getUnmatched().stream()
+                        .filter(argument -> argument.startsWith("-"))
+                        .map(argument -> argument.split("=", 2)[0])
+                        .findFirst()
+                : Optional.empty();
     }
 
     /** Uses the edit distance, because picocli's suggestions miss transposed letters. */

@@ -39,7 +39,8 @@ public final class Connection {
                     "NAME",
                     "Saved context to use. Default: $PATCHBAY_CONTEXT, or the selected one.");
     public static final Option REALM =
-            Option.of("-r --realm", "REALM", "Realm URI.").withDefault("realm1");
+            Option.of("-r --realm", "REALM", "Realm URI, or master for the master realm.")
+                    .withDefault("realm1");
     public static final Option URL =
             Option.of(
                     "--url",
@@ -162,7 +163,13 @@ public final class Connection {
 
     public String realm() {
         return (invocation.has(REALM) ? find(REALM) : find(ADMIN_REALM).or(() -> find(REALM)))
+                .map(Connection::realmUri)
                 .orElseThrow();
+    }
+
+    /** Returns the URI of a realm that the user has named by its URI or as {@code master}. */
+    public static String realmUri(String name) {
+        return name.equals("master") ? "com.leapsight.bondy" : name;
     }
 
     public LocalInstance localInstance() {
@@ -281,11 +288,17 @@ public final class Connection {
                                 cause instanceof ConnectException
                                         ? "Connection refused"
                                         : cause.toString());
-        String hint =
-                cause instanceof SSLException
-                        ? "Use --tls-ca for a private CA, and a URL with a host name of the certificate."
-                        : "";
+        String hint = cause instanceof SSLException ? tlsHint(cause) : "";
         return new CommandException(
                 ExitCode.UNREACHABLE, "cannot reach " + url + ": " + reason, hint);
+    }
+
+    private static String tlsHint(Throwable failure) {
+        boolean isUntrusted =
+                Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                        .anyMatch(GeneralSecurityException.class::isInstance);
+        return isUntrusted
+                ? "Use --tls-ca for a private CA, and a URL with a host name of the certificate."
+                : "If the port does not use TLS, use the scheme ws, rs or http. If it requires a client certificate, use --tls-cert.";
     }
 }

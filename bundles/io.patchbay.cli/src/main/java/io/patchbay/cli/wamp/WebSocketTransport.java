@@ -51,10 +51,13 @@ final class WebSocketTransport implements WampTransport {
         } catch (ExecutionException e) {
             client.shutdownNow();
             if (e.getCause() instanceof WebSocketHandshakeException rejected) {
+                int status = rejected.getResponse().statusCode();
+                String advice =
+                        status == 404
+                                ? "; expected the port and path of a WebSocket endpoint, by default 18080 and /ws"
+                                : "";
                 throw new IOException(
-                        "the WebSocket handshake was rejected with status "
-                                + rejected.getResponse().statusCode(),
-                        e);
+                        "the WebSocket handshake was rejected with status " + status + advice, e);
             }
             throw e.getCause() instanceof IOException failure
                     ? failure

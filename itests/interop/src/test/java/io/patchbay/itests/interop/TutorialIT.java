@@ -82,7 +82,7 @@ class TutorialIT {
                     Files.writeString(file, withFreePorts(Files.readString(file)));
                 }
             }
-            assertThat(shell.run("realm create")).doesNotContain("A client needs a user");
+            assertThat(shell.run("realm add")).doesNotContain("A client needs a user");
 
             shell.run("mosquitto");
             shell.run("bridge add sensors");
