@@ -2,6 +2,7 @@ package plugin_package;
 
 import io.patchbay.wamp.format.BinaryWriter;
 import io.patchbay.wamp.format.ByteArrayAccess;
+import io.patchbay.wamp.format.EncodeLimitException;
 import io.patchbay.wamp.format.ValueReader;
 
 import java.math.BigInteger;
@@ -99,9 +100,7 @@ final class TlvWriter extends BinaryWriter {
     }
 
     private void beginContainer(byte tag) {
-        if (depth == ValueReader.MAX_DEPTH) {
-            throw new IllegalStateException("nested deeper than " + ValueReader.MAX_DEPTH);
-        }
+        EncodeLimitException.checkDepth(depth);
         beginValue(tag);
         depth++;
         counts[depth] = 0;

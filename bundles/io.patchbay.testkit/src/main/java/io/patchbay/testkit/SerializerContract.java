@@ -14,6 +14,7 @@ import io.patchbay.wamp.codec.MessageCodec;
 import io.patchbay.wamp.codec.ProtocolViolationException;
 import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.DecodeLimitException;
+import io.patchbay.wamp.format.EncodeLimitException;
 import io.patchbay.wamp.format.InternTable;
 import io.patchbay.wamp.format.MalformedDocumentException;
 import io.patchbay.wamp.format.ValueReader;
@@ -277,7 +278,7 @@ public abstract class SerializerContract {
                 .isEqualTo(DiagnosticNotation.of(nested(ValueReader.MAX_DEPTH)));
         skip(deepest, 0, deepest.length);
         assertThatThrownBy(() -> write(nested(ValueReader.MAX_DEPTH + 1)))
-                .isInstanceOf(IllegalStateException.class);
+                .isInstanceOf(EncodeLimitException.class);
     }
 
     @Test

@@ -27,7 +27,8 @@ import java.util.Map;
  * response. Confined to the caller's event loop.
  */
 final class MetaCall {
-    static final String TOO_LARGE = "the result exceeds the caller's maximum message size";
+    static final String TOO_LARGE =
+            "the result exceeds the caller's maximum message size or nesting depth";
 
     private final RouterSession caller;
     private final RequestValidator validator;

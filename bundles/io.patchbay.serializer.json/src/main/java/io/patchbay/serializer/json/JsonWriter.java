@@ -2,7 +2,7 @@ package io.patchbay.serializer.json;
 
 import io.patchbay.wamp.format.ByteArrayAccess;
 import io.patchbay.wamp.format.ByteSink;
-import io.patchbay.wamp.format.ValueReader;
+import io.patchbay.wamp.format.EncodeLimitException;
 import io.patchbay.wamp.format.ValueWriter;
 
 import java.math.BigDecimal;
@@ -90,9 +90,7 @@ final class JsonWriter implements ValueWriter {
     }
 
     private void begin(char bracket) {
-        if (depth == ValueReader.MAX_DEPTH) {
-            throw new IllegalStateException("nested deeper than " + ValueReader.MAX_DEPTH);
-        }
+        EncodeLimitException.checkDepth(depth);
         depth++;
         separate();
         out.put(bracket);

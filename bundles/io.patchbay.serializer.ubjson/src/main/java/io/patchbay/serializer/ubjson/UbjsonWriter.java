@@ -21,7 +21,7 @@ import static io.patchbay.serializer.ubjson.Ubjson.UINT8;
 
 import io.patchbay.wamp.format.BinaryWriter;
 import io.patchbay.wamp.format.ByteArrayAccess;
-import io.patchbay.wamp.format.ValueReader;
+import io.patchbay.wamp.format.EncodeLimitException;
 
 import java.math.BigInteger;
 
@@ -70,9 +70,7 @@ final class UbjsonWriter extends BinaryWriter {
 
     private void begin(int marker) {
         beginValue(marker);
-        if (depth == ValueReader.MAX_DEPTH) {
-            throw new IllegalStateException("nested deeper than " + ValueReader.MAX_DEPTH);
-        }
+        EncodeLimitException.checkDepth(depth);
         depth++;
     }
 

@@ -61,9 +61,7 @@ public final class SizeBackpatcher {
      */
     public void begin(int position, int size) {
         countValue();
-        if (depth == ValueReader.MAX_DEPTH) {
-            throw new IllegalStateException("nested deeper than " + ValueReader.MAX_DEPTH);
-        }
+        EncodeLimitException.checkDepth(depth);
         depth++;
         valueCounts[depth] = 0;
         placeholderOffsets[depth] = size < 0 ? position : SIZE_KNOWN;

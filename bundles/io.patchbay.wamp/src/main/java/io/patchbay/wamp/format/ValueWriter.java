@@ -11,7 +11,7 @@ import java.util.Map;
 
 /**
  * A streaming writer that encodes one document into an internal buffer. Nesting deeper than {@link
- * ValueReader#MAX_DEPTH} causes an {@link IllegalStateException}. Reusable; not thread-safe.
+ * ValueReader#MAX_DEPTH} causes an {@link EncodeLimitException}. Reusable; not thread-safe.
  */
 public interface ValueWriter {
     /** Discards the current document and starts a new one. */
