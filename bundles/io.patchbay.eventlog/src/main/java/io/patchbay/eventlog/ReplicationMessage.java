@@ -1,19 +1,19 @@
 package io.patchbay.eventlog;
 
+import static io.patchbay.support.binary.LengthPrefixed.readList;
+import static io.patchbay.support.binary.LengthPrefixed.writeList;
+
 import io.patchbay.spi.cluster.UnknownData;
 import io.patchbay.support.binary.LengthPrefixed;
 import io.patchbay.wamp.format.ByteSink;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** A message of the {@code eventlog} protocol. */
 sealed interface ReplicationMessage {
@@ -87,28 +87,13 @@ sealed interface ReplicationMessage {
         sink.put(isSealed ? 1 : 0);
     }
 
-    private static <T> void writeList(ByteSink sink, List<T> items, Consumer<T> writer) {
-        sink.putInt(items.size());
-        items.forEach(writer);
-    }
-
     /**
      * Decodes a message, or returns empty for an unknown type. A newer release may append fields.
      *
      * @throws IllegalArgumentException if the message is malformed
      */
     static Optional<ReplicationMessage> decode(ByteBuffer buffer, Consumer<UnknownData> onSkipped) {
-        try {
-            ReplicationMessage message = read(buffer);
-            if (message == null) {
-                onSkipped.accept(UnknownData.MESSAGE);
-            } else if (buffer.hasRemaining()) {
-                onSkipped.accept(UnknownData.FIELD);
-            }
-            return Optional.ofNullable(message);
-        } catch (BufferUnderflowException e) {
-            throw new IllegalArgumentException("truncated message", e);
-        }
+        return UnknownData.decode(buffer, ReplicationMessage::read, onSkipped);
     }
 
     private static @Nullable ReplicationMessage read(ByteBuffer in) {
@@ -142,13 +127,5 @@ sealed interface ReplicationMessage {
 
     private static StreamId readStream(ByteBuffer in) {
         return new StreamId(in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong());
-    }
-
-    private static <T> List<T> readList(ByteBuffer in, Supplier<T> reader) {
-        var items = new ArrayList<T>();
-        for (int remaining = in.getInt(); remaining > 0; remaining--) {
-            items.add(reader.get());
-        }
-        return items;
     }
 }

@@ -1,8 +1,10 @@
 package io.patchbay.bridge.failover;
 
 import static io.patchbay.support.binary.LengthPrefixed.readBytes;
+import static io.patchbay.support.binary.LengthPrefixed.readList;
 import static io.patchbay.support.binary.LengthPrefixed.readString;
 import static io.patchbay.support.binary.LengthPrefixed.writeBytes;
+import static io.patchbay.support.binary.LengthPrefixed.writeList;
 import static io.patchbay.support.binary.LengthPrefixed.writeString;
 
 import io.patchbay.spi.cluster.UnknownData;
@@ -11,9 +13,7 @@ import io.patchbay.wamp.format.ByteSink;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -67,18 +67,13 @@ sealed interface QueueReplicationMessage {
         switch (this) {
             case Mappings mappings -> {
                 sink.put(1);
-                sink.putInt(mappings.names.size());
-                mappings.names.forEach(name -> writeString(sink, name));
+                writeList(sink, mappings.names, name -> writeString(sink, name));
             }
             case Records records -> {
                 writeHeader(sink, 2, records.queue);
                 sink.putLong(records.acknowledgedPosition);
                 sink.putLong(records.startPosition);
-                sink.putInt(records.records.size());
-                for (JournalRecord record : records.records) {
-                    sink.putLong(record.position());
-                    writeBytes(sink, record.bytes());
-                }
+                writeList(sink, records.records, record -> writeRecord(sink, record));
             }
             case Progress progress -> {
                 writeHeader(sink, 3, progress.queue);
@@ -100,47 +95,32 @@ sealed interface QueueReplicationMessage {
      */
     static Optional<QueueReplicationMessage> decode(
             byte[] data, int offset, int length, Consumer<UnknownData> onSkipped) {
-        var buffer = ByteBuffer.wrap(data, offset, length);
-        try {
-            QueueReplicationMessage message = read(buffer);
-            if (message == null) {
-                onSkipped.accept(UnknownData.MESSAGE);
-            } else if (buffer.hasRemaining()) {
-                onSkipped.accept(UnknownData.FIELD);
-            }
-            return Optional.ofNullable(message);
-        } catch (BufferUnderflowException e) {
-            throw new IllegalArgumentException("truncated message", e);
-        }
+        return UnknownData.decode(
+                ByteBuffer.wrap(data, offset, length), QueueReplicationMessage::read, onSkipped);
     }
 
     private static @Nullable QueueReplicationMessage read(ByteBuffer buffer) {
         return switch (buffer.get()) {
-            case 1 -> readMappings(buffer);
-            case 2 -> readRecords(buffer);
+            case 1 -> new Mappings(new TreeSet<>(readList(buffer, () -> readString(buffer))));
+            case 2 ->
+                    new Records(
+                            readQueueId(buffer),
+                            buffer.getLong(),
+                            buffer.getLong(),
+                            readList(buffer, () -> readRecord(buffer)));
             case 3 -> new Progress(readQueueId(buffer), buffer.getLong(), buffer.getLong());
             case 4 -> new Release(readQueueId(buffer), buffer.get() != 0);
             default -> null;
         };
     }
 
-    private static Mappings readMappings(ByteBuffer buffer) {
-        var names = new TreeSet<String>();
-        for (int remaining = buffer.getInt(); remaining > 0; remaining--) {
-            names.add(readString(buffer));
-        }
-        return new Mappings(names);
+    private static void writeRecord(ByteSink sink, JournalRecord record) {
+        sink.putLong(record.position());
+        writeBytes(sink, record.bytes());
     }
 
-    private static Records readRecords(ByteBuffer buffer) {
-        QueueId queue = readQueueId(buffer);
-        long acknowledgedPosition = buffer.getLong();
-        long startPosition = buffer.getLong();
-        var records = new ArrayList<JournalRecord>();
-        for (int remaining = buffer.getInt(); remaining > 0; remaining--) {
-            records.add(new JournalRecord(buffer.getLong(), readBytes(buffer)));
-        }
-        return new Records(queue, acknowledgedPosition, startPosition, records);
+    private static JournalRecord readRecord(ByteBuffer buffer) {
+        return new JournalRecord(buffer.getLong(), readBytes(buffer));
     }
 
     private static void writeHeader(ByteSink sink, int type, QueueId queue) {

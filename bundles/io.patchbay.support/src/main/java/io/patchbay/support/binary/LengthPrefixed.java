@@ -4,8 +4,13 @@ import io.patchbay.wamp.format.ByteSink;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/** Encodes byte arrays and UTF-8 strings with a four-byte big-endian length prefix. */
+/** Encodes byte arrays, UTF-8 strings and lists with a four-byte big-endian length prefix. */
 public final class LengthPrefixed {
     private LengthPrefixed() {}
 
@@ -16,6 +21,21 @@ public final class LengthPrefixed {
 
     public static void writeString(ByteSink sink, String text) {
         writeBytes(sink, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Writes the number of items, and passes each to the writer. */
+    public static <T> void writeList(ByteSink sink, Collection<T> items, Consumer<T> writer) {
+        sink.putInt(items.size());
+        items.forEach(writer);
+    }
+
+    /** Reads a list. The reader must consume input, so that the buffer bounds the size. */
+    public static <T> List<T> readList(ByteBuffer buffer, Supplier<T> reader) {
+        var items = new ArrayList<T>();
+        for (int remaining = buffer.getInt(); remaining > 0; remaining--) {
+            items.add(reader.get());
+        }
+        return items;
     }
 
     /**
