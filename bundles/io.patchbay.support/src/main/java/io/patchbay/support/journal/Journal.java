@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
@@ -34,7 +35,9 @@ public final class Journal implements AutoCloseable {
     public static final int MAX_RECORD_BYTES = 64 << 20;
 
     private static final int MIN_RECLAIM_BYTES = 64 << 10;
+    private static final int MAX_IDLE_BUFFER_BYTES = 16 << 10;
     private static final String SUFFIX = ".log";
+    private static final Pattern SEGMENT_NAME = Pattern.compile("[0-7][0-9a-f]{15}\\.log");
 
     private final Path folder;
     private long segmentBytes;
@@ -42,8 +45,8 @@ public final class Journal implements AutoCloseable {
     /** The segment files by start position. */
     private final ConcurrentSkipListMap<Long, Path> segments = new ConcurrentSkipListMap<>();
 
-    private final ByteSink batch = new ByteSink();
     private final CRC32C checksum = new CRC32C();
+    private ByteSink batch = new ByteSink();
     private FileChannel activeSegment;
     private long activeSegmentStart;
     private volatile long end;
@@ -52,7 +55,7 @@ public final class Journal implements AutoCloseable {
     private boolean hadCorruptTail;
 
     /**
-     * Opens or creates a journal.
+     * Opens or creates a journal. Files that are not named like segments are ignored.
      *
      * @param segmentBytes the size at which a new segment is started
      */
@@ -65,7 +68,7 @@ public final class Journal implements AutoCloseable {
         this.folder = directory;
         this.segmentBytes = segmentBytes;
         try (Stream<Path> paths = Files.list(directory)) {
-            paths.filter(file -> file.toString().endsWith(SUFFIX))
+            paths.filter(file -> SEGMENT_NAME.matcher(file.getFileName().toString()).matches())
                     .forEach(file -> segments.put(parseStartPosition(file), file));
         }
         if (segments.isEmpty()) {
@@ -153,6 +156,9 @@ public final class Journal implements AutoCloseable {
                     "the journal in " + folder + " is closed or an earlier write failed");
         }
         if (batch.length() == 0) {
+            if (batch.array().length > MAX_IDLE_BUFFER_BYTES) {
+                batch = new ByteSink();
+            }
             return;
         }
         try {
