@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * The application payload of a message ({@code Arguments|list, ArgumentsKw|dict}). It holds either
@@ -165,10 +166,19 @@ public final class Payload {
 
     /** Like {@link #decoded()}, with the budget for the values that have to be decoded. */
     public Payload decoded(DecodeBudget budget) {
+        return decoded(budget, Format::newReader);
+    }
+
+    /**
+     * Like {@link #decoded(DecodeBudget)}, for callers that decode many payloads.
+     *
+     * @param readers returns a reader for a format, which is used exclusively during this call
+     */
+    public Payload decoded(DecodeBudget budget, Function<Format, ValueReader> readers) {
         if (format == null) {
             return this;
         }
-        ValueReader reader = format.newReader();
+        ValueReader reader = readers.apply(format);
         reader.resetToTail(bytes, offset, length, count);
         List<Object> list = reader.hasNext() ? reader.readList(budget) : List.of();
         return of(list, reader.hasNext() ? reader.readMap(budget) : Map.of());

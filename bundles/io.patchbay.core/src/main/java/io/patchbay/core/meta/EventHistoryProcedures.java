@@ -23,16 +23,19 @@ import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.DecodeLimitException;
 import io.patchbay.wamp.format.Format;
+import io.patchbay.wamp.format.ValueReader;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Implements {@code wamp.history.*} and {@code wamp.subscription.get_events} on this node's copy of
@@ -55,7 +58,8 @@ final class EventHistoryProcedures {
 
     /** The shape of an event in a result. */
     private interface Formatter {
-        Map<String, Object> format(LoggedEvent event, Dict details);
+        /** Adds the fields that not all shapes have. */
+        void addFields(Map<String, Object> fields, LoggedEvent event, Dict details);
     }
 
     EventHistoryProcedures(Realm realm, SubscriptionProcedures subscriptions) {
@@ -115,18 +119,25 @@ final class EventHistoryProcedures {
                     }
                     if (count > 1) {
                         read(call, caller, logs, request.withLimit(count / 2));
+                    } else if (count == 1) {
+                        call.fail(undeliverableEvent(page.position()));
                     } else {
-                        Payload skip =
-                                Payload.of(
-                                        List.of(MetaCall.TOO_LARGE),
-                                        Map.of("position", page.position()));
-                        call.fail(new WampException(WampError.PAYLOAD_SIZE_EXCEEDED, skip));
+                        call.reject(WampError.PAYLOAD_SIZE_EXCEEDED, MetaCall.TOO_LARGE);
                     }
                 });
     }
 
+    /** Returns a gap, which is the one error after which every reader moves on. */
+    private static WampException undeliverableEvent(String positionAfterEvent) {
+        return new WampException(
+                EventLogs.GAP,
+                Payload.of(
+                        List.of("the next event is too large or too deeply nested for the caller"),
+                        Map.of("position", positionAfterEvent, "oldest", positionAfterEvent)));
+    }
+
     private boolean tryRespond(HistoryCall call, EventPage page) {
-        List<Object> events = format(page, EventHistoryProcedures::inPageShape);
+        List<Object> events = format(page, EventHistoryProcedures::addPageFields);
         if (events == null) {
             return false;
         }
@@ -138,11 +149,9 @@ final class EventHistoryProcedures {
         return call.tryRespond(Dict.EMPTY, Payload.of(result), sizeOf(page));
     }
 
-    private static Map<String, Object> inPageShape(LoggedEvent event, Dict details) {
-        Map<String, Object> fields = commonFields(event);
+    private static void addPageFields(Map<String, Object> fields, LoggedEvent event, Dict details) {
         fields.put("topic", event.topic().toString());
         fields.put("details", details.asMap());
-        return fields;
     }
 
     private void unsubscribe(MetaCall call) {
@@ -188,8 +197,9 @@ final class EventHistoryProcedures {
                                         && HistoryEvent.isVisibleTo(event, caller));
         Formatter shape =
                 followsCrossbar
-                        ? this::inCrossbarShape
-                        : (event, details) -> inSpecifiedShape(event, details, subscription);
+                        ? this::addCrossbarFields
+                        : (fields, event, details) ->
+                                addSpecifiedFields(fields, event, details, subscription);
         pending.await(
                 logs.query(
                         new EventQuery(
@@ -218,47 +228,42 @@ final class EventHistoryProcedures {
         }
     }
 
-    private static Map<String, Object> inSpecifiedShape(
-            LoggedEvent event, Dict details, Queried subscription) {
+    private static void addSpecifiedFields(
+            Map<String, Object> fields, LoggedEvent event, Dict details, Queried subscription) {
         boolean isPattern = subscription.match() != MatchPolicy.EXACT;
-        Map<String, Object> fields = commonFields(event);
         fields.put("subscription", subscription.id());
         fields.put(
                 "details",
                 (isPattern ? details.with("topic", event.topic().toString()) : details).asMap());
-        return fields;
     }
 
     /** Unlike Crossbar, this names the publisher only if the event disclosed it. */
     @SuppressWarnings("NullAway") // payload maps may contain null
-    private Map<String, Object> inCrossbarShape(LoggedEvent event, Dict details) {
-        Map<String, Object> fields = inPageShape(event, details);
+    private void addCrossbarFields(Map<String, Object> fields, LoggedEvent event, Dict details) {
+        addPageFields(fields, event, details);
         fields.put("time_ns", TimeUnit.MILLISECONDS.toNanos(event.timeMillis()));
         fields.put("realm", realm.uri().toString());
         fields.put("session_id", details.get("publisher"));
         fields.put("authid", details.get("publisher_authid"));
         fields.put("authrole", details.get("publisher_authrole"));
-        return fields;
-    }
-
-    private static Map<String, Object> commonFields(LoggedEvent event) {
-        var fields = new LinkedHashMap<String, Object>();
-        fields.put(
-                "timestamp",
-                RegistryProcedures.formatTime(Instant.ofEpochMilli(event.timeMillis())));
-        fields.put("publication", event.publication());
-        return fields;
     }
 
     /** Decodes the events within one budget, or returns {@code null} if they exceed it. */
     private @Nullable List<Object> format(EventPage page, Formatter shape) {
         var budget = new DecodeBudget();
         var events = new ArrayList<Object>(page.events().size());
+        Function<String, Format> formats = memoized(this::requireFormat);
+        Function<Format, ValueReader> readers = memoized(Format::newReader);
+        Function<Long, String> timestamps =
+                memoized(millis -> RegistryProcedures.formatTime(Instant.ofEpochMilli(millis)));
         try {
             for (LoggedEvent logged : page.events()) {
-                HistoryEvent event = HistoryEvent.decode(logged, this::requireFormat);
-                Payload payload = event.payload().decoded(budget);
-                Map<String, Object> fields = shape.format(logged, event.details());
+                HistoryEvent event = HistoryEvent.decode(logged, formats);
+                Payload payload = event.payload().decoded(budget, readers);
+                var fields = new LinkedHashMap<String, Object>();
+                fields.put("timestamp", timestamps.apply(logged.timeMillis()));
+                fields.put("publication", logged.publication());
+                shape.addFields(fields, logged, event.details());
                 fields.put("args", payload.args());
                 fields.put("kwargs", payload.kwargs());
                 events.add(fields);
@@ -267,6 +272,11 @@ final class EventHistoryProcedures {
         } catch (DecodeLimitException e) {
             return null;
         }
+    }
+
+    private static <K, V> Function<K, V> memoized(Function<K, V> function) {
+        var results = new HashMap<K, V>();
+        return key -> results.computeIfAbsent(key, function);
     }
 
     private Format requireFormat(String name) {
