@@ -5,7 +5,6 @@ import io.patchbay.json.Json;
 import io.patchbay.spi.history.ReadRequest;
 import io.patchbay.spi.history.SubscriptionName;
 import io.patchbay.spi.realm.Quota;
-import io.patchbay.spi.realm.RealmQuotas;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.CorruptRecordException;
 import io.patchbay.spi.store.RecordMap;
@@ -18,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,6 +31,8 @@ import java.util.concurrent.CompletableFuture;
  * The durable subscriptions in the replicated store. Of concurrent acknowledgements the latest
  * wins, which can only cause duplicates. Confined to the thread of the logs.
  *
+ * <p>At most one commit is in flight, so that readers cannot fill the write queue of the store.
+ *
  * <p>A key consists of the hashes of the realm, the user and the name, so that quotas count by
  * prefix. The last two are the ID for operators.
  */
@@ -38,8 +40,6 @@ final class DurableSubscriptions {
     static final String MAP = "history.subscriptions";
 
     private static final Logger LOG = LoggerFactory.getLogger(DurableSubscriptions.class);
-    private static final long DEFAULT_REALM_QUOTA = 10_000;
-    private static final long DEFAULT_USER_QUOTA = 100;
 
     /** An unchanged position is written again after this fraction of the expiry. */
     private static final int RENEWALS_PER_EXPIRY = 100;
@@ -50,9 +50,18 @@ final class DurableSubscriptions {
     /** The latest write of each key that the store has not completed. */
     private final Map<String, Write> pending = new HashMap<>();
 
+    private CompletableFuture<Void> nextCommit = new CompletableFuture<>();
+    private boolean isCommitting;
     private volatile long expired;
 
-    private record Write(DurableSubscription value, CompletableFuture<Void> stored) {}
+    /** A change of a record; a deletion if the value is {@code null}. */
+    private record Write(@Nullable DurableSubscription value, CompletableFuture<Void> stored) {
+        Change toChange(String key) {
+            return value == null
+                    ? Change.remove(MAP, key)
+                    : Change.put(MAP, key, Json.write(value.toJson()));
+        }
+    }
 
     DurableSubscriptions(Store store, LogContext context) {
         this.store = store;
@@ -70,7 +79,7 @@ final class DurableSubscriptions {
 
     private static String userPrefix(SubscriptionName name) {
         return realmPrefix(name.realm(), name.generation())
-                + Keys.hex(Keys.of(name.authprovider(), name.authid()));
+                + Keys.hex(Keys.of(name.authprovider(), name.authid(), name.account()));
     }
 
     static String keyOf(SubscriptionName name) {
@@ -96,7 +105,7 @@ final class DurableSubscriptions {
     private Optional<DurableSubscription> find(String key) {
         Write write = pending.get(key);
         if (write != null) {
-            return Optional.of(write.value);
+            return Optional.ofNullable(write.value);
         }
         try {
             return store.map(MAP).get(key).flatMap(DurableSubscription::decode);
@@ -105,8 +114,12 @@ final class DurableSubscriptions {
         }
     }
 
-    /** Creates or advances a subscription. The future fails with a {@link WampException}. */
-    CompletableFuture<Void> save(SubscriptionName name, ReadRequest request, Position position) {
+    /**
+     * Creates or advances a subscription.
+     *
+     * @throws WampException if it belongs to another topic or exceeds a quota
+     */
+    CompletableFuture<Void> save(SubscriptionName name, PendingRead read, Position position) {
         String key = keyOf(name);
         long now = context.clock().millis();
         var value =
@@ -114,66 +127,58 @@ final class DurableSubscriptions {
                         name.name(),
                         name.authprovider(),
                         name.authid(),
-                        request.match().wireName(),
-                        request.topic().toString(),
+                        read.request.match().wireName(),
+                        read.request.topic().toString(),
                         position.format(),
                         now);
-        DurableSubscription previous = find(key).orElse(null);
+        DurableSubscription previous = find(name, read.request).orElse(null);
         if (previous == null) {
-            String refusal = checkQuotas(name, request.quotas());
-            if (refusal != null) {
-                return CompletableFuture.failedFuture(
-                        Errors.of(WampException.QUOTA_EXCEEDED, refusal));
-            }
+            checkQuota(read, Quota.USER_DURABLE_SUBSCRIPTIONS, userPrefix(name));
+            checkQuota(
+                    read,
+                    Quota.DURABLE_SUBSCRIPTIONS,
+                    realmPrefix(name.realm(), name.generation()));
         } else if (previous.position().equals(value.position())
-                && now - previous.lastUsedMillis() < expiryMillis() / RENEWALS_PER_EXPIRY) {
+                && now - previous.lastUsedMillis() < expiry().toMillis() / RENEWALS_PER_EXPIRY) {
             Write write = pending.get(key);
             return write == null ? CompletableFuture.allOf() : write.stored;
         }
-        var write =
-                new Write(value, commit(List.of(Change.put(MAP, key, Json.write(value.toJson())))));
-        pending.put(key, write);
-        write.stored.whenCompleteAsync(
-                (done, failure) -> pending.remove(key, write), context.loop());
-        return write.stored;
+        return write(List.of(key), value);
     }
 
-    private long expiryMillis() {
-        return context.settings().get().subscriptionExpiry().toMillis();
+    private Duration expiry() {
+        return context.settings().get().subscriptionExpiry();
     }
 
-    /** Returns why another subscription is refused, or {@code null}. */
-    private @Nullable String checkQuotas(SubscriptionName name, RealmQuotas quotas) {
-        String refusal =
-                checkQuota(
-                        quotas,
-                        Quota.USER_DURABLE_SUBSCRIPTIONS,
-                        DEFAULT_USER_QUOTA,
-                        userPrefix(name));
-        String realm = realmPrefix(name.realm(), name.generation());
-        return refusal != null
-                ? refusal
-                : checkQuota(quotas, Quota.DURABLE_SUBSCRIPTIONS, DEFAULT_REALM_QUOTA, realm);
+    /** Returns how long a read may wait, so that the next one renews its subscription in time. */
+    Duration limitWait(Duration requested) {
+        Duration limit = expiry().dividedBy(2);
+        return requested.compareTo(limit) < 0 ? requested : limit;
     }
 
-    private @Nullable String checkQuota(
-            RealmQuotas quotas, Quota quota, long byDefault, String prefix) {
-        long limit = quotas.limits().getOrDefault(quota, byDefault);
-        if (store.map(MAP).size() + pending.size() < limit) {
-            return null;
+    private void checkQuota(PendingRead read, Quota quota, String prefix) {
+        long limit = read.request.quotas().limit(quota);
+        if (store.map(MAP).size() + pending.size() >= limit && count(prefix) >= limit) {
+            read.reader.onQuotaExceeded(quota);
+            throw Errors.of(
+                    WampException.QUOTA_EXCEEDED,
+                    "realm quota exceeded: " + quota.key() + " is " + limit);
         }
+    }
+
+    private int count(String prefix) {
         var keys = new HashSet<String>();
         store.map(MAP).forEach(prefix, (key, value) -> keys.add(key));
         pending.keySet().stream().filter(key -> key.startsWith(prefix)).forEach(keys::add);
-        return keys.size() < limit ? null : "realm quota exceeded: " + quota.key() + " is " + limit;
+        return keys.size();
     }
 
     /** Deletes a subscription. The result tells whether it existed. */
     CompletableFuture<Boolean> delete(String key) {
-        if (pending.remove(key) == null && !Quarantine.exists(store.map(MAP), key)) {
+        if (!pending.containsKey(key) && !Quarantine.exists(store.map(MAP), key)) {
             return CompletableFuture.completedFuture(false);
         }
-        return commit(List.of(Change.remove(MAP, key))).thenApply(done -> true);
+        return write(List.of(key), null).thenApply(done -> true);
     }
 
     /** Returns the stored subscriptions whose keys have the prefix, by key. */
@@ -188,11 +193,14 @@ final class DurableSubscriptions {
         return found;
     }
 
-    /** Deletes the expired and the malformed subscriptions, and returns the others. */
+    /**
+     * Returns the current subscriptions, and deletes the expired and the malformed ones. It deletes
+     * none while a member is unreachable, because they may be in use there.
+     */
     List<DurableSubscription> expire() {
-        long oldest = context.clock().millis() - expiryMillis();
+        long oldest = context.clock().millis() - expiry().toMillis();
         var remaining = new ArrayList<DurableSubscription>();
-        var removals = new ArrayList<Change>();
+        var removals = new ArrayList<String>();
         RecordMap.Visitor visitor =
                 (key, json) -> {
                     Optional<DurableSubscription> value =
@@ -201,13 +209,13 @@ final class DurableSubscriptions {
                     if (value.isPresent()) {
                         remaining.add(value.get());
                     } else if (!pending.containsKey(key)) {
-                        removals.add(Change.remove(MAP, key));
+                        removals.add(key);
                     }
                 };
         store.map(MAP).forEach("", visitor);
-        if (!removals.isEmpty()) {
+        if (!removals.isEmpty() && store.peerNames().stream().allMatch(store::isSyncedWith)) {
             // After a failure, the next call finds them again.
-            commit(removals).thenRunAsync(() -> onExpired(removals.size()), context.loop());
+            write(removals, null).thenRunAsync(() -> onExpired(removals.size()), context.loop());
         }
         return remaining;
     }
@@ -218,13 +226,44 @@ final class DurableSubscriptions {
         LOG.info("Deleted {} expired durable subscriptions", count);
     }
 
-    private CompletableFuture<Void> commit(List<Change> changes) {
-        return store.commit(changes)
-                .toCompletableFuture()
-                .exceptionally(
-                        failure -> {
-                            throw Errors.unavailable(
-                                    "the store cannot write the durable subscription");
-                        });
+    /** Stores or deletes records. The future fails with a {@link WampException}. */
+    private CompletableFuture<Void> write(List<String> keys, @Nullable DurableSubscription value) {
+        var write = new Write(value, nextCommit);
+        keys.forEach(key -> pending.put(key, write));
+        if (!isCommitting) {
+            commitWaitingWrites();
+        }
+        return write.stored;
+    }
+
+    /** Starts a commit of the writes that are not yet part of one. */
+    void commitWaitingWrites() {
+        CompletableFuture<Void> stored = nextCommit;
+        List<Change> changes =
+                pending.entrySet().stream()
+                        .filter(entry -> entry.getValue().stored == stored)
+                        .map(entry -> entry.getValue().toChange(entry.getKey()))
+                        .toList();
+        isCommitting = !changes.isEmpty();
+        if (isCommitting) {
+            nextCommit = new CompletableFuture<>();
+            store.commit(changes).whenComplete((done, failure) -> onCommitted(stored, failure));
+        }
+    }
+
+    /** Runs on the thread of the store, because that of the logs may have stopped. */
+    private void onCommitted(CompletableFuture<Void> stored, @Nullable Throwable failure) {
+        Runnable next =
+                () -> {
+                    pending.values().removeIf(write -> write.stored == stored);
+                    commitWaitingWrites();
+                };
+        context.loop().execute(next);
+        if (failure == null) {
+            stored.complete(null);
+        } else {
+            stored.completeExceptionally(
+                    Errors.unavailable("the store cannot write the durable subscription"));
+        }
     }
 }

@@ -13,6 +13,8 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -25,6 +27,9 @@ import java.util.concurrent.CompletableFuture;
 final class EventLog {
     private static final Logger LOG = LoggerFactory.getLogger(EventLog.class);
     private static final long REOPEN_DELAY_NANOS = Duration.ofSeconds(5).toNanos();
+
+    /** Bounds the number of streams, because each reported loss begins one. */
+    private static final long LOSS_REPORT_INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
 
     private final LogId id;
     private final long key;
@@ -43,6 +48,9 @@ final class EventLog {
 
     private @Nullable String error;
     private long failedAtNanos;
+    private long nextLossReportNanos;
+
+    /** Whether events are lost that no stream reports yet. */
     private boolean hasLostEvents;
 
     private record Open(LogReplication replication, LogReaders readers) {}
@@ -68,12 +76,20 @@ final class EventLog {
         this.rule = rule;
         this.context = context;
         this.storage = new LogStorage(key, rule, context);
+        this.nextLossReportNanos = context.loop().nanoTime();
         open();
     }
 
     private void open() {
         try {
-            storage.open(hasLostEvents);
+            context.nodes().refresh();
+            storage.load();
+            // After a failure, the disk may be too full for a new stream.
+            boolean mustEvict = error != null;
+            while (mustEvict) {
+                mustEvict = storage.evict();
+            }
+            storage.beginWriting(hasLostEvents);
             hasLostEvents = false;
             open =
                     new Open(
@@ -83,7 +99,7 @@ final class EventLog {
             if (context.problems().clear(ProblemKind.HISTORY_UNWRITABLE, subject())) {
                 LOG.info("The history of {} in realm {} works again", id.uri(), id.realm());
             }
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             fail(e);
         }
     }
@@ -97,23 +113,26 @@ final class EventLog {
             if (open != null) {
                 operation.run(open);
             }
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             fail(e);
         }
     }
 
-    private void fail(IOException cause) {
+    private void fail(Exception cause) {
+        boolean isRetry = error != null;
         error = cause.toString();
         failedAtNanos = context.loop().nanoTime();
-        if (context.problems().raise(ProblemKind.HISTORY_UNWRITABLE, subject(), error)) {
+        context.problems().raise(ProblemKind.HISTORY_UNWRITABLE, subject(), error);
+        if (!isRetry) {
             LOG.error(
                     "Failed to access the history of {} in realm {}: {}; its events are not recorded"
                             + " until a retry succeeds",
                     id.uri(),
                     id.realm(),
-                    error);
+                    error,
+                    cause instanceof RuntimeException ? cause : null);
         }
-        uncommitted.forEach(this::onLost);
+        uncommitted.forEach(this::refuse);
         uncommitted.clear();
         close(failure());
     }
@@ -122,14 +141,36 @@ final class EventLog {
         return Errors.unavailable("the files of the event history cannot be accessed");
     }
 
-    /** Subscribers have received the event, so readers must learn that it is missing. */
-    private void onLost(CompletableFuture<Void> publication) {
-        counters.writeFailures++;
+    private void refuse(CompletableFuture<Void> publication) {
+        markLost(1);
+        publication.completeExceptionally(failure());
+    }
+
+    /** Subscribers have received the events, so readers must learn that they are missing. */
+    private void markLost(long events) {
+        counters.writeFailures += events;
         if (!hasLostEvents) {
             hasLostEvents = true;
             storage.markIncomplete();
         }
-        publication.completeExceptionally(failure());
+    }
+
+    /** Records that events were dispatched without being appended. */
+    void onLost(long events) {
+        markLost(events);
+        attempt(parts -> reportLossIfDue());
+    }
+
+    private void reportLossIfDue() throws IOException {
+        if (hasLostEvents && context.loop().nanoTime() - nextLossReportNanos >= 0) {
+            reportLoss();
+        }
+    }
+
+    private void reportLoss() throws IOException {
+        storage.beginEpochAfterLoss();
+        hasLostEvents = false;
+        nextLossReportNanos = context.loop().nanoTime() + LOSS_REPORT_INTERVAL_NANOS;
     }
 
     LogId id() {
@@ -151,7 +192,7 @@ final class EventLog {
 
     void append(long publication, Uri topic, byte[] body, CompletableFuture<Void> stored) {
         if (isFailed()) {
-            onLost(stored);
+            refuse(stored);
             return;
         }
         uncommitted.add(stored);
@@ -195,10 +236,6 @@ final class EventLog {
                 });
     }
 
-    void onNodeRemoved(long origin) {
-        attempt(parts -> storage.abandon(origin));
-    }
-
     /** Opens the files again some time after a failure. */
     void retryIfDue() {
         if (isFailed() && context.loop().nanoTime() - failedAtNanos >= REOPEN_DELAY_NANOS) {
@@ -211,7 +248,7 @@ final class EventLog {
     boolean run() {
         try {
             return open != null && run(open);
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             fail(e);
             return false;
         }
@@ -224,8 +261,12 @@ final class EventLog {
             parts.replication.awaitConfirmation(uncommitted);
             uncommitted = new ArrayList<>();
         }
-        parts.replication.run();
+        reportLossIfDue();
         boolean isSynced = parts.replication.isSynced();
+        if (isSynced) { // another node may have later streams of a removed node
+            storage.abandonRemovedNodes();
+        }
+        parts.replication.run();
         // Eviction comes last, so that waiting readers and nodes get even a burst that exceeds it.
         boolean hasMoreReads = parts.readers.run(isSynced);
         boolean hasMoreEvictions = storage.evict();
@@ -236,12 +277,21 @@ final class EventLog {
     private boolean stepSearch() throws IOException {
         if (!searches.isEmpty()) {
             LogSearch search = searches.iterator().next();
-            search.step(storage, context.nodes());
+            try {
+                search.step(storage, context.nodes());
+            } catch (RuntimeException e) { // a reader must not fail the log
+                search.result.completeExceptionally(e);
+            }
             if (search.result.isDone()) {
                 searches.remove(search);
             }
         }
         return !searches.isEmpty();
+    }
+
+    /** Returns the lag of the position that is most bytes behind, and reads no other. */
+    Lag greatestLagOf(List<Position> positions) {
+        return lagOf(Collections.max(positions, Comparator.comparingLong(storage::bytesAfter)));
     }
 
     Lag lagOf(Position position) {
@@ -254,7 +304,7 @@ final class EventLog {
             LogEntry oldest = cursor.peek();
             long age = oldest == null ? 0 : context.clock().millis() - oldest.event().timeMillis();
             return new Lag(cursor.remaining(), Math.max(0, age), hasGap);
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             fail(e);
             return Lag.UNKNOWN;
         }
@@ -275,7 +325,13 @@ final class EventLog {
 
     /** Ends this node's stream, after its last event. */
     void seal() {
-        attempt(parts -> storage.own().seal());
+        attempt(
+                parts -> {
+                    if (hasLostEvents) {
+                        reportLoss();
+                    }
+                    storage.own().seal();
+                });
     }
 
     /** Returns whether the connected nodes have all events of this node, and the seal. */

@@ -7,7 +7,6 @@ import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.cluster.ClusterProtocol;
 import io.patchbay.spi.cluster.Node;
-import io.patchbay.spi.cluster.NodeRemovalListener;
 import io.patchbay.spi.history.EventLogs;
 import io.patchbay.spi.store.Store;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
@@ -31,10 +30,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Hashtable;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -57,7 +54,7 @@ public final class EventLogComponent implements ManagementProcedures, MetricSour
     private final Set<Cluster> clusters = ConcurrentHashMap.newKeySet();
     private final LiveSettings<EventLogSettings> settings;
     private final EventLogService service;
-    private final List<ServiceRegistration<?>> clusterServices = new ArrayList<>();
+    private @Nullable ServiceRegistration<ClusterProtocol> protocol;
     private @Nullable ServiceRegistration<EventLogs> registration;
 
     @Activate
@@ -80,10 +77,7 @@ public final class EventLogComponent implements ManagementProcedures, MetricSour
     void activate(BundleContext bundle) {
         service.start();
         registration = bundle.registerService(EventLogs.class, service, new Hashtable<>());
-        clusterServices.add(
-                bundle.registerService(NodeRemovalListener.class, service, new Hashtable<>()));
-        clusterServices.add(
-                bundle.registerService(ClusterProtocol.class, service, new Hashtable<>()));
+        protocol = bundle.registerService(ClusterProtocol.class, service, new Hashtable<>());
     }
 
     /** Without Linux's boot ID, every crash counts as one of the operating system. */
@@ -114,7 +108,9 @@ public final class EventLogComponent implements ManagementProcedures, MetricSour
             Thread.currentThread().interrupt();
         }
         service.close();
-        clusterServices.forEach(ServiceRegistration::unregister);
+        if (protocol != null) {
+            protocol.unregister();
+        }
         loop.stopAndAwait();
         settings.close();
     }
@@ -151,6 +147,11 @@ public final class EventLogComponent implements ManagementProcedures, MetricSour
         @Override
         public Set<String> members() {
             return store.peerNames();
+        }
+
+        @Override
+        public Set<String> removed() {
+            return store.removedNodeNames();
         }
 
         @Override

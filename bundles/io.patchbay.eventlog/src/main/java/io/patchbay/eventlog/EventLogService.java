@@ -9,7 +9,6 @@ import io.patchbay.eventlog.ReplicationMessage.Records;
 import io.patchbay.spi.cluster.ClusterChannel;
 import io.patchbay.spi.cluster.ClusterProtocol;
 import io.patchbay.spi.cluster.Node;
-import io.patchbay.spi.cluster.NodeRemovalListener;
 import io.patchbay.spi.history.EventLogs;
 import io.patchbay.spi.history.EventPage;
 import io.patchbay.spi.history.EventQuery;
@@ -35,9 +34,11 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -48,7 +49,7 @@ import java.util.stream.Stream;
  * The logs of a node. One thread does all their work in rounds: it applies the queued operations in
  * order and then runs each affected log once, which makes a group commit. Thread-safe.
  */
-public final class EventLogService implements EventLogs, ClusterProtocol, NodeRemovalListener {
+public final class EventLogService implements EventLogs, ClusterProtocol {
     private static final Logger LOG = LoggerFactory.getLogger(EventLogService.class);
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final int TICKS_PER_SWEEP = 10;
@@ -61,6 +62,9 @@ public final class EventLogService implements EventLogs, ClusterProtocol, NodeRe
     private final DurableSubscriptions subscriptions;
     private final LogMetrics metrics;
     private final CompletableFuture<Void> handedOver = new CompletableFuture<>();
+
+    /** The losses for which an operation is queued. Any thread adds to them. */
+    private final Map<LogId, Long> losses = new ConcurrentHashMap<>();
 
     private final Map<LogId, EventLog> logs = new LinkedHashMap<>();
     private final Map<Long, EventLog> logsByKey = new HashMap<>();
@@ -223,15 +227,18 @@ public final class EventLogService implements EventLogs, ClusterProtocol, NodeRe
     }
 
     private void sweep() {
-        var lags = new HashMap<LogId, LogMetrics.Subscriptions>();
+        var positions = new HashMap<Long, List<Position>>();
         for (DurableSubscription subscription : subscriptions.expire()) {
             Position position = Position.parse(subscription.position());
-            EventLog log = logsByKey.get(position.log());
-            if (log != null) {
-                lags.merge(
+            positions.computeIfAbsent(position.log(), log -> new ArrayList<>()).add(position);
+        }
+        var lags = new HashMap<LogId, LogMetrics.Subscriptions>();
+        for (EventLog log : logs.values()) {
+            List<Position> ofLog = positions.get(log.key());
+            if (ofLog != null) {
+                lags.put(
                         log.id(),
-                        LogMetrics.Subscriptions.of(log.lagOf(position)),
-                        LogMetrics.Subscriptions::merge);
+                        new LogMetrics.Subscriptions(ofLog.size(), log.greatestLagOf(ofLog)));
             }
         }
         metrics.setSubscriptions(lags);
@@ -243,7 +250,6 @@ public final class EventLogService implements EventLogs, ClusterProtocol, NodeRe
                 () -> {
                     EventLog log = logs.get(id);
                     if (log == null) {
-                        context.nodes().refresh();
                         log = new EventLog(id, rule, context);
                         logs.put(id, log);
                         logsByKey.put(log.key(), log);
@@ -325,6 +331,22 @@ public final class EventLogService implements EventLogs, ClusterProtocol, NodeRe
     }
 
     @Override
+    public void reportLoss(LogId id, long events) {
+        if (losses.merge(id, events, Long::sum) > events) {
+            return;
+        }
+        trySubmit(
+                () -> {
+                    long lost = Objects.requireNonNull(losses.remove(id));
+                    EventLog log = logs.get(id);
+                    if (log != null) {
+                        log.onLost(lost);
+                        due.add(log);
+                    }
+                });
+    }
+
+    @Override
     public CompletableFuture<EventPage> read(ReadRequest request, EventReader reader) {
         return submitRequest(result -> read(request, reader, result));
     }
@@ -340,16 +362,11 @@ public final class EventLogService implements EventLogs, ClusterProtocol, NodeRe
                 Optional.ofNullable(request.after()).or(() -> stored).orElse(request.start());
         var read = new PendingRead(request, start, reader);
         EventLog log = logFor(request, read.position);
-        var saved = new CompletableFuture<Void>();
-        if (name == null) {
-            saved.complete(null);
-        } else {
-            read.onStartResolved =
-                    position -> forward(subscriptions.save(name, request, position), saved);
-        }
-        if (read.position != null) {
-            read.onStartResolved.accept(read.position);
-        }
+        CompletableFuture<Void> saved =
+                name == null
+                        ? CompletableFuture.allOf()
+                        : read.validatedStart.thenCompose(
+                                position -> subscriptions.save(name, read, position));
         // A failure of either ends the call at once.
         forward(read.result.thenCompose(page -> saved.thenApply(done -> page)), result);
         forward(saved.thenCompose(done -> read.result), result);
@@ -386,6 +403,9 @@ public final class EventLogService implements EventLogs, ClusterProtocol, NodeRe
     /** Passes a read to its log, and withdraws it when the call has ended. */
     private void await(EventLog log, PendingRead read, CompletableFuture<EventPage> result) {
         Duration wait = read.hasWaited ? Duration.ZERO : read.request.timeout();
+        if (read.request.subscription() != null) {
+            wait = subscriptions.limitWait(wait);
+        }
         var timers = new ArrayList<EventLoopExecutor.Timer>(2);
         if (!read.hasWaited) {
             timers.add(schedule(() -> wake(log, read, false), wait));
@@ -551,15 +571,6 @@ public final class EventLogService implements EventLogs, ClusterProtocol, NodeRe
         }
     }
 
-    @Override
-    public void onNodeRemoved(String node) {
-        trySubmit(
-                () -> {
-                    logs.values().forEach(log -> log.onNodeRemoved(Keys.of(node)));
-                    due.addAll(logs.values());
-                });
-    }
-
     /**
      * Refuses further events and seals the streams of this node.
      *
@@ -586,6 +597,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol, NodeRe
                     () -> {
                         state = State.CLOSED;
                         logs.values().forEach(log -> log.stop(stopped()));
+                        subscriptions.commitWaitingWrites();
                         context.problems().close();
                     });
         }

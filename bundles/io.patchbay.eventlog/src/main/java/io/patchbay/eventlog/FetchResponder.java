@@ -71,7 +71,7 @@ final class FetchResponder {
         if (copy == null) {
             var successor = copiesOf(id).higherEntry(id.epoch());
             boolean wasEvicted =
-                    successor != null && successor.getValue().stream().supersedes(id, stream.end());
+                    successor != null && stream.isSupersededBy(successor.getValue().stream());
             return !wasEvicted;
         }
         boolean lacksSeal = stream.isSealed() && !copy.isSealed() && copy.end() == stream.end();
@@ -108,6 +108,7 @@ final class FetchResponder {
                 }
             }
         }
+        stream.onSent(end);
         boolean isAtEnd = end == stream.end();
         chunks.add(new Chunk(stream.id(), offset, isAtEnd && stream.isSealed(), records));
         return isAtEnd;

@@ -38,7 +38,7 @@ final class LogCursor implements AutoCloseable {
                     if (storage.origins().contains(origin)) {
                         return;
                     }
-                    if (nodes.isMember(origin)) {
+                    if (nodes.members().contains(origin)) {
                         origins.add(new OriginCursor(storage, origin, mark, expectedBytes));
                     } else {
                         isForeign = true;
@@ -99,6 +99,11 @@ final class LogCursor implements AutoCloseable {
         var marks = new TreeMap<Long, Mark>();
         origins.forEach(origin -> marks.put(origin.origin(), origin.mark()));
         return new Position(log, marks);
+    }
+
+    /** Returns the size of all events that this cursor has read, consumed or not. */
+    long loadedBytes() {
+        return origins.stream().mapToLong(OriginCursor::loadedBytes).sum();
     }
 
     /** Returns the number of retained events after the position. Requires {@link #skipGaps}. */

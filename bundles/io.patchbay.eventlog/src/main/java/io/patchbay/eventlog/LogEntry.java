@@ -5,6 +5,7 @@ import io.patchbay.support.binary.LengthPrefixed;
 import io.patchbay.support.journal.JournalRecord;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.ByteSink;
+import io.patchbay.wamp.format.InternTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,8 @@ record LogEntry(StreamId stream, long offset, long end, long order, long index, 
     }
 
     /** Decodes a record, or returns {@code null} if it is not one of the stream. */
-    static @Nullable LogEntry decode(StreamId stream, JournalRecord record) {
+    static @Nullable LogEntry decode(
+            StreamId stream, JournalRecord record, InternTable<Uri> topics) {
         var buffer = ByteBuffer.wrap(record.bytes());
         try {
             if (buffer.getLong() != stream.salt()) {
@@ -49,7 +51,8 @@ record LogEntry(StreamId stream, long offset, long end, long order, long index, 
             long index = buffer.getLong();
             long time = buffer.getLong();
             long publication = buffer.getLong();
-            Uri topic = Uri.of(LengthPrefixed.readString(buffer));
+            byte[] name = LengthPrefixed.readBytes(buffer);
+            Uri topic = topics.get(name, 0, name.length);
             var event = new LoggedEvent(publication, time, topic, LengthPrefixed.readBytes(buffer));
             return new LogEntry(stream, record.position(), record.end(), order, index, event);
         } catch (IllegalArgumentException | BufferUnderflowException e) {

@@ -16,19 +16,8 @@ final class LogMetrics implements MetricSource {
     private volatile Map<LogId, Subscriptions> subscriptions = Map.of();
 
     /** The number of durable subscriptions of a log, and their greatest lag. */
-    record Subscriptions(long count, long lagEvents, long lagMillis) {
-        static final Subscriptions NONE = new Subscriptions(0, 0, 0);
-
-        static Subscriptions of(EventLog.Lag lag) {
-            return new Subscriptions(1, lag.events(), lag.millis());
-        }
-
-        Subscriptions merge(Subscriptions other) {
-            return new Subscriptions(
-                    count + other.count,
-                    Math.max(lagEvents, other.lagEvents),
-                    Math.max(lagMillis, other.lagMillis));
-        }
+    record Subscriptions(long count, EventLog.Lag lag) {
+        static final Subscriptions NONE = new Subscriptions(0, EventLog.Lag.UNKNOWN);
     }
 
     LogMetrics(LongSupplier expired) {
@@ -81,15 +70,15 @@ final class LogMetrics implements MetricSource {
                 "write_failures_total",
                 "Events that could not be written to the log",
                 log.writeFailures());
-        sink.counter("gaps_total", "Reads that failed with `wamp.error.history_gap`", log.gaps());
+        sink.counter("gaps_total", "Reads that failed because the log lacks events", log.gaps());
         sink.gauge("subscriptions", "Durable subscriptions of the log", durable.count);
         sink.gauge(
                 "subscription_lag_events",
                 "Most events after the position of a durable subscription",
-                durable.lagEvents);
+                durable.lag.events());
         sink.gauge(
                 "subscription_lag_seconds",
                 "Age of the oldest event that a durable subscription has not acknowledged",
-                durable.lagMillis / 1000.0);
+                durable.lag.millis() / 1000.0);
     }
 }

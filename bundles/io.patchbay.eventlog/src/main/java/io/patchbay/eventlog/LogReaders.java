@@ -27,8 +27,17 @@ final class LogReaders {
     private static final int PAGE_BYTES = 256 << 10;
     private static final int MIN_SCAN_EVENTS = 100;
 
-    /** Keeps replays from delaying writes. */
-    private static final int MAX_SCANS_PER_ROUND = 8;
+    /**
+     * The work after which a round ends, in bytes that are read or filtered. It keeps readers from
+     * delaying writes, and bounds the memory of the shared scans.
+     */
+    private static final int ROUND_BUDGET_BYTES = 1 << 20;
+
+    /** The work of opening the files of a cursor, in those bytes. */
+    private static final int CURSOR_COST_BYTES = 32 << 10;
+
+    /** The work of answering a read without events, in those bytes. */
+    private static final int READ_COST_BYTES = 256;
 
     /** The heap size of an event in addition to its record. */
     private static final int EVENT_OVERHEAD_BYTES = 128;
@@ -42,14 +51,18 @@ final class LogReaders {
     /** The end of the log when the waiting readers reached it. */
     private @Nullable Position end;
 
+    private long budgetBytes;
+
     private record ScanKey(Position start, int limit) {}
 
     /**
      * Consecutive events of any topic.
      *
+     * @param bytes their size
      * @param end the position after them; the oldest one after the gap if {@code isGap}
      */
-    private record Scan(List<LogEntry> entries, Position end, boolean hasMore, boolean isGap) {}
+    private record Scan(
+            List<LogEntry> entries, long bytes, Position end, boolean hasMore, boolean isGap) {}
 
     LogReaders(LogStorage storage, Nodes nodes, LogCounters counters) {
         this.storage = storage;
@@ -91,10 +104,12 @@ final class LogReaders {
             waiting.clear();
         }
         var scans = new HashMap<ScanKey, Scan>();
-        while (!runnable.isEmpty() && scans.size() < MAX_SCANS_PER_ROUND) {
+        budgetBytes = ROUND_BUDGET_BYTES;
+        while (!runnable.isEmpty() && budgetBytes > 0) {
+            budgetBytes -= READ_COST_BYTES;
             PendingRead read = runnable.iterator().next();
             // It stays in the set while it is served, so that a failure of the log reaches it.
-            Next next = serve(read, scans);
+            Next next = serveIsolated(read, scans);
             runnable.remove(read);
             switch (next) {
                 case DONE -> {}
@@ -121,22 +136,35 @@ final class LogReaders {
     private void waitForSync(PendingRead read) {
         if (!read.isOverdue) {
             waiting.add(read);
-        } else if (read.position == null) {
+        } else if (read.position == null || read.request.subscription() != null) {
+            // A result would confirm an acknowledgement, which cannot be validated yet.
             fail(read, Errors.unavailable("the event history is catching up with other nodes"));
         } else {
             respond(read, List.of(), read.position, true);
         }
     }
 
+    /** Keeps a defect in one read from failing the log. */
+    private Next serveIsolated(PendingRead read, Map<ScanKey, Scan> scans) throws IOException {
+        try {
+            return serve(read, scans);
+        } catch (RuntimeException e) {
+            read.result.completeExceptionally(e);
+            return Next.DONE;
+        }
+    }
+
     private Next serve(PendingRead read, Map<ScanKey, Scan> scans) throws IOException {
+        if (read.position == null && !read.isOverdue && isRuleInTransit()) {
+            return Next.WAIT;
+        }
         if (read.start == null) {
             return failWithGap(
                     read, "the durable subscription does not exist or has expired", earliest());
         }
         Position start = read.position;
         if (start == null) {
-            start = read.start.equals(ReadRequest.LATEST) ? storage.latest() : earliest();
-            read.onStartResolved.accept(start);
+            start = issue(read.start.equals(ReadRequest.LATEST) ? storage.latest() : earliest());
         }
         var key = new ScanKey(start, Math.max(MIN_SCAN_EVENTS, read.request.limit()));
         Scan scan = scans.get(key);
@@ -148,7 +176,19 @@ final class LogReaders {
             return failWithGap(
                     read, "events after the position are no longer in the history", scan.end);
         }
+        read.validatedStart.complete(start);
+        budgetBytes -= scan.bytes;
         return deliver(read, start, scan);
+    }
+
+    /** Returns whether a new position would soon lead to a gap, and a later one would not. */
+    private boolean isRuleInTransit() {
+        return !storage.origins().containsAll(nodes.reachable());
+    }
+
+    /** Completes a position from which a reader starts. */
+    private Position issue(Position position) {
+        return position.including(nodes.members());
     }
 
     private Next deliver(PendingRead read, Position start, Scan scan) {
@@ -174,6 +214,7 @@ final class LogReaders {
     private Position earliest() throws IOException {
         try (var cursor = new LogCursor(storage, nodes, Position.startOf(storage.key()), 0)) {
             cursor.skipGaps();
+            charge(cursor);
             return cursor.position();
         }
     }
@@ -182,7 +223,8 @@ final class LogReaders {
         try (var cursor = new LogCursor(storage, nodes, key.start, PAGE_BYTES)) {
             if (cursor.isAtGap()) {
                 cursor.skipGaps();
-                return new Scan(List.of(), cursor.position(), true, true);
+                charge(cursor);
+                return new Scan(List.of(), 0, cursor.position(), true, true);
             }
             var entries = new ArrayList<LogEntry>();
             long bytes = 0;
@@ -194,9 +236,14 @@ final class LogReaders {
                 entries.add(entry);
                 bytes += entry.size();
             }
-            return new Scan(
-                    entries, cursor.position(), cursor.isAtGap() || cursor.peek() != null, false);
+            charge(cursor);
+            boolean hasMore = cursor.isAtGap() || cursor.peek() != null;
+            return new Scan(entries, bytes, cursor.position(), hasMore, false);
         }
+    }
+
+    private void charge(LogCursor cursor) {
+        budgetBytes -= CURSOR_COST_BYTES + cursor.loadedBytes();
     }
 
     private Next respond(
@@ -221,7 +268,11 @@ final class LogReaders {
     private Next failWithGap(PendingRead read, String text, Position oldest) {
         counters.gaps++;
         Map<String, Object> positions =
-                Map.of("position", storage.latest().format(), "oldest", oldest.format());
+                Map.of(
+                        "position",
+                        issue(storage.latest()).format(),
+                        "oldest",
+                        issue(oldest).format());
         return fail(read, new WampException(EventLogs.GAP, Payload.of(List.of(text), positions)));
     }
 

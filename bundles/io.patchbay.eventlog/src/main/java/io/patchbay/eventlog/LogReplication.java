@@ -128,6 +128,9 @@ final class LogReplication {
         if (fetch == null) {
             return;
         }
+        if (fetch.copies().stream().anyMatch(this::provesRollback)) {
+            storage.beginEpochAfterLoss();
+        }
         state.confirmed = fetch.copies();
         Records response = new FetchResponder(storage, fetch, peer.maxMessageBytes()).respond();
         if (state.isLagging && response.isComplete()) {
@@ -142,6 +145,14 @@ final class LogReplication {
             peer.fetches().remove(storage.key());
             peer.send(response);
         }
+    }
+
+    /**
+     * Returns whether a node has events of the current stream that this process never sent. It was
+     * then resumed from a snapshot of its virtual machine, and reuses their offsets.
+     */
+    private boolean provesRollback(Copy copy) {
+        return copy.stream().equals(storage.own().id()) && !storage.own().hasSent(copy.end());
     }
 
     private void fetch(Peer peer, PeerState state) {

@@ -20,7 +20,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -40,7 +39,6 @@ final class LogStorage implements AutoCloseable {
     private final Path directory;
     private final LogContext context;
     private final HybridLogicalClock orderClock;
-    private final ByteSink record = new ByteSink();
 
     /** The streams by origin and epoch. An origin has at least one. */
     private final NavigableMap<Long, NavigableMap<Long, LogStream>> origins = new TreeMap<>();
@@ -56,20 +54,28 @@ final class LogStorage implements AutoCloseable {
         this.orderClock = HybridLogicalClock.ofMicros(context.clock());
     }
 
+    /** Loads the streams, which may then be evicted. */
+    void load() throws IOException {
+        PrivateFiles.createDirectories(directory);
+        PrivateFiles.syncDirectory(context.directory().path());
+        for (StreamId id : storedStreams()) {
+            orderClock.observe(add(id).lastOrder());
+        }
+    }
+
+    /** Returns the streams on disk, ordered by origin and epoch. */
+    private List<StreamId> storedStreams() throws IOException {
+        return LogDirectory.list(directory).stream()
+                .flatMap(file -> StreamId.parse(file.getFileName().toString()).stream())
+                .toList();
+    }
+
     /**
-     * Loads the streams and begins a new epoch.
+     * Begins the first epoch after {@link #load}.
      *
      * @param hasLostEvents whether this node has failed to write events since its last stream
      */
-    void open(boolean hasLostEvents) throws IOException {
-        PrivateFiles.createDirectories(directory);
-        PrivateFiles.syncDirectory(context.directory().path());
-        for (Path file : LogDirectory.list(directory)) {
-            Optional<StreamId> id = StreamId.parse(file.getFileName().toString());
-            if (id.isPresent()) {
-                orderClock.observe(add(id.get()).lastOrder());
-            }
-        }
+    void beginWriting(boolean hasLostEvents) throws IOException {
         LogStream previous = latestOf(context.nodes().self());
         if (previous != null) {
             previous.sealIfIntact(context.systemBootId());
@@ -102,6 +108,14 @@ final class LogStorage implements AutoCloseable {
         LogStream stream = add(id);
         own = stream;
         stream.beginWriting(context.systemBootId());
+    }
+
+    /** Continues in a stream before which every reader gets a gap. */
+    void beginEpochAfterLoss() throws IOException {
+        LogStream previous = own();
+        previous.commit();
+        beginEpoch(true);
+        previous.seal(); // last, so that a crash cannot hide the loss
     }
 
     long key() {
@@ -143,6 +157,19 @@ final class LogStorage implements AutoCloseable {
         return new Position(key, marks);
     }
 
+    /** Returns the size of the retained events after a position, without reading them. */
+    long bytesAfter(Position position) {
+        long bytes = 0;
+        for (long origin : origins()) {
+            Position.Mark mark = position.marks().getOrDefault(origin, Position.Mark.NONE);
+            for (LogStream stream : streamsOf(origin).tailMap(mark.epoch()).values()) {
+                long offset = stream.id().epoch() == mark.epoch() ? mark.offset() : 0;
+                bytes += Math.max(0, stream.end() - Math.max(offset, stream.start()));
+            }
+        }
+        return bytes;
+    }
+
     long count() {
         return streams().stream().mapToLong(LogStream::count).sum();
     }
@@ -175,6 +202,7 @@ final class LogStorage implements AutoCloseable {
         long order = orderClock.next();
         long index = own().nextIndex();
         var event = new LoggedEvent(publication, context.clock().millis(), topic, body);
+        var record = new ByteSink();
         LogEntry.encode(record, own().id(), order, index, event);
         own().append(record.array(), record.length(), order, index);
     }
@@ -197,7 +225,7 @@ final class LogStorage implements AutoCloseable {
         for (byte[] bytes : chunk.records()) {
             var next = new JournalRecord(offset, bytes);
             if (offset == stream.appendOffset()) {
-                LogEntry entry = LogEntry.decode(id, next);
+                LogEntry entry = stream.decode(next);
                 if (entry == null) {
                     throw new IOException("another node has sent a malformed record");
                 }
@@ -209,20 +237,37 @@ final class LogStorage implements AutoCloseable {
         if (chunk.isSealed() && offset == stream.appendOffset() && !stream.isSealed()) {
             stream.seal();
         }
-        if (id.origin() == own().id().origin() && id.epoch() > own().id().epoch()) {
-            // The disk was replaced and the clock set back. Readers would skip the current epoch.
-            own().seal();
-            beginEpoch(true);
+        if (provesRollback(stream)) {
+            beginEpochAfterLoss();
         }
     }
 
-    /** Reports a loss to readers if a node that will not return may have held further events. */
-    void abandon(long origin) throws IOException {
-        LogStream latest = latestOf(origin);
-        if (latest != null && latest != own && !latest.isSealed()) {
-            commit();
-            long epoch = latest.id().epoch() + 1;
-            add(new StreamId(origin, epoch, epoch, StreamId.BASE_AFTER_LOSS, 0)).seal();
+    /**
+     * Returns whether another node has returned events of this node that its current lineage skips.
+     * The disk was then restored from a snapshot, or replaced while the clock was set back.
+     */
+    private boolean provesRollback(LogStream returned) {
+        StreamId id = returned.id();
+        if (id.origin() != own().id().origin() || id.epoch() < own().id().lineage()) {
+            return false;
+        }
+        if (id.epoch() > own().id().epoch()) {
+            return true;
+        }
+        LogStream next = Objects.requireNonNull(successorOf(id));
+        return !next.id().continues(id, returned.appendOffset());
+    }
+
+    /**
+     * Reports a loss to readers for each node that will not return. Even one that has sealed its
+     * stream may have started again and acknowledged events without reaching another node.
+     */
+    void abandonRemovedNodes() throws IOException {
+        for (long origin : context.nodes().removed()) {
+            LogStream latest = latestOf(origin);
+            if (latest != null && latest != own && !latest.id().marksRemoval()) {
+                add(latest.id().removalMarker()).seal();
+            }
         }
     }
 
@@ -283,25 +328,29 @@ final class LogStorage implements AutoCloseable {
         return exceedsLimit;
     }
 
-    /**
-     * Returns whether a stream is empty and its successor's base tells where it ended. The last
-     * stream of a lineage stays as the evidence of a gap for old positions.
-     */
     private boolean isRedundant(LogStream stream) {
-        var next = streamsOf(stream.id().origin()).higherEntry(stream.id().epoch());
-        return stream.isEmpty()
-                && next != null
-                && next.getValue().id().supersedes(stream.id(), stream.end());
+        LogStream next = successorOf(stream.id());
+        return stream.isEmpty() && next != null && stream.isSupersededBy(next.id());
     }
 
-    /** Makes the next epoch report a loss even after a restart, as far as the disk allows. */
+    private @Nullable LogStream successorOf(StreamId id) {
+        var next = streamsOf(id.origin()).higherEntry(id.epoch());
+        return next == null ? null : next.getValue();
+    }
+
+    /**
+     * Makes the next epoch report a loss even after a restart, as far as the disk allows. Works
+     * even if the streams could not be loaded.
+     */
     void markIncomplete() {
-        LogStream latest = latestOf(context.nodes().self());
         try {
-            if (latest != null) {
-                latest.markIncomplete();
+            for (StreamId id : storedStreams().reversed()) {
+                if (id.origin() == context.nodes().self()) {
+                    LogStream.markIncomplete(directory.resolve(id.directoryName()));
+                    return;
+                }
             }
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             LOG.warn("Failed to record a loss in the history of {}: {}", rule.uri(), e.toString());
         }
     }

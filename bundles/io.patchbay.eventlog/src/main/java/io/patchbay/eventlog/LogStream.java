@@ -5,6 +5,8 @@ import io.patchbay.support.io.PrivateFiles;
 import io.patchbay.support.journal.Journal;
 import io.patchbay.support.journal.JournalReader;
 import io.patchbay.support.journal.JournalRecord;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.InternTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -35,14 +37,21 @@ final class LogStream implements AutoCloseable {
     /** The read buffer for the few records that retention or a lookup usually needs. */
     private static final int PEEK_BYTES = 8 << 10;
 
+    /** The largest read buffer. It is a fraction of a page, so that little is read in vain. */
+    static final int READ_BYTES = 64 << 10;
+
     private final StreamId id;
     private final Path directory;
     private final Journal journal;
+    private final InternTable<Uri> topics = new InternTable<>(16, Uri::of);
     private boolean isSynced;
     private boolean isSealed;
 
     /** The offset before which events are evicted. Their segments are deleted later. */
     private long start;
+
+    /** The highest offset that other nodes have been sent since the stream was opened. */
+    private long sentEnd;
 
     private long nextIndex;
     private long lastOrder;
@@ -50,8 +59,10 @@ final class LogStream implements AutoCloseable {
     /** The oldest event, or {@code null} if it has yet to be read. */
     private @Nullable Head head;
 
-    /** Reads the events after the head during one round of eviction. */
+    /** Reads the events after the head. It stays open while every round evicts. */
     private @Nullable Reader evictionReader;
+
+    private boolean hasEvictedInRound;
 
     /** What retention needs to know of the oldest event. */
     record Head(long end, long order, long index, long timeMillis) {}
@@ -68,7 +79,7 @@ final class LogStream implements AutoCloseable {
         this.isSynced = rule.isDurable();
         try {
             recover();
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             journal.close();
             throw e;
         }
@@ -85,6 +96,9 @@ final class LogStream implements AutoCloseable {
         }
         start = Math.max(id.base(), journal.start());
         isSealed = Files.exists(directory.resolve(SEALED + Keys.hex(end())));
+        if (!isSealed && journal.hadCorruptTail()) {
+            markIncomplete(directory);
+        }
         for (long segment : journal.segmentStarts().reversed()) {
             try (Reader reader = new Reader(segment, JournalReader.BUFFER_BYTES)) {
                 for (LogEntry entry = reader.next(); entry != null; entry = reader.next()) {
@@ -133,6 +147,28 @@ final class LogStream implements AutoCloseable {
         return isSealed;
     }
 
+    /**
+     * Returns whether a node that has the next stream needs no record of this one once it is empty:
+     * the base of the next tells where this one ended, or that every earlier position is a gap.
+     */
+    boolean isSupersededBy(StreamId next) {
+        return next.continues(id, end()) || (isEmpty() && next.base() == StreamId.BASE_AFTER_LOSS);
+    }
+
+    void onSent(long offset) {
+        sentEnd = Math.max(sentEnd, offset);
+    }
+
+    /** Returns whether this process has sent the stream up to the offset to any node. */
+    boolean hasSent(long offset) {
+        return offset <= sentEnd;
+    }
+
+    /** Decodes a record, or returns {@code null} if it is not one of this stream. */
+    @Nullable LogEntry decode(JournalRecord record) {
+        return LogEntry.decode(id, record, topics);
+    }
+
     /** Returns the offsets at which segments begin, in ascending order. */
     List<Long> segmentStarts() {
         return journal.segmentStarts();
@@ -164,6 +200,7 @@ final class LogStream implements AutoCloseable {
 
     /** Evicts all events and continues at a later offset, because those between are gone. */
     void restartAt(long offset) throws IOException {
+        closeEvictionReader();
         journal.skipTo(offset);
         journal.startSegment();
         journal.deleteSegmentsBefore(offset);
@@ -182,7 +219,7 @@ final class LogStream implements AutoCloseable {
         boolean hasSurvived =
                 Files.exists(directory.resolve(WRITING + SYNCED))
                         || Files.exists(directory.resolve(WRITING + systemBootId));
-        if (hasSurvived && !journal.hadCorruptTail()) {
+        if (hasSurvived) {
             seal();
         }
     }
@@ -195,16 +232,15 @@ final class LogStream implements AutoCloseable {
 
     private void setMarker(String name) throws IOException {
         Files.write(directory.resolve(name), new byte[0]);
-        deleteMarkersExcept(name);
+        deleteMarkersExcept(directory, name);
     }
 
-    /** Makes the next epoch report a loss. Needs no disk space, and works after {@link #close}. */
-    void markIncomplete() throws IOException {
-        isSealed = false;
-        deleteMarkersExcept("");
+    /** Makes the epoch after the stream in a directory report a loss. Needs no disk space. */
+    static void markIncomplete(Path directory) throws IOException {
+        deleteMarkersExcept(directory, "");
     }
 
-    private void deleteMarkersExcept(String name) throws IOException {
+    private static void deleteMarkersExcept(Path directory, String name) throws IOException {
         String markers = "{" + SEALED + "," + WRITING + "}*";
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, markers)) {
             for (Path file : files) {
@@ -243,6 +279,7 @@ final class LogStream implements AutoCloseable {
 
     void evict(Head oldest) {
         start = oldest.end;
+        hasEvictedInRound = true;
         head = null;
     }
 
@@ -251,7 +288,12 @@ final class LogStream implements AutoCloseable {
         if (evictionReader == null && !isEmpty()) {
             return;
         }
-        closeEvictionReader();
+        // The buffer of the reader has grown to the size of the head.
+        boolean keepsReader = hasEvictedInRound && head != null && head.end - start <= PEEK_BYTES;
+        hasEvictedInRound = false;
+        if (!keepsReader) {
+            closeEvictionReader();
+        }
         if (isEmpty() && journal.start() < start) {
             journal.startSegment();
         }
@@ -269,7 +311,7 @@ final class LogStream implements AutoCloseable {
     /** Opens a reader whose buffer suits reading about that many bytes. */
     Reader read(long offset, long bytes) {
         long wanted = Math.min(bytes, end() - offset);
-        return new Reader(offset, Math.clamp(wanted, 64, JournalReader.BUFFER_BYTES));
+        return new Reader(offset, Math.clamp(wanted, 64, READ_BYTES));
     }
 
     @Override
@@ -301,7 +343,7 @@ final class LogStream implements AutoCloseable {
         /** Returns the next event, or {@code null} at the end. */
         @Nullable LogEntry next() throws IOException {
             for (JournalRecord record = nextRecord(); record != null; record = nextRecord()) {
-                LogEntry entry = LogEntry.decode(id, record);
+                LogEntry entry = decode(record);
                 if (entry != null) {
                     return entry;
                 }
@@ -312,9 +354,7 @@ final class LogStream implements AutoCloseable {
         /** Returns the event at the reader's untrusted offset, or {@code null} if there is none. */
         @Nullable LogEntry nextIfValid() throws IOException {
             byte[] bytes = records.nextIfValid();
-            return bytes == null
-                    ? null
-                    : LogEntry.decode(id, JournalRecord.endingAt(records.position(), bytes));
+            return bytes == null ? null : decode(JournalRecord.endingAt(records.position(), bytes));
         }
 
         @Override

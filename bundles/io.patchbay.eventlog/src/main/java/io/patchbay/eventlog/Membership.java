@@ -10,6 +10,9 @@ public interface Membership {
     /** Returns the other members, including those that are down. */
     Set<String> members();
 
+    /** Returns the nodes that were removed from the cluster and have not rejoined. */
+    Set<String> removed();
+
     /** Returns the other nodes that the failure detector considers alive. */
     Set<String> reachable();
 }

@@ -1,6 +1,7 @@
 package io.patchbay.eventlog;
 
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,6 +15,8 @@ final class Nodes {
     private final Map<String, Peer> peers = new TreeMap<>();
     private long self;
     private Set<Long> members = Set.of();
+    private Set<Long> reachable = Set.of();
+    private Set<Long> removed = Set.of();
     private List<String> unreachable = List.of();
     private boolean isStarting = true;
     private boolean isConnecting;
@@ -26,13 +29,22 @@ final class Nodes {
     /** Reads the membership again. */
     void refresh() {
         var others = new TreeSet<>(membership.members());
-        Set<String> reachable = membership.reachable();
-        others.addAll(reachable);
-        others.addAll(peers.keySet());
+        var alive = new TreeSet<>(membership.reachable());
+        alive.addAll(peers.keySet());
+        others.addAll(alive);
         self = Keys.of(membership.self());
-        members = others.stream().map(name -> Keys.of(name)).collect(Collectors.toSet());
+        members = keysOf(others);
+        reachable = keysOf(alive);
+        removed = keysOf(membership.removed());
+        removed.removeAll(members); // rejoining
         unreachable = others.stream().filter(name -> !peers.containsKey(name)).toList();
-        isConnecting = isStarting && !peers.keySet().containsAll(reachable);
+        isConnecting = isStarting && !peers.keySet().containsAll(alive);
+    }
+
+    private static Set<Long> keysOf(Set<String> names) {
+        return names.stream()
+                .map(name -> Keys.of(name))
+                .collect(Collectors.toCollection(HashSet::new));
     }
 
     /** Stops waiting for the channels to reachable nodes, which may not have this bundle. */
@@ -51,8 +63,19 @@ final class Nodes {
         return self;
     }
 
-    boolean isMember(long origin) {
-        return members.contains(origin);
+    /** Returns the keys of the other members, including those that are down. */
+    Set<Long> members() {
+        return members;
+    }
+
+    /** Returns the keys of the other members that are alive, with or without a channel. */
+    Set<Long> reachable() {
+        return reachable;
+    }
+
+    /** Returns the keys of the nodes that will not return with their data. */
+    Set<Long> removed() {
+        return removed;
     }
 
     /** Returns the names of the members without a channel. */

@@ -16,6 +16,7 @@ final class OriginCursor implements AutoCloseable {
     private final long origin;
     private final long expectedBytes;
     private Mark mark;
+    private long loadedBytes;
     private LogStream.@Nullable Reader reader;
     private @Nullable LogEntry head;
 
@@ -40,6 +41,11 @@ final class OriginCursor implements AutoCloseable {
 
     Mark mark() {
         return mark;
+    }
+
+    /** Returns the number of bytes that this cursor has read, or an upper bound. */
+    long loadedBytes() {
+        return loadedBytes;
     }
 
     /** Returns the event at the mark, or {@code null} at a gap or at the end. */
@@ -120,6 +126,10 @@ final class OriginCursor implements AutoCloseable {
         LogEntry entry = reader.nextIfValid();
         if (entry != null && entry.offset() == mark.offset()) {
             head = entry;
+            loadedBytes += entry.size();
+            if (entry.size() > LogStream.READ_BYTES) {
+                close(); // releases the buffer, which has grown to the size of the event
+            }
         } else {
             long nextSegment =
                     stream.segmentStarts().stream()
@@ -127,6 +137,8 @@ final class OriginCursor implements AutoCloseable {
                             .findFirst()
                             .orElse(stream.end());
             afterGap = new Mark(mark.epoch(), nextSegment);
+            loadedBytes += nextSegment - mark.offset(); // a forged header can claim that much
+            close();
         }
     }
 

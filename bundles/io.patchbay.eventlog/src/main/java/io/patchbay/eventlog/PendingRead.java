@@ -7,7 +7,6 @@ import io.patchbay.spi.history.ReadRequest;
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 
 /** A read that has not been answered. Confined to the thread of the logs. */
 final class PendingRead {
@@ -21,8 +20,8 @@ final class PendingRead {
     /** The position that was requested, as text; {@code null} if the subscription is unknown. */
     final @Nullable String start;
 
-    /** Receives the position that {@link ReadRequest#EARLIEST} or {@code LATEST} stands for. */
-    Consumer<Position> onStartResolved = resolved -> {};
+    /** Completes with the position of {@link #start}, once the log has found no gap there. */
+    final CompletableFuture<Position> validatedStart = new CompletableFuture<>();
 
     /** Whether to respond without events once the reader has caught up. */
     boolean hasWaited;

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -25,6 +26,12 @@ record Position(long log, SortedMap<Long, Mark> marks) {
     record Mark(long epoch, long offset) {
         /** The mark before the first epoch. */
         static final Mark NONE = new Mark(0, 0);
+
+        /**
+         * The mark of a member that may not have had the rule when the position was issued. No
+         * stream continues it, because the member may have accepted events without recording them.
+         */
+        static final Mark NOT_RECORDING = new Mark(0, 1);
     }
 
     /** Returns the position before all events of a log. */
@@ -80,6 +87,13 @@ record Position(long log, SortedMap<Long, Mark> marks) {
             advanced.put(entry.stream().origin(), new Mark(entry.stream().epoch(), entry.end()));
         }
         return new Position(log, advanced);
+    }
+
+    /** Returns a copy with {@link Mark#NOT_RECORDING} for the members that have no mark. */
+    Position including(Set<Long> members) {
+        var completed = new TreeMap<>(marks);
+        members.forEach(member -> completed.putIfAbsent(member, Mark.NOT_RECORDING));
+        return new Position(log, completed);
     }
 
     /** Writes a non-negative number in unsigned LEB128. */

@@ -28,8 +28,17 @@ record StreamId(long origin, long epoch, long lineage, long base, long salt) {
     private static final Pattern NAME = Pattern.compile("[0-9a-f]{16}(-[0-9a-f]{16}){4}");
 
     /** Returns whether this stream continues an earlier one, which had the given end. */
-    boolean supersedes(StreamId earlier, long end) {
+    boolean continues(StreamId earlier, long end) {
         return lineage == earlier.lineage && base >= end;
+    }
+
+    /** Returns the empty stream that follows this one if its origin is removed, on all nodes. */
+    StreamId removalMarker() {
+        return new StreamId(origin, epoch + 1, epoch + 1, BASE_AFTER_LOSS, 0);
+    }
+
+    boolean marksRemoval() {
+        return base == BASE_AFTER_LOSS && salt == 0;
     }
 
     /** Parses a {@link #directoryName}, or returns empty for another file. */

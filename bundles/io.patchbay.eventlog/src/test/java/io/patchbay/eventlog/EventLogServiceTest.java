@@ -1,15 +1,20 @@
 package io.patchbay.eventlog;
 
+import static io.patchbay.eventlog.SimulatedCluster.LOG;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.api.session.WampException;
+import io.patchbay.eventlog.ReplicationMessage.Copy;
+import io.patchbay.eventlog.ReplicationMessage.Fetch;
 import io.patchbay.eventlog.SimulatedCluster.SimulatedNode;
 import io.patchbay.spi.history.EventLogs;
 import io.patchbay.spi.history.EventPage;
 import io.patchbay.spi.history.LoggedEvent;
 import io.patchbay.spi.history.ReadRequest;
 import io.patchbay.spi.history.SubscriptionName;
+import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.AfterEach;
@@ -26,8 +31,10 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -64,6 +71,14 @@ class EventLogServiceTest {
 
     private EventPage read(SimulatedNode node, String position) {
         return await(node.read(position, 1000, null));
+    }
+
+    private static SubscriptionName subscription(String name) {
+        return new SubscriptionName(LOG.realm(), 0, "test", "alice", "", name);
+    }
+
+    private int storedSubscriptions() {
+        return cluster.store.map(DurableSubscriptions.MAP).size();
     }
 
     private static List<Long> ids(EventPage page) {
@@ -131,11 +146,7 @@ class EventLogServiceTest {
         cluster.settle();
 
         assertThat(third).isNotDone();
-        assertThat(
-                        await(a.service.statusOf(SimulatedCluster.LOG.realm()))
-                                .getFirst()
-                                .unreplicated())
-                .isEqualTo(2);
+        assertThat(await(a.service.statusOf(LOG.realm())).getFirst().unreplicated()).isEqualTo(2);
     }
 
     @Test
@@ -152,22 +163,30 @@ class EventLogServiceTest {
         assertThat(ids(read(b, start))).hasSize(200);
     }
 
-    @Test
-    void reportsGapOnlyForRemovedNodeThatHadCrashed() {
-        startCluster(3, 100, true);
-        SimulatedNode stopped = cluster.nodes.get(1);
-        publish(stopped, 1);
-        stopped.stop();
-        b.service.onNodeRemoved(stopped.name);
-        EventPage page = read(b, start);
-        assertThat(page.hasMore()).isFalse();
-
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void reportsOneGapForRemovedNodeThatAcknowledgedInIsolation(boolean missesRemoval) {
+        startCluster(2, 100, true);
+        publish(a, 1);
+        a.stop();
+        a.start();
         publish(a, 2);
-        a.kill();
-        b.service.onNodeRemoved(a.name);
+        a.stop();
+        assertThat(read(b, start).unreachableNodes()).containsExactly(a.name);
 
-        assertThat(readUntilGap(b, page.position())).containsExactly(2L);
-        assertThat(read(b, read(b, ReadRequest.LATEST).position()).hasMore()).isFalse();
+        if (missesRemoval) {
+            b.stop();
+        }
+        cluster.removedNodes.add(a.name);
+        if (missesRemoval) {
+            b.start();
+        }
+        cluster.advance(Duration.ofSeconds(1));
+
+        assertThat(readUntilGap(b, start)).containsExactly(1L);
+        String position = read(b, ReadRequest.LATEST).position();
+        cluster.advance(Duration.ofSeconds(1));
+        assertThat(read(b, position).hasMore()).isFalse();
     }
 
     @Test
@@ -185,7 +204,7 @@ class EventLogServiceTest {
 
         assertThat(ids(page)).containsExactly(2L);
         assertThat(page.position()).hasSizeLessThan(40);
-        assertThat(LogDirectory.list(LogDirectory.list(a.directory).getFirst())).hasSize(1);
+        assertThat(a.streams()).hasSize(1);
     }
 
     @Test
@@ -278,6 +297,226 @@ class EventLogServiceTest {
     }
 
     @Test
+    void reportsGapToReaderThatHasPassedEventsWhichSnapshotLacks() {
+        startCluster(2, 100, true);
+        publish(a, 1);
+        Path liveSnapshot = a.copyOfDisk();
+        publish(a, 2);
+        a.kill();
+        a.directory = liveSnapshot;
+        a.start();
+        publish(a, 3);
+        EventPage page = read(a, start);
+        assertThat(ids(page)).containsExactly(1L, 3L);
+
+        cluster.heal();
+
+        assertThat(readUntilGap(a, page.position())).isEmpty();
+        assertThat(readUntilGap(b, page.position())).isEmpty();
+    }
+
+    @Test
+    void reportsGapAfterProcessIsResumedFromSnapshot() throws IOException {
+        startCluster(2, 100, true);
+        a.unlink(b);
+        publish(a, 1, 2);
+        StreamId stream =
+                a.streams().stream()
+                        .flatMap(path -> StreamId.parse(path.getFileName().toString()).stream())
+                        .filter(id -> id.origin() == Keys.of(a.name))
+                        .findFirst()
+                        .orElseThrow();
+
+        var neverSent = new Copy(stream, 50, false);
+        a.receive(new Fetch(Keys.ofLog(LOG), 1, true, List.of(), List.of(neverSent)), b);
+        cluster.heal();
+
+        assertThat(readUntilGap(a, start)).containsExactly(1L, 2L);
+    }
+
+    /** Removes the rule from all nodes, and adds it on the first. */
+    private void addRuleOnFirstNodeOnly() {
+        cluster.nodes.forEach(node -> node.service.delete(LOG));
+        cluster.advance(Duration.ofSeconds(1));
+        a.service.open(LOG, cluster.rule);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {ReadRequest.LATEST, ReadRequest.EARLIEST})
+    void issuesPositionOnlyWhenReachableNodesHaveRule(String from) {
+        startCluster(2, 100, false);
+        addRuleOnFirstNodeOnly();
+        CompletableFuture<EventPage> first = a.read(from, 1, null);
+        cluster.advance(Duration.ofSeconds(1));
+        assertThat(first).isNotDone();
+
+        b.service.open(LOG, cluster.rule);
+        String position = await(first).position();
+        publish(b, 1);
+
+        assertThat(ids(read(a, position))).containsExactly(1L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void reportsGapWhenNodeGetsRuleAfterPositionWasIssued(boolean isPartitioned) {
+        startCluster(2, 100, false);
+        if (isPartitioned) {
+            a.unlink(b);
+        }
+        addRuleOnFirstNodeOnly();
+        CompletableFuture<EventPage> first = a.read(ReadRequest.LATEST, 1, null);
+        cluster.advance(Duration.ofSeconds(6));
+        a.publish(1, new byte[1]);
+        EventPage page = read(a, await(first).position());
+        assertThat(ids(page)).containsExactly(1L);
+
+        b.service.open(LOG, cluster.rule);
+        cluster.heal();
+
+        assertThat(readUntilGap(a, page.position())).isEmpty();
+        assertThat(readUntilGap(b, page.position())).isEmpty();
+    }
+
+    @Test
+    void ignoresStrayFiles() throws IOException {
+        startCluster(1, 100, true);
+        publish(a, 1);
+        a.stop();
+        Path stream = a.streams().getFirst();
+        Files.createFile(stream.resolve("notes.log"));
+        Files.createFile(stream.resolveSibling("notes.log"));
+        cluster.heal();
+        publish(a, 2);
+
+        assertThat(ids(read(a, start))).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void refusesEventsAfterUnexpectedFailureToOpenAndReportsGapAfterRestart() {
+        startCluster(1, 100, true);
+        a.stop();
+        a.start();
+        a.isMembershipBroken = true;
+        assertThatThrownBy(() -> publish(a, 1)).hasCauseInstanceOf(WampException.class);
+
+        a.isMembershipBroken = false;
+        a.stop();
+        cluster.heal();
+
+        assertThat(readUntilGap(a, start)).isEmpty();
+    }
+
+    @Test
+    void evictsWithoutAddingStreamsWhileDiskIsFull() throws IOException {
+        startCluster(1, 100, false);
+        for (long id = 0; id < 10; id++) {
+            await(a.publish(id, new byte[70_000]));
+        }
+        a.stop();
+        a.isDiskFull = true;
+        a.start();
+
+        a.service.open(
+                LOG, new HistoryRule(LOG.match(), LOG.uri(), 1, 1 << 20, Duration.ZERO, false));
+        cluster.advance(Duration.ofMinutes(1));
+
+        assertThat(a.segments()).hasSize(1);
+        assertThat(a.streams()).hasSizeLessThanOrEqualTo(3);
+    }
+
+    @Test
+    void reportsEveryLossWithBoundedNumberOfStreams() throws IOException {
+        startCluster(2, 100, false);
+        a.service.reportLoss(LOG, 1);
+        publish(a, 1);
+        assertThat(readUntilGap(b, start)).isEmpty();
+
+        String position = read(b, ReadRequest.LATEST).position();
+        for (int id = 2; id < 20; id++) {
+            a.service.reportLoss(LOG, 1);
+            publish(a, id);
+        }
+        assertThat(a.streams()).hasSize(2);
+        a.stop();
+
+        assertThat(readUntilGap(b, position)).hasSize(18);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void interleavesWritesWithManyLargeReads(boolean sharesPosition) {
+        startCluster(1, 100, false);
+        await(a.publish(1, new byte[400_000]));
+        List<CompletableFuture<EventPage>> reads =
+                IntStream.range(0, 8)
+                        .mapToObj(i -> a.read(start, sharesPosition ? 1 : 100 + i, null))
+                        .toList();
+
+        a.loop.step();
+        CompletableFuture<Void> write = a.publish(2, new byte[1]);
+        a.loop.step();
+
+        assertThat(write).isCompleted();
+        assertThat(reads.getLast()).isNotDone();
+        assertThat(ids(await(reads.getLast()))).startsWith(1L);
+    }
+
+    @Test
+    void storesOnlyValidatedPositions() {
+        startCluster(1, 100, false);
+        publish(a, 1);
+        Position valid = Position.parse(start);
+        Map.Entry<Long, Position.Mark> own = valid.marks().firstEntry();
+        var midRecord = new Position.Mark(own.getValue().epoch(), 7);
+        List<Position> forged =
+                List.of(
+                        Position.startOf(valid.log() + 1),
+                        valid.including(Set.of(42L)),
+                        new Position(valid.log(), new TreeMap<>(Map.of(own.getKey(), midRecord))));
+        await(a.read(start, 1, subscription("existing")));
+
+        for (Position position : forged) {
+            for (String name : List.of("new", "existing")) {
+                assertThatThrownBy(() -> await(a.read(position.format(), 1, subscription(name))))
+                        .hasCauseInstanceOf(WampException.class);
+            }
+        }
+
+        assertThat(storedSubscriptions()).isEqualTo(1);
+        assertThat(ids(await(a.read(null, 1, subscription("existing"))))).containsExactly(1L);
+    }
+
+    @Test
+    void groupsWritesOfDurableSubscriptions() {
+        startCluster(1, 100, false);
+        List<CompletableFuture<EventPage>> reads =
+                IntStream.range(0, 50)
+                        .mapToObj(i -> a.read(start, 1, subscription("s" + i)))
+                        .toList();
+
+        reads.forEach(this::await);
+
+        assertThat(storedSubscriptions()).isEqualTo(50);
+        assertThat(cluster.store.commits()).isEqualTo(2);
+    }
+
+    @Test
+    void expiresNoSubscriptionWhileMemberIsUnreachable() {
+        startCluster(1, 100, false);
+        await(a.read(start, 1, subscription("billing")));
+        cluster.store.setUnreachablePeers(Set.of("other"));
+        a.clockOffset = Duration.ofDays(8);
+        cluster.advance(Duration.ofSeconds(10));
+        assertThat(storedSubscriptions()).isEqualTo(1);
+
+        cluster.store.setUnreachablePeers(Set.of());
+        cluster.advance(Duration.ofSeconds(10));
+
+        assertThat(storedSubscriptions()).isZero();
+    }
+
+    @Test
     void treatsEveryOffsetWithinRecordAsGap() {
         startCluster(1, 100, false);
         publish(a, 1);
@@ -300,8 +539,8 @@ class EventLogServiceTest {
     @Test
     void reportsLagAndDeletesSubscriptionForOperators() {
         startCluster(2, 100, false);
-        Uri realm = SimulatedCluster.LOG.realm();
-        await(a.read(start, 1, new SubscriptionName(realm, 0, "test", "alice", "billing")));
+        Uri realm = LOG.realm();
+        await(a.read(start, 1, subscription("billing")));
         publish(a, 1, 2);
         publish(b, 3);
         cluster.advance(Duration.ofSeconds(10));

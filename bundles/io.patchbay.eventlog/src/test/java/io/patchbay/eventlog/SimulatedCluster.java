@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -53,9 +54,10 @@ final class SimulatedCluster implements AutoCloseable {
 
     final List<SimulatedNode> nodes = new ArrayList<>();
     final MemoryStore store = new MemoryStore();
+    final Set<String> removedNodes = new HashSet<>();
+    final HistoryRule rule;
     private final Map<Set<SimulatedNode>, InMemoryChannel> channels = new HashMap<>();
     private final Path root;
-    private final HistoryRule rule;
     private int directories;
 
     /** Lets each reading of the clock be a microsecond later than the one before. */
@@ -103,6 +105,11 @@ final class SimulatedCluster implements AutoCloseable {
         EventLogService service;
         Path directory = newDirectory();
         Duration clockOffset = Duration.ZERO;
+        boolean isMembershipBroken;
+
+        /** From the next start on, a new stream gets its directory, but no file in it. */
+        boolean isDiskFull;
+
         private int systemBoots;
 
         SimulatedNode(String name, ManualLoop loop) {
@@ -126,9 +133,8 @@ final class SimulatedCluster implements AutoCloseable {
                             Instant.ofEpochSecond(
                                             1_700_000_000, loop.nanoTime() + 1000 * clockReadings++)
                                     .plus(clockOffset);
-            service =
-                    new EventLogService(
-                            () -> settings, store, this, loop, clock, "boot" + systemBoots);
+            String bootId = isDiskFull ? "invalid/file" : "boot" + systemBoots;
+            service = new EventLogService(() -> settings, store, this, loop, clock, bootId);
             service.start();
             service.open(LOG, rule);
             service.retainOnly(Set.of(LOG));
@@ -168,6 +174,28 @@ final class SimulatedCluster implements AutoCloseable {
                 channel.freeze();
                 channel.other().freeze();
             }
+        }
+
+        /** Receives one message on a channel of its own, in the name of an unlinked node. */
+        void receive(ReplicationMessage message, SimulatedNode sender) {
+            var ignoresInput =
+                    new Peer.Listener() {
+                        @Override
+                        public void onMessage(Peer peer, ReplicationMessage received) {}
+
+                        @Override
+                        public void onClosed(Peer peer) {}
+                    };
+            InMemoryChannel channel =
+                    InMemoryChannel.open(
+                            sender.loop,
+                            end -> new Peer(end, name, ignoresInput),
+                            loop,
+                            end -> service.open(end, new Node(sender.name, 1), 0));
+            channel.sendLater(message.encode());
+            settle();
+            channel.disconnect();
+            settle();
         }
 
         void stop() {
@@ -222,6 +250,11 @@ final class SimulatedCluster implements AutoCloseable {
             }
         }
 
+        /** Returns the directories of the streams. */
+        List<Path> streams() throws IOException {
+            return LogDirectory.list(new LogDirectory(directory).of(Keys.ofLog(LOG)));
+        }
+
         void loseDisk() {
             kill();
             directory = newDirectory();
@@ -264,9 +297,17 @@ final class SimulatedCluster implements AutoCloseable {
         }
 
         @Override
+        public Set<String> removed() {
+            return removedNodes;
+        }
+
+        @Override
         public Set<String> members() {
+            if (isMembershipBroken) {
+                throw new IllegalStateException("expected by the test");
+            }
             return nodes.stream()
-                    .filter(node -> node != this)
+                    .filter(node -> node != this && !removedNodes.contains(node.name))
                     .map(node -> node.name)
                     .collect(Collectors.toSet());
         }

@@ -30,6 +30,7 @@ public final class MemoryStore implements LocalStore {
     private volatile int restores;
     private volatile Optional<StoreException> failure = Optional.empty();
     private volatile boolean isDiskFull;
+    private volatile Set<String> unreachablePeers = Set.of();
 
     @Override
     public RecordMap map(String name) {
@@ -72,6 +73,21 @@ public final class MemoryStore implements LocalStore {
     public synchronized void setDiskFull(boolean full) {
         isDiskFull = full;
         failure = Optional.empty();
+    }
+
+    /** Simulates members of a cluster with which this store is not synchronized. */
+    public void setUnreachablePeers(Set<String> names) {
+        unreachablePeers = names;
+    }
+
+    @Override
+    public Set<String> peerNames() {
+        return unreachablePeers;
+    }
+
+    @Override
+    public boolean isSyncedWith(String node) {
+        return !unreachablePeers.contains(node);
     }
 
     @Override

@@ -675,7 +675,7 @@ public final class Broker {
                 new Publication(Ids.random(), session, SubscriberFilter.ALL, Dict.EMPTY, message);
         publication.isQueued = true;
         if (!history.isEmpty()) {
-            history.append(publication, session); // a meta event cannot be refused
+            history.appendOrReportLoss(publication, session);
         }
         publication.fanOut(subscriptions);
         publication.setRemoteRealms(interested);

@@ -97,18 +97,12 @@ public final class EventHistory {
      *     accepted it. It must then not be dispatched, because readers would miss it without a gap
      */
     @Nullable CompletableFuture<Void> append(Publication publication, RouterSession publisher) {
-        List<LogId> matching = new ArrayList<>(1);
-        for (LogId log : logs) {
-            if (log.match().matches(log.uri(), publication.topic)) {
-                matching.add(log);
-            }
-        }
+        List<LogId> matching = logsMatching(publication.topic);
         if (matching.isEmpty()) {
             return COMPLETED;
         }
-        EventLogs service = binding.service();
         byte[] body = encode(publication);
-        if (service == null || body == null) {
+        if (body == null) {
             return null;
         }
         long bytes =
@@ -117,7 +111,7 @@ public final class EventHistory {
             return null;
         }
         CompletableFuture<Void> stored =
-                service.append(matching, publication.id, publication.topic, body);
+                binding.append(matching, publication.id, publication.topic, body);
         if (stored == null) {
             queuedEvents.release(bytes);
         } else {
@@ -125,6 +119,23 @@ public final class EventHistory {
             pendingWrites.add(stored, body.length, publisher);
         }
         return stored;
+    }
+
+    /** Appends an event that is dispatched in any case. If it is refused, readers get a gap. */
+    void appendOrReportLoss(Publication publication, RouterSession publisher) {
+        if (append(publication, publisher) == null) {
+            logsMatching(publication.topic).forEach(binding::reportLoss);
+        }
+    }
+
+    private List<LogId> logsMatching(Uri topic) {
+        List<LogId> matching = new ArrayList<>(1);
+        for (LogId log : logs) {
+            if (log.match().matches(log.uri(), topic)) {
+                matching.add(log);
+            }
+        }
+        return matching;
     }
 
     /** Returns the body of an event, or {@code null} if it is too large. */

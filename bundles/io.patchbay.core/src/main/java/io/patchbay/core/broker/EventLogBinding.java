@@ -3,13 +3,17 @@ package io.patchbay.core.broker;
 import io.patchbay.spi.history.EventLogs;
 import io.patchbay.spi.history.LogId;
 import io.patchbay.spi.realm.HistoryRule;
+import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.Format;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -30,9 +34,30 @@ public final class EventLogBinding {
     /** The logs whose rules were removed without a service. A new rule must not continue them. */
     private final Set<LogId> removed = new HashSet<>();
 
+    /**
+     * The events that were dispatched without a service: meta events, which cannot wait, and those
+     * whose publisher saw the service just before it stopped. They are charged to their realms.
+     */
+    private final List<QueuedEvent> backlog = new ArrayList<>();
+
+    /** The number of events that each log has missed, until a service is told. */
+    private final Map<LogId, Long> losses = new HashMap<>();
+
     private boolean areRealmsLoaded;
     private volatile @Nullable EventLogs service;
     private @Nullable CompletableFuture<Void> bound;
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record QueuedEvent(
+            List<LogId> logs,
+            long publication,
+            Uri topic,
+            byte[] body,
+            CompletableFuture<CompletableFuture<Void>> write) {
+        @Nullable CompletableFuture<Void> appendTo(EventLogs target) {
+            return target.append(logs, publication, topic, body);
+        }
+    }
 
     /**
      * @param formats returns the installed serializer with a name
@@ -45,6 +70,9 @@ public final class EventLogBinding {
         removed.forEach(added::delete);
         removed.clear();
         rules.forEach(added::open);
+        flushBacklog(added);
+        losses.forEach(added::reportLoss);
+        losses.clear();
         service = added;
         deleteUnknownLogs();
         if (bound != null) {
@@ -82,10 +110,63 @@ public final class EventLogBinding {
     synchronized void delete(LogId log) {
         EventLogs current = service;
         rules.remove(log);
+        losses.remove(log);
         if (current == null) {
             removed.add(log);
         } else {
             current.delete(log);
+        }
+    }
+
+    /**
+     * Like {@link EventLogs#append}, but holds the event while the service restarts.
+     *
+     * @return {@code null} if the wait for a service has timed out
+     */
+    @Nullable CompletableFuture<Void> append(
+            List<LogId> logs, long publication, Uri topic, byte[] body) {
+        EventLogs current = service;
+        CompletableFuture<Void> stored =
+                current == null ? null : current.append(logs, publication, topic, body);
+        return stored != null
+                ? stored
+                : appendWhenBound(
+                        new QueuedEvent(logs, publication, topic, body, new CompletableFuture<>()));
+    }
+
+    private synchronized @Nullable CompletableFuture<Void> appendWhenBound(QueuedEvent event) {
+        EventLogs current = service;
+        if (current != null) {
+            return event.appendTo(current);
+        }
+        if (whenBound().isDone()) {
+            return null;
+        }
+        backlog.add(event);
+        return event.write.thenCompose(Function.identity());
+    }
+
+    /** Passes the backlog to a service, or gives it up without one. */
+    private synchronized void flushBacklog(@Nullable EventLogs target) {
+        for (QueuedEvent event : backlog) {
+            CompletableFuture<Void> stored = target == null ? null : event.appendTo(target);
+            if (stored == null) {
+                event.logs.forEach(this::reportLoss);
+                event.write.cancel(false);
+            } else {
+                event.write.complete(stored);
+            }
+        }
+        backlog.clear();
+    }
+
+    /** Reports that an event has reached subscribers, but not the log. */
+    synchronized void reportLoss(LogId log) {
+        EventLogs current = service;
+        if (current == null) {
+            losses.merge(log, 1L, Long::sum);
+        } else {
+            current.reportLoss(log, 1);
         }
     }
 
@@ -106,7 +187,8 @@ public final class EventLogBinding {
         }
         if (bound == null) {
             bound = new CompletableFuture<>();
-            bound.orTimeout(SERVICE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            bound.orTimeout(SERVICE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .whenComplete((done, timeout) -> flushBacklog(service));
         }
         return bound;
     }

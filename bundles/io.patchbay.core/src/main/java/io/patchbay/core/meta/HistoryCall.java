@@ -6,6 +6,7 @@ import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionMemory;
 import io.patchbay.spi.history.EventReader;
 import io.patchbay.spi.history.LoggedEvent;
+import io.patchbay.spi.realm.Quota;
 import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
@@ -71,6 +72,11 @@ final class HistoryCall {
             @Override
             public boolean tryReserve(long bytes) {
                 return HistoryCall.this.tryReserve(bytes);
+            }
+
+            @Override
+            public void onQuotaExceeded(Quota quota) {
+                caller.loop().execute(() -> caller.quota().countRefusal(quota));
             }
         };
     }

@@ -2,6 +2,7 @@ package io.patchbay.core.meta;
 
 import static io.patchbay.core.meta.MetaCallException.invalidArgument;
 
+import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.history.LogId;
@@ -82,11 +83,13 @@ final class HistoryReadArguments {
                     WampError.NOT_AUTHORIZED,
                     "a durable subscription belongs to a user, but this session is anonymous");
         }
+        Authentication verified = user.authentication();
         return new SubscriptionName(
                 caller.realm(),
                 caller.policy().security().generation(),
                 user.authprovider(),
                 user.authid(),
+                verified == null ? "" : verified.account(),
                 text);
     }
 }

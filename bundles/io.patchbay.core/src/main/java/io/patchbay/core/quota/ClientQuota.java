@@ -98,6 +98,11 @@ final class ClientQuota implements SessionQuota {
         return realm.tryAcquire(perRealm) ? null : refuse(perRealm);
     }
 
+    @Override
+    public void countRefusal(Quota quota) {
+        refuse(quota);
+    }
+
     private String refuse(Quota quota) {
         return realm.onRefused(quota, this, loop.nanoTime());
     }

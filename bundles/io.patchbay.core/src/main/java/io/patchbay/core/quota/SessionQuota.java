@@ -1,6 +1,7 @@
 package io.patchbay.core.quota;
 
 import io.patchbay.core.runtime.FlowControlled;
+import io.patchbay.spi.realm.Quota;
 
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,9 @@ public interface SessionQuota {
     }
 
     default void releaseRegistration() {}
+
+    /** Counts a refusal by a quota that is enforced elsewhere. */
+    default void countRefusal(Quota quota) {}
 
     /** Returns whether input has to be charged. */
     default boolean isRateLimited() {

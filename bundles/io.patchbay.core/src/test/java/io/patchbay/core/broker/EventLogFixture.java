@@ -26,7 +26,8 @@ final class EventLogFixture implements AutoCloseable {
     private final MemoryStore store = new MemoryStore();
     private final List<EventLogService> services = new ArrayList<>();
 
-    private record Alone(String self, Set<String> members, Set<String> reachable)
+    private record Alone(
+            String self, Set<String> members, Set<String> removed, Set<String> reachable)
             implements Membership {}
 
     EventLogFixture(RouterKit kit, Path directory) {
@@ -56,7 +57,7 @@ final class EventLogFixture implements AutoCloseable {
                     new EventLogService(
                             () -> settings,
                             store,
-                            new Alone(name, Set.of(), Set.of()),
+                            new Alone(name, Set.of(), Set.of(), Set.of()),
                             loop,
                             () -> Instant.ofEpochSecond(1_700_000_000, loop.nanoTime()),
                             "boot");

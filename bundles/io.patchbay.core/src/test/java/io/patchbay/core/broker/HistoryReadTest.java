@@ -2,14 +2,18 @@ package io.patchbay.core.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.api.auth.AuthOutcome;
+import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.WampException;
 import io.patchbay.core.RouterKit;
+import io.patchbay.core.ScriptedAuth;
 import io.patchbay.spi.history.EventLogs;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.ValueReader;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -19,16 +23,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /** Tests {@code wamp.history.*} with the real event logs. */
 class HistoryReadTest {
     private static final String READ = "wamp.history.read";
     private static final String TOPIC = "com.example.orders";
+    private static final String ON_JOIN = "wamp.session.on_join";
     private static final String RULE = "'history': [{'uri': 'com.example.', 'match': 'prefix'}]";
 
     private final RouterKit kit = new RouterKit(2);
@@ -188,6 +196,65 @@ class HistoryReadTest {
     }
 
     @Test
+    void recordsMetaEventsWhileLogsRestart() {
+        logs.configure("'history': [{'uri': 'wamp.session.on_join'}]");
+        call(alice, ON_JOIN);
+        String position = page(alice).position;
+        logs.stop();
+        kit.join();
+        logs.start();
+
+        call(alice, ON_JOIN, "after", position);
+        assertThat(page(alice).values).hasSize(1);
+    }
+
+    @Test
+    void reportsGapForMetaEventThatLogRefuses() {
+        logs.configure("'history': [{'uri': 'wamp.session.on_join'}]");
+        call(alice, ON_JOIN);
+        String position = page(alice).position;
+        EventLogs service = kit.eventLogs().service();
+        InvocationHandler refusesEvents =
+                (proxy, method, args) ->
+                        method.getName().equals("append") ? null : method.invoke(service, args);
+        kit.eventLogs()
+                .bind(
+                        (EventLogs)
+                                Proxy.newProxyInstance(
+                                        getClass().getClassLoader(),
+                                        new Class<?>[] {EventLogs.class},
+                                        refusesEvents));
+        kit.join();
+        kit.eventLogs().bind(service);
+
+        call(alice, ON_JOIN, "after", position);
+        assertThat(alice.next(Message.Error.class).error()).isEqualTo(EventLogs.GAP);
+    }
+
+    @Test
+    void reportsGapForEventThatIsTooDeepForResult() {
+        String position = read(alice).position;
+        Object deepest = "x";
+        for (int depth = 2; depth < ValueReader.MAX_DEPTH; depth++) {
+            deepest = List.of(deepest);
+        }
+        publish(1L, deepest, 2L);
+
+        for (TestClient reader : List.of(alice, kit.join(0, RouterKit.JSON))) {
+            Page before = read(reader, "after", position);
+            Message.Error gap = error(reader, "after", before.position);
+
+            assertThat(before.values).containsExactly(1L);
+            assertThat(gap.error()).isEqualTo(EventLogs.GAP);
+            assertThat(read(reader, "after", gap.payload().kwargs().get("oldest")).values)
+                    .containsExactly(2L);
+            reader.call("wamp.subscription.get_events", reader.subscribe(TOPIC));
+            assertThat(reader.next(Message.Error.class).error())
+                    .isEqualTo(WampError.PAYLOAD_SIZE_EXCEEDED);
+        }
+    }
+
+    @Test
     void appliesAudienceOfLiveEvents() {
         TestClient bob = kit.joinAs(0, "bob", "guest");
         String position = read(alice).position;
@@ -228,7 +295,7 @@ class HistoryReadTest {
 
         assertThat(first.values).containsExactly("a".repeat(1200));
         assertThat(second.values).containsExactly("b".repeat(1200));
-        assertThat(tooLarge.error()).isEqualTo(WampError.PAYLOAD_SIZE_EXCEEDED);
+        assertThat(tooLarge.error()).isEqualTo(EventLogs.GAP);
         assertThat(read(small, "after", tooLarge.payload().kwargs().get("position")).values)
                 .containsExactly("d");
     }
@@ -292,6 +359,38 @@ class HistoryReadTest {
         assertThat(error(alice, "name", "billing").error()).isEqualTo(EventLogs.GAP);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"user", "realm"})
+    void hidesDurableSubscriptionAfterRecreation(String recreated) {
+        String withUser = RULE + ", 'users': [{'username': 'joe'}]";
+        logs.configure(withUser);
+        read(joinAsUser("joe"), "name", "billing", "start", "latest");
+        read(joinAsUser("joe"), "name", "billing", "wait", 0L);
+
+        if (recreated.equals("user")) {
+            logs.configure(RULE);
+        } else {
+            kit.realms(RouterKit.OPEN_REALM.replace(RouterKit.REALM, "other"));
+        }
+        logs.configure(withUser);
+
+        Message.Error gap = error(joinAsUser("joe"), "name", "billing");
+        assertThat(gap.payload().args().getFirst()).asString().contains("does not exist");
+    }
+
+    private TestClient joinAsUser(String username) {
+        AuthOutcome outcome = new AuthOutcome.Accepted(Identity.ofUser(username, "ticket"));
+        var accepted = CompletableFuture.completedStage(outcome);
+        kit.addAuthMethod("ticket", new ScriptedAuth(() -> accepted, signature -> accepted));
+        TestClient client = kit.connect();
+        client.join(
+                RouterKit.REALM,
+                TestClient.ALL_ROLES
+                        .with("authmethods", List.of("ticket"))
+                        .with("authid", username));
+        return client;
+    }
+
     @Test
     void expiresOnlyUnusedDurableSubscriptions() {
         read(alice, "name", "unused", "start", "latest");
@@ -320,6 +419,11 @@ class HistoryReadTest {
                 .containsExactly("realm quota exceeded: user_durable_subscriptions_max is 1");
         assertThat(ofRealm.payload().args())
                 .containsExactly("realm quota exceeded: durable_subscriptions_max is 2");
+        assertThat(kit.realm().quotas().report().get("exceeded"))
+                .isEqualTo(
+                        Map.of(
+                                "durable_subscriptions_max", Map.of("refused", 1L),
+                                "user_durable_subscriptions_max", Map.of("refused", 1L)));
     }
 
     @Test

@@ -46,6 +46,9 @@ public interface EventLogs {
     @Nullable CompletableFuture<Void> append(
             List<LogId> logs, long publication, Uri topic, byte[] body);
 
+    /** Makes the readers of a log get a gap, because events were dispatched but not appended. */
+    void reportLoss(LogId log, long events);
+
     /**
      * Reads the events after a position. Canceling the future ends the wait.
      *

@@ -1,5 +1,7 @@
 package io.patchbay.spi.history;
 
+import io.patchbay.spi.realm.Quota;
+
 import org.osgi.annotation.versioning.ConsumerType;
 
 /** The client for which a log is read. Called on the thread of the logs; must not block. */
@@ -10,4 +12,7 @@ public interface EventReader {
 
     /** Charges a result to the client's memory. The request fails if this returns false. */
     boolean tryReserve(long bytes);
+
+    /** Called when a quota refuses the client's durable subscription. */
+    default void onQuotaExceeded(Quota quota) {}
 }

@@ -11,9 +11,9 @@ public enum Quota {
     /** The subscriptions of one session. */
     SESSION_SUBSCRIPTIONS("session_subscriptions_max"),
     /** The durable subscriptions of the realm in the whole cluster; 10000 if it is not set. */
-    DURABLE_SUBSCRIPTIONS("durable_subscriptions_max"),
+    DURABLE_SUBSCRIPTIONS("durable_subscriptions_max", 10_000),
     /** The durable subscriptions of one user in the whole cluster; 100 if it is not set. */
-    USER_DURABLE_SUBSCRIPTIONS("user_durable_subscriptions_max"),
+    USER_DURABLE_SUBSCRIPTIONS("user_durable_subscriptions_max", 100),
     /** The registrations of all sessions. A shared procedure counts once per callee. */
     REGISTRATIONS("registrations_max"),
     /** The registrations of one session. */
@@ -28,9 +28,19 @@ public enum Quota {
     SESSION_BYTE_RATE("session_bytes_per_s");
 
     private final String key;
+    private final long defaultLimit;
 
     Quota(String key) {
+        this(key, RealmQuotas.UNLIMITED);
+    }
+
+    Quota(String key, long defaultLimit) {
         this.key = key;
+        this.defaultLimit = defaultLimit;
+    }
+
+    long defaultLimit() {
+        return defaultLimit;
     }
 
     /** Returns the name used in realm definitions, errors and metrics. */

@@ -23,10 +23,10 @@ public record RealmQuotas(Map<Quota, Long> limits) {
                 });
     }
 
-    /** Returns the limit, or {@link #UNLIMITED} if it is not set. */
+    /** Returns the limit, or the default of the quota, which is mostly {@link #UNLIMITED}. */
     public long limit(Quota quota) {
         Long limit = limits.get(quota);
-        return limit == null ? UNLIMITED : limit;
+        return limit == null ? quota.defaultLimit() : limit;
     }
 
     /** Returns these quotas with unset limits taken from the prototype. */

@@ -110,6 +110,11 @@ public interface Store {
         return Set.of();
     }
 
+    /** Returns the names of the nodes that were removed from the cluster and have not rejoined. */
+    default Set<String> removedNodeNames() {
+        return Set.of();
+    }
+
     /**
      * Returns an opaque name for the latest change of a record, for {@link #hasReceived} on other
      * nodes. Empty if the record is not replicated.

@@ -176,6 +176,11 @@ final class ReplicatedStore implements Store {
     }
 
     @Override
+    public Set<String> removedNodeNames() {
+        return Replica.members(new LocalReplicaStorage(local)).removed();
+    }
+
+    @Override
     public String version(String map, String key) {
         return new RecordReceipts(new LocalReplicaStorage(local)).version(map, key);
     }
