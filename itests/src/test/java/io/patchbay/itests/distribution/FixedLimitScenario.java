@@ -28,6 +28,7 @@ enum FixedLimitScenario {
     GATEWAY_RATE_LIMITS("noisy", 10_000, FixedLimitScenario::fillRateLimits),
     GATEWAY_TUNNELS("noisy", 3000, FixedLimitScenario::stallTunnels),
     HISTORY_WRITES("durable", 400, (flood, fixture) -> publish(flood, "durable", 1_000_000)),
+    STORE_WRITES("durable", 300, FixedLimitScenario::churnDurableSubscriptions),
     STORED_RECORDS("noisy", 1000, FixedLimitScenario::addUsers),
     WEBHOOK_QUEUES("noisy", 400, FixedLimitScenario::publishToStalledWebhook),
     KAFKA_RECORDS("noisy", 400, FixedLimitScenario::publishThroughKafka),
@@ -282,6 +283,27 @@ enum FixedLimitScenario {
         byte[] record = ByteBuffer.allocate(5).putInt(1, (int) id).array();
         return "[16,%d,{},\"avro\",[\"\\u0000%s\"]]"
                 .formatted(id, Base64.getEncoder().encodeToString(record));
+    }
+
+    /** A client's cheapest writes to the store. A round is one batch, which awaits no result. */
+    private static void churnDurableSubscriptions(Flood flood, FixedLimitFixture fixture) {
+        String create =
+                "[48,%d,{},\"wamp.history.read\",[\"durable\"],{\"name\":\"s%d\",\"after\":\"latest\"}]";
+        String delete = "[48,%d,{},\"wamp.history.unsubscribe\",[\"s%d\"]]";
+        flood.repeat(
+                4,
+                () -> {
+                    try (Peer peer = flood.joinAsUser().discardInput()) {
+                        while (true) {
+                            peer.send(
+                                    1000,
+                                    id ->
+                                            (id / 100 % 2 == 0 ? create : delete)
+                                                    .formatted(id, id % 100));
+                            flood.countRound();
+                        }
+                    }
+                });
     }
 
     private static void addUsers(Flood flood, FixedLimitFixture fixture) throws Exception {

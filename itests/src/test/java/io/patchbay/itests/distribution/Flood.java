@@ -164,6 +164,18 @@ final class Flood implements AutoCloseable {
         return peer;
     }
 
+    /** Like {@link #join}, with a password. */
+    Peer joinAsUser() throws IOException {
+        Peer peer = rawSocket();
+        String login = "{\"authmethods\":[\"password\"],\"authid\":\"%s\",\"roles\"";
+        peer.ask(hello().replace("{\"roles\"", login.formatted(OverloadScenario.USER)));
+        if (!peer.ask("[5,\"" + OverloadScenario.PASSWORD + "\",{}]").startsWith("[2,")) {
+            peer.close();
+            throw new IOException("the session was refused");
+        }
+        return peer;
+    }
+
     String hello() {
         return """
                [1,"%s",{"roles":{"publisher":{},"subscriber":{},"callee":{"features":\

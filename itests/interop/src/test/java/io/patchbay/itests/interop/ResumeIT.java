@@ -95,6 +95,7 @@ class ResumeIT {
 
         proxy.setTargetPort(nodes.getLast().port("http-public"));
         publishWhileReadersAreAway();
+        updateEventLogUnderLoad(nodes.getLast());
         for (int i = 0; i < nodes.size(); i++) {
             restartUnderLoad(i, RunningRouter::terminate);
         }
@@ -180,6 +181,20 @@ class ResumeIT {
         node.restart(Map.of("PATCHBAY_CLUSTER_SEEDS", seeds()));
         publisher.connect(node);
         moveReadersTo(node);
+    }
+
+    /** Replaces the bundle on the node of the readers, which must refuse no publication. */
+    private void updateEventLogUnderLoad(RunningRouter node) throws IOException {
+        node.deployWithVersion("io.patchbay.eventlog", "0.1.99");
+        eventually()
+                .pollInterval(Duration.ofMillis(50))
+                .until(
+                        () -> {
+                            publishers.get(nodes.indexOf(node)).publish(BATCH);
+                            return node.log().contains("Updated bundle");
+                        });
+        publishBatches();
+        assertComplete();
     }
 
     private void moveReadersTo(RunningRouter node) throws IOException {

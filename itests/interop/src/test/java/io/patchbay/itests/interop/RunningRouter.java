@@ -5,9 +5,13 @@ import io.patchbay.testsupport.TestCertificate;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.jar.JarFile;
+import java.util.stream.Stream;
 
 /**
  * The built distribution, started by its script in a separate base directory, with all transports
@@ -52,6 +56,27 @@ final class RunningRouter extends RouterLauncher {
     void restart(Map<String, String> environment) throws IOException {
         environment.forEach(this::setEnv);
         launch(READY);
+    }
+
+    /** Replaces a shipped bundle with a copy that has another version. */
+    void deployWithVersion(String bundle, String version) throws IOException {
+        Path jar = base().resolve(bundle + ".jar");
+        try (Stream<Path> files = Files.walk(home())) {
+            Files.copy(
+                    files.filter(file -> file.getFileName().toString().startsWith(bundle + "-"))
+                            .findFirst()
+                            .orElseThrow(),
+                    jar);
+        }
+        try (FileSystem entries = FileSystems.newFileSystem(jar)) {
+            Path manifest = entries.getPath(JarFile.MANIFEST_NAME);
+            String header = "Bundle-Version: ";
+            Files.writeString(
+                    manifest,
+                    Files.readString(manifest).replaceFirst(header + ".*", header + version));
+        }
+        Files.move(
+                jar, Files.createDirectories(base().resolve("deploy")).resolve(jar.getFileName()));
     }
 
     private void configure() throws IOException {
