@@ -482,7 +482,8 @@ public final class Broker {
     private static void acknowledge(
             RequestValidator validator, Published published, CompletableFuture<Void> stored) {
         RouterSession session = validator.session();
-        if (stored.isDone() && !stored.isCompletedExceptionally()) {
+        // A write that is already done must not overtake the queued responses to earlier ones.
+        if (stored == EventHistory.COMPLETED) {
             session.send(published);
             validator.trace().step(TraceStep.Kind.ANSWERED, "published");
             return;

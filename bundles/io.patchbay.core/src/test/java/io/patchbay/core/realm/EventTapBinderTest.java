@@ -114,6 +114,29 @@ class EventTapBinderTest {
     }
 
     @Test
+    void acknowledgesInTheOrderOfStorage() {
+        var first = new CompletableFuture<Void>();
+        taps.openTap(
+                OWNER,
+                Uri.of(RouterKit.REALM),
+                MatchPolicy.EXACT,
+                Uri.of(TOPIC),
+                (publication, details, payload) -> {
+                    if (payload.args().contains("second")) {
+                        first.complete(null); // both are stored before the broker looks
+                    }
+                    return first;
+                });
+        TestClient publisher = publish(ACKNOWLEDGE, "first");
+
+        publisher.publish(TOPIC, ACKNOWLEDGE, Payload.of("second"));
+
+        assertThat(publisher.received(Message.Published.class))
+                .map(Message.Published::request)
+                .containsExactly(1L, 2L);
+    }
+
+    @Test
     void reportsAnInvalidTopic() {
         assertThat(open(RouterKit.REALM, "a..b").error().orElseThrow()).contains("invalid URI");
     }
