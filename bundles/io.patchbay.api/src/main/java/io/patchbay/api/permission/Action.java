@@ -24,7 +24,12 @@ public enum Action {
     /** A user calls a management procedure that installs, removes or rolls back a bundle. */
     DEPLOY("patchbay.deploy"),
     /** A user sees the arguments of other sessions' messages in a trace. */
-    READ_PAYLOADS("patchbay.read_payloads");
+    READ_PAYLOADS("patchbay.read_payloads"),
+    /**
+     * The relay of another router receives events that are addressed to other clients, and copies
+     * retained events. No client has it while security is disabled.
+     */
+    RELAY("patchbay.relay");
 
     private final String permission;
 

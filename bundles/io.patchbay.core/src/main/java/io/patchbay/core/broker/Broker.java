@@ -382,6 +382,10 @@ public final class Broker {
             restoreRetained(validator, message, options, details, publication);
             return;
         }
+        if (options.retain() && message.options().has(RelayOptions.RETAINED_AGE)) {
+            copyRetained(validator, message, options, details, publication);
+            return;
+        }
         CompletableFuture<Void> historyWrite =
                 history.isEmpty() ? EventHistory.COMPLETED : history.append(publication, session);
         if (historyWrite == null) {
@@ -425,6 +429,49 @@ public final class Broker {
         if (replacesRestoredEvent) {
             time = Math.max(time, newest + 1);
         }
+        retainOnAllNodes(validator, message, options, details, publication, time);
+    }
+
+    /** Retains another router's event with its age, so that it replaces only older events. */
+    private void copyRetained(
+            RequestValidator validator,
+            Publish message,
+            PublishOptions options,
+            Dict details,
+            Publication publication) {
+        RouterSession session = validator.session();
+        if (!RelayedEvent.isAuthorized(session, message.topic())) {
+            validator.reject(
+                    WampError.NOT_AUTHORIZED,
+                    Action.RELAY.permission() + " on '" + message.topic() + "' is not granted");
+            return;
+        }
+        long age = message.options().integer(RelayOptions.RETAINED_AGE, 0);
+        long now = session.context().clock().nextAfter(0);
+        long time = now - Math.clamp(age, 0, now - 1);
+        if (mayBeEcho(message.topic(), details)) {
+            time = 1; // older than the original
+        }
+        retainOnAllNodes(validator, message, options, details, publication, time);
+    }
+
+    /**
+     * Returns whether a copy may stem from this router's own event. It would then appear to be
+     * newer than that, and a restarted relay does not recognize its former ID in the path.
+     */
+    private boolean mayBeEcho(Uri topic, Dict details) {
+        return details.get(RelayOptions.PATH) instanceof List<?> path
+                && path.size() > 1
+                && retained.all(topic).stream().anyMatch(RetainedEvent::isOriginal);
+    }
+
+    private void retainOnAllNodes(
+            RequestValidator validator,
+            Publish message,
+            PublishOptions options,
+            Dict details,
+            Publication publication,
+            long time) {
         retain(validator.session().counters(), message, options, time, publication);
         publication.setRemoteRealms(peers.remoteRealms());
         Dict forwarded = options.forwarded(message.options(), details, time);

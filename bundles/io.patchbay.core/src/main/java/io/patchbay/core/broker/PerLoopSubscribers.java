@@ -85,7 +85,7 @@ final class PerLoopSubscribers {
 
     private static boolean isEligible(Subscriber subscriber, Publication publication) {
         return subscriber.isRelay
-                ? RelayedEvent.isEligible(subscriber.session, publication)
+                ? RelayedEvent.isEligible(subscriber.session, publication.topic, publication.filter)
                 : publication.isEligible(subscriber.session);
     }
 }

@@ -1,5 +1,6 @@
 package io.patchbay.core.broker;
 
+import io.patchbay.support.client.RelayOptions;
 import io.patchbay.support.memory.SizeEstimator;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
@@ -85,13 +86,22 @@ record RetainedEvent(
         if (isTombstone()) {
             options.put(PublishOptions.RETAINED_CLEAR, true);
         } else if (mode == RetainMode.EXPIRING) {
-            options.put(
-                    PublishOptions.RETAINED_TTL, Duration.ofNanos(deadline - now).toSeconds() + 1);
+            options.put(PublishOptions.RETAINED_TTL, remainingSeconds(now));
         }
         if (!details.isEmpty()) {
             options.put(PublishOptions.DETAILS, details.asMap());
         }
         return new Publish(publication, Dict.of(options), topic, payload);
+    }
+
+    /** Returns the time to live of an expiring event, rounded up. */
+    long remainingSeconds(long now) {
+        return Duration.ofNanos(deadline - now).toSeconds() + 1;
+    }
+
+    /** Returns whether a client of this router published the event, rather than a relay. */
+    boolean isOriginal() {
+        return !isTombstone() && !details.has(RelayOptions.PATH);
     }
 
     /** Returns the EVENT message for the given subscription. */

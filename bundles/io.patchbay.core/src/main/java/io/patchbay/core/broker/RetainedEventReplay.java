@@ -59,6 +59,10 @@ final class RetainedEventReplay {
 
     /** Delivers the topic's latest retained event for which the session is eligible, if any. */
     static void deliverLatest(RetainedEvents events, Uri topic, Subscriber subscriber) {
+        if (subscriber.isRelay) {
+            deliverToRelay(events, topic, subscriber);
+            return;
+        }
         RouterSession session = subscriber.session;
         RetainedEvent latest = events.latest(topic, session, session.loop().nanoTime());
         if (latest != null) {
@@ -67,6 +71,21 @@ final class RetainedEventReplay {
                             new EncodedEvent(latest.toEvent(subscriber.subscription), null),
                             session,
                             RequestTrace.NONE);
+        }
+    }
+
+    /** A relay needs the events for all audiences. */
+    private static void deliverToRelay(RetainedEvents events, Uri topic, Subscriber subscriber) {
+        RouterSession relay = subscriber.session;
+        for (RetainedEvent event : events.all(topic).reversed()) {
+            if (!event.isExpired(relay.loop().nanoTime())
+                    && RelayedEvent.isEligible(relay, topic, event.filter())) {
+                relay.queue()
+                        .deliver(
+                                RelayedEvent.ofRetained(subscriber, event),
+                                relay,
+                                RequestTrace.NONE);
+            }
         }
     }
 }

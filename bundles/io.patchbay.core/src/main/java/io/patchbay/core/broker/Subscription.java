@@ -51,6 +51,11 @@ public final class Subscription extends RegistryEntry {
         return localSubscriberCount == 0 && !historyEnabled;
     }
 
+    /** Returns whether a history rule has this pattern. */
+    public boolean hasHistory() {
+        return historyEnabled;
+    }
+
     /** Requires the registry entry lock. */
     void setHistoryEnabled(boolean enabled) {
         historyEnabled = enabled;

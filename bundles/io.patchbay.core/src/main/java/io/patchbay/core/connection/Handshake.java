@@ -21,6 +21,7 @@ import io.patchbay.spi.realm.LoginAttempt;
 import io.patchbay.spi.realm.LoginRejectedException;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.realm.RealmSecurity;
+import io.patchbay.support.client.RelayOptions;
 import io.patchbay.support.log.ClientFailure;
 import io.patchbay.support.metrics.LatencyHistogramFamily;
 import io.patchbay.support.plugin.PluginGuard;
@@ -473,6 +474,10 @@ public final class Handshake {
         return realm == null
                 ? service.realms.find(requestedRealm).map(Realm::uri).orElse(null)
                 : realm.uri();
+    }
+
+    boolean asksForRelayOptions() {
+        return Boolean.TRUE.equals(hello.details().get(RelayOptions.REQUEST));
     }
 
     private @Nullable String claimedAuthid() {

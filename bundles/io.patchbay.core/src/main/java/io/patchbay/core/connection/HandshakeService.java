@@ -6,6 +6,7 @@ import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.core.realm.RealmRegistry;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.deploy.Deployment;
+import io.patchbay.support.client.RelayOptions;
 import io.patchbay.support.log.SecurityEventLog;
 import io.patchbay.support.metrics.LatencyHistogramFamily;
 import io.patchbay.support.plugin.Providers;
@@ -146,6 +147,9 @@ public final class HandshakeService {
         details.put("authprovider", identity.authprovider());
         if (!identity.authextra().isEmpty()) {
             details.put("authextra", identity.authextra().asMap());
+        }
+        if (handshake.asksForRelayOptions()) {
+            details.put(RelayOptions.REQUEST, true);
         }
         return Dict.of(details);
     }

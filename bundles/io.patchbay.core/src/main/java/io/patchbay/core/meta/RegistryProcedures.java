@@ -1,5 +1,6 @@
 package io.patchbay.core.meta;
 
+import io.patchbay.core.broker.Subscription;
 import io.patchbay.core.dealer.Registration;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmSession;
@@ -7,6 +8,7 @@ import io.patchbay.core.registry.UriPattern;
 import io.patchbay.core.registry.UriRegistry;
 import io.patchbay.core.remote.RegistryEntry;
 import io.patchbay.core.remote.RouteSummary;
+import io.patchbay.support.client.RelayOptions;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
@@ -99,6 +101,8 @@ abstract class RegistryProcedures<E extends RegistryEntry> {
         details.put("match", entry.match().wireName());
         if (entry instanceof Registration registration) {
             details.put("invoke", registration.policy().wireName());
+        } else if (entry instanceof Subscription subscription && subscription.hasHistory()) {
+            details.put(RelayOptions.HAS_HISTORY, true);
         }
         return details;
     }

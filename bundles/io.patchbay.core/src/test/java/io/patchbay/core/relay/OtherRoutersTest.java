@@ -15,6 +15,7 @@ import io.patchbay.wamp.WampError;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import java.time.Duration;
@@ -240,6 +241,32 @@ class OtherRoutersTest {
                 .allMatch(error -> error.error().equals(WampError.FEATURE_NOT_SUPPORTED));
         assertThat(remote.received).isEmpty();
         assertThat(link.counters().rejected.sum()).isEqualTo(5);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"payload_passthru_mode, 0", "payload_transparency, 1"})
+    void sendsOpaquePayloadOnlyWithPayloadTransparency(String feature, int forwarded) {
+        var broker = Map.of("features", Map.of(feature, true));
+        remote.welcome = Dict.of("roles", Map.of("broker", broker));
+        relay("out");
+        remote.received.clear();
+
+        Payload encrypted = Payload.of(List.of(new byte[] {1}), Map.of());
+        client.publish(URI, Dict.of("enc_algo", "cryptobox"), encrypted);
+
+        assertThat(remote.received(Message.Publish.class)).hasSize(forwarded);
+    }
+
+    @Test
+    void copiesNoRetainedEventsBecauseTheyWouldBeDispatched() {
+        var broker = Map.of("features", Map.of("event_retention", true));
+        remote.welcome = Dict.of("roles", Map.of("broker", broker));
+        client.publish(URI, Dict.of("retain", true), Payload.EMPTY);
+
+        relay("both");
+
+        assertThat(remote.received(Message.Publish.class))
+                .noneMatch(message -> message.topic().toString().equals(URI));
     }
 
     @Test

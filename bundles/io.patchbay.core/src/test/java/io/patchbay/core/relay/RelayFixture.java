@@ -28,6 +28,10 @@ import java.util.function.Function;
 
 /** A test fixture of independent routers whose realms are connected by relays. */
 final class RelayFixture implements AutoCloseable {
+    /** The open realm, in which every client may also act as a relay. */
+    static final String RELAY_REALM =
+            RouterKit.OPEN_REALM.replace("\"wamp.call\",", "\"wamp.call\", \"patchbay.relay\",");
+
     private static final int LOOPS = 2;
 
     private static int defaultNodes = 1;
@@ -128,6 +132,14 @@ final class RelayFixture implements AutoCloseable {
     /** Returns the router's node that runs and accepts relays. */
     RouterKit router(int index) {
         return routers.get(index).getFirst();
+    }
+
+    void setRealms(int router, String json) {
+        routers.get(router).forEach(node -> node.realms(json));
+    }
+
+    void skewClock(int router, Duration skew) {
+        routers.get(router).forEach(node -> node.skewClock(skew));
     }
 
     TestClient client(int router) {

@@ -72,6 +72,7 @@ class RelayOptionsTest {
                 new Case("PUBLISH", "exclude exclude_authid exclude_authrole", this::excludes),
                 new Case("PUBLISH", "eligible eligible_authid eligible_authrole", this::admits),
                 new Case("PUBLISH", "retain _retained_ttl _retained_clear", this::retains),
+                new Case("PUBLISH", "retained_age", this::copiesRetainedEvents),
                 new Case("PUBLISH", "rkey", this::shardsEvents),
                 new Case("PUBLISH", PAYLOAD_OPTIONS, this::passesEventAttributes),
                 new Case("SUBSCRIBE", "match", this::matchesTopics),
@@ -270,7 +271,7 @@ class RelayOptionsTest {
         assertThat(bob.received()).isEmpty();
     }
 
-    /** On the remote router, the relay is a client that must be eligible itself. */
+    /** Without its permission, the relay must itself be eligible on the remote router. */
     private void admits() {
         TestClient alice = subscriber("alice", Dict.EMPTY);
         TestClient bob = subscriber("bob", Dict.EMPTY);
@@ -281,7 +282,38 @@ class RelayOptionsTest {
         publish(Dict.of("eligible_authrole", List.of("alice", "anonymous")));
 
         assertThat(alice.received()).hasSize(1);
+        routers.setRealms(1, RelayFixture.RELAY_REALM);
+        publish(Dict.of("eligible", List.of(alice.session())));
+        publish(Dict.of("eligible_authid", List.of("alice")));
+
+        assertThat(alice.received()).hasSize(2);
         assertThat(bob.received()).isEmpty();
+    }
+
+    private void copiesRetainedEvents() {
+        routers.setRealms(1, RelayFixture.RELAY_REALM);
+        routers.stopAll();
+        TestClient publisher = join(near, "publisher");
+        Dict retain = Dict.of("retain", true);
+        publisher.publish(URI, retain, Payload.of("public"));
+        publisher.publish(
+                URI,
+                retain.with("eligible_authid", List.of("alice")).with("_retained_ttl", 5L),
+                Payload.of("private"));
+        TestClient live = subscriber("alice", Dict.EMPTY);
+
+        routers.relay(0, 1, ROUTES, ROUTES);
+
+        assertThat(live.received()).isEmpty();
+        assertThat(retainedFor("bob")).isEqualTo("public");
+        assertThat(retainedFor("alice")).isEqualTo("private");
+        routers.advance(Duration.ofSeconds(7));
+        assertThat(retainedFor("alice")).isEqualTo("public");
+    }
+
+    private Object retainedFor(String name) {
+        TestClient late = subscriber(name, Dict.of("get_retained", true));
+        return late.next(Message.Event.class).payload().args().getFirst();
     }
 
     @Test

@@ -4,6 +4,7 @@ import static io.patchbay.core.relay.RelayFixture.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.core.RouterKit;
 import io.patchbay.relay.link.RealmLink;
 import io.patchbay.relay.link.RealmLink.State;
 import io.patchbay.testkit.TestClient;
@@ -174,6 +175,106 @@ class RelayTest {
         TestClient late = routers.client(1);
         late.subscribe(TOPIC, Dict.of("get_retained", true));
         assertThat(args(late.next(Message.Event.class))).containsExactly("last");
+    }
+
+    @Test
+    void retainsEventOfOverlappingRoutes() {
+        var retaining = Map.of("uri", "com.example.", "match", "prefix", "retain", true);
+        routers.relay(
+                0,
+                1,
+                List.of(),
+                List.of(
+                        route("com.", "prefix", "out"),
+                        retaining,
+                        route("..topic", "wildcard", "out")));
+
+        routers.client(0).publish(TOPIC, "last");
+
+        assertThat(args(retainedOn(1))).containsExactly("last");
+    }
+
+    private void retain(int router, String value) {
+        routers.client(router).publish(TOPIC, Dict.of("retain", true), Payload.of(value));
+        routers.settle();
+    }
+
+    private Message.Event retainedOn(int router) {
+        TestClient late = routers.client(router);
+        late.subscribe(TOPIC, Dict.of("get_retained", true));
+        return late.next(Message.Event.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1", "1, 0"})
+    void keepsTheNewerRetainedEventWhateverTheClocks(int older, int newer) {
+        routers.setRealms(1, RelayFixture.RELAY_REALM);
+        routers.skewClock(older, Duration.ofHours(1));
+        retain(older, "old");
+        routers.skewClock(older, Duration.ofHours(2));
+        retain(newer, "new");
+
+        relay();
+
+        assertThat(args(retainedOn(older))).containsExactly("new");
+        assertThat(args(retainedOn(newer))).containsExactly("new");
+    }
+
+    @Test
+    void doesNotReplaceRetainedEventWithItsOwnCopy() {
+        RealmLink link = relay();
+        retain(0, "original");
+        routers.stop(link);
+
+        relay();
+
+        assertThat(retainedOn(0).details().has("x_relay_path")).isFalse();
+    }
+
+    @Test
+    void restoresRetainedEventsAfterShortOutage() {
+        routers.setRealms(1, RelayFixture.RELAY_REALM);
+        RealmLink link = relay();
+        retain(0, "state");
+        routers.transport(link).cut();
+        routers.setRealms(1, "[]");
+        routers.setRealms(1, RelayFixture.RELAY_REALM);
+        routers.transport(link).restore();
+
+        routers.advance(Duration.ofSeconds(5));
+
+        assertThat(args(retainedOn(1))).containsExactly("state");
+    }
+
+    @Test
+    void reportsThatItMayNotCopyRetainedEvents() {
+        retain(0, "state");
+
+        RealmLink link = relay();
+
+        assertThat(link.currentError()).contains("patchbay.relay", "not_authorized");
+        TestClient late = routers.client(1);
+        late.subscribe(TOPIC, Dict.of("get_retained", true));
+        assertThat(late.received()).isEmpty();
+    }
+
+    @Test
+    void dynamicRouteKeepsForwardingToHistory() {
+        String rule = "\"history\": [{\"uri\": \"" + TOPIC + "\"}], \"sources\"";
+        routers.setRealms(1, RouterKit.OPEN_REALM.replace("\"sources\"", rule));
+        var dynamic = Map.of("uri", TOPIC, "direction", "both", "subscription", "dynamic");
+        RealmLink link = routers.relay(0, 1, List.of(), List.of(dynamic));
+        routers.client(0).subscribe(TOPIC);
+        TestClient visitor = routers.client(1);
+        visitor.subscribe(TOPIC);
+        visitor.disconnect();
+        routers.settle();
+
+        routers.client(0).publish(TOPIC, "for the history");
+        routers.settle();
+
+        assertThat(link.counters().out.events.sum()).isOne();
+        routers.setRealms(1, RouterKit.OPEN_REALM); // the rule holds a subscription
     }
 
     @Test

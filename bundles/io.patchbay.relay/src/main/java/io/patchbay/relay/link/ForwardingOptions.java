@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * the originator.
  */
 final class ForwardingOptions {
-    static final String PATH = "x_relay_path";
+    static final String PATH = RelayOptions.PATH;
     static final String ORIGIN = "x_forward_for";
 
     /** A path of this length is treated as a loop. */
@@ -31,7 +31,10 @@ final class ForwardingOptions {
 
     /** The remote router must not set other options, because the local session is trusted. */
     private static final List<String> PUBLISH_OPTIONS =
-            Stream.of(ELIGIBLE_LISTS, EXCLUDE_LISTS, List.of("retain", "_retained_ttl", "rkey"))
+            Stream.of(
+                            ELIGIBLE_LISTS,
+                            EXCLUDE_LISTS,
+                            List.of("retain", "_retained_ttl", RelayOptions.RETAINED_AGE, "rkey"))
                     .flatMap(List::stream)
                     .toList();
 

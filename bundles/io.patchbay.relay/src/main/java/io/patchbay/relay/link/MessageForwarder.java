@@ -1,5 +1,6 @@
 package io.patchbay.relay.link;
 
+import io.patchbay.support.client.RelayOptions;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
@@ -10,6 +11,7 @@ import io.patchbay.wamp.WampError;
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 
 /**
  * Forwards calls and events in one direction, preserving their order. Confined to the link's event
@@ -18,6 +20,9 @@ import java.util.concurrent.Executor;
 final class MessageForwarder {
     /** The size of the direct-mapped cache of recent publication IDs, indexed by their low bits. */
     private static final int DEDUPLICATION_SLOTS = 1024;
+
+    /** The subject of rejected copies in the {@link RejectionLog}. */
+    static final String COPYING = "copying retained events (permission patchbay.relay)";
 
     private final RelayClient source;
     private final RelayClient target;
@@ -79,12 +84,27 @@ final class MessageForwarder {
         return match.matches(pattern, lastUri) && !lastUri.isReserved() ? lastUri : null;
     }
 
-    /** Forwards an event once, even if it matches several subscriptions. */
-    void forwardEvent(Uri pattern, MatchPolicy match, boolean isRetained, Message.Event event) {
+    /** Returns whether both routers support copies of retained events. */
+    boolean copiesRetainedEvents() {
+        return source.features().copiesRetainedEvents() && target.features().copiesRetainedEvents();
+    }
+
+    /**
+     * Forwards an event once, even if it matches several subscriptions.
+     *
+     * @param isRetained tests whether a route retains all events of a topic
+     */
+    void forwardEvent(
+            Uri pattern, MatchPolicy match, Predicate<Uri> isRetained, Message.Event event) {
         Uri topic = resolveUri(pattern, match, event.details(), "topic");
-        if (topic == null
-                || topic.equals(RelayElection.TOPIC)
-                || isDuplicate(event.publication())) {
+        if (topic == null || topic.equals(RelayElection.TOPIC)) {
+            return;
+        }
+        if (event.details().dict(RelayOptions.DETAIL).has(RelayOptions.RETAINED_AGE)) {
+            copyRetained(topic, event);
+            return;
+        }
+        if (isDuplicate(event.publication())) {
             return;
         }
         Dict options = shared.options.forPublish(event.details());
@@ -92,7 +112,7 @@ final class MessageForwarder {
             shared.counters.looped.increment();
             return;
         }
-        Dict forwarded = isRetained ? options.with("retain", true) : options;
+        Dict forwarded = isRetained.test(topic) ? options.with("retain", true) : options;
         if (!offlineBuffer.isBuffering()) {
             publish(forwarded, topic, event.payload());
         } else {
@@ -101,6 +121,31 @@ final class MessageForwarder {
                     detached.length(), () -> publish(forwarded, topic, detached))) {
                 shared.counters.dropped.increment();
             }
+        }
+    }
+
+    /** Does not buffer the copy, because the relay requests all of them again after an outage. */
+    private void copyRetained(Uri topic, Message.Event event) {
+        Dict requested = shared.options.forPublish(event.details());
+        if (requested == null || ForwardingOptions.hasNoEligibleSubscriber(requested)) {
+            return;
+        }
+        Dict options = target.features().adaptPublish(requested);
+        if (options == null || !copiesRetainedEvents() || offlineBuffer.isBuffering()) {
+            return;
+        }
+        Dict acknowledged = options.with("acknowledge", true);
+        if (!target.request(
+                id -> new Message.Publish(id, acknowledged, topic, event.payload()),
+                this::onCopied)) {
+            shared.counters.dropped.increment();
+        }
+    }
+
+    private void onCopied(Message response) {
+        if (response instanceof Message.Error error) {
+            shared.counters.rejected.increment();
+            shared.rejections.add(COPYING, error.error());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.patchbay.relay.link;
 
+import io.patchbay.support.client.RelayOptions;
 import io.patchbay.wamp.IntegerCoercion;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
@@ -182,7 +183,7 @@ final class MetaApiWatcher {
         }
     }
 
-    /** Tracks the entry if it exists and has a member other than the relay. */
+    /** Tracks the entry if it exists and has a history or a member other than the relay. */
     private void refresh(long id) {
         query("get", Payload.of(id), response -> onFetched(id, response));
     }
@@ -193,7 +194,7 @@ final class MetaApiWatcher {
             checkResponse(error);
         } else if (!(firstResult(response) instanceof Map<?, ?> details)) {
             removeIfCertain(id, response);
-        } else if (isHeldByRelay(id)) {
+        } else if (isHeldByRelay(id) && !details.containsKey(RelayOptions.HAS_HISTORY)) {
             query(kind.listMembersProcedure, Payload.of(id), it -> onMembers(id, details, it));
         } else {
             put(id, details);

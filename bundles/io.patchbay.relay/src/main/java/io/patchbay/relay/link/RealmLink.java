@@ -325,8 +325,12 @@ public final class RealmLink {
         problems.clear(ProblemKind.RELAY_DOWN, name);
         currentError = "";
         LOG.info("Relay {} is connected to {}", name, relay.connectOptions());
+        rejectionLog.remove(MessageForwarder.COPYING);
         mirrors.open(isResumed);
         offlineBuffer.flush();
+        if (isResumed) {
+            mirrors.copyRetainedEvents();
+        }
         scheduleMirrorRetry();
     }
 

@@ -5,6 +5,7 @@ import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.relay.spec.RealmSpec;
+import io.patchbay.support.client.RelayOptions;
 import io.patchbay.support.client.WampClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
@@ -96,6 +97,7 @@ final class RemoteSession implements ConnectionHandler, WampClient.SessionHandle
         details.put("roles", ROLES);
         details.put("agent", agent);
         details.put("x_close_reason", true); // a relay reconnects after GOODBYE and ABORT too
+        details.put(RelayOptions.REQUEST, true);
         realm.authid().ifPresent(authid -> details.put("authid", authid));
         if (realm.cryptosign().isPresent()) {
             details.put("authmethods", List.of("cryptosign"));

@@ -6,6 +6,7 @@ import io.patchbay.support.client.RelayOptions;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Creates proxy registrations or subscriptions on one router for the entries on the other, and
@@ -22,6 +24,7 @@ final class RouteMirror {
     private final MirroredEntryKind kind;
     private final List<RelayRoute> routes;
     private final MessageForwarder forwarder;
+    private final Predicate<Uri> isRetained;
     private final Map<Key, Proxy> proxies = new LinkedHashMap<>();
 
     /** The proxies that each entry of the other router needs, by the entry's ID. */
@@ -43,6 +46,7 @@ final class RouteMirror {
         this.kind = kind;
         this.routes = routes;
         this.forwarder = forwarder;
+        this.isRetained = retainedTopics(routes);
         for (RelayRoute route : routes) {
             if (route.isStatic()) {
                 Proxy proxy = proxies.computeIfAbsent(keyOf(route), Proxy::new);
@@ -50,6 +54,17 @@ final class RouteMirror {
                 proxy.users++;
             }
         }
+    }
+
+    /** Decides by topic, because an event is forwarded for only one of overlapping routes. */
+    private static Predicate<Uri> retainedTopics(List<RelayRoute> routes) {
+        Predicate<Uri> isRetained = topic -> false;
+        for (RelayRoute route : routes) {
+            if (route instanceof RelayRoute.Topic topics && topics.retain()) {
+                isRetained = isRetained.or(topic -> route.match().matches(route.uri(), topic));
+            }
+        }
+        return isRetained;
     }
 
     private static Key keyOf(RelayRoute route) {
@@ -81,6 +96,18 @@ final class RouteMirror {
         generation = client().generation();
         proxies.values().forEach(proxy -> proxy.state = State.ABSENT);
         List.copyOf(proxies.values()).forEach(Proxy::update);
+    }
+
+    /** Repeats the existing subscriptions, so that the router sends its retained events again. */
+    void requestRetainedEvents() {
+        if (kind != MirroredEntryKind.SUBSCRIPTION || !forwarder.copiesRetainedEvents()) {
+            return;
+        }
+        for (Proxy proxy : List.copyOf(proxies.values())) {
+            if (proxy.state == State.PRESENT) {
+                client().request(proxy::createRequest, response -> {});
+            }
+        }
     }
 
     private boolean isOpen() {
@@ -171,7 +198,6 @@ final class RouteMirror {
 
     private final class Proxy implements RelayClient.EntryHandler {
         private final Key key;
-        private final boolean isRetained;
         private State state = State.ABSENT;
         private long id;
 
@@ -188,13 +214,6 @@ final class RouteMirror {
 
         Proxy(Key key) {
             this.key = key;
-            this.isRetained = routes.stream().anyMatch(route -> retains(route, key));
-        }
-
-        private static boolean retains(RelayRoute route, Key key) {
-            return route instanceof RelayRoute.Topic topic
-                    && topic.retain()
-                    && topic.covers(key.uri(), key.match());
         }
 
         /** Sends the request that brings the router closer to the desired state. */
@@ -219,6 +238,9 @@ final class RouteMirror {
             options.put(RelayOptions.REQUEST, true);
             if (key.match() != MatchPolicy.EXACT) {
                 options.put("match", key.match().wireName());
+            }
+            if (kind == MirroredEntryKind.SUBSCRIPTION && forwarder.copiesRetainedEvents()) {
+                options.put("get_retained", true);
             }
             String policy = client().features().adaptPolicy(invoke);
             if (!policy.equals(MirroredEntry.SINGLE)) {

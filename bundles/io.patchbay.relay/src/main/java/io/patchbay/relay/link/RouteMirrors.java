@@ -74,6 +74,13 @@ final class RouteMirrors {
         opening.forEach(MetaApiWatcher::open);
     }
 
+    /** Copies the local retained events again, because the remote router may have restarted. */
+    void copyRetainedEvents() {
+        mirrors.stream()
+                .filter(mirror -> mirror.client() != remoteClient)
+                .forEach(RouteMirror::requestRetainedEvents);
+    }
+
     /** Ignores a refusal, because other routers do not have the topic. */
     private void watchGaps(RelayClient client) {
         var onGap =

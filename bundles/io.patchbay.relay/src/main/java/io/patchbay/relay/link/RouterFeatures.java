@@ -1,6 +1,8 @@
 package io.patchbay.relay.link;
 
+import io.patchbay.support.client.RelayOptions;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.OpaquePayload;
 
 import org.jspecify.annotations.Nullable;
 
@@ -12,17 +14,19 @@ import java.util.Map;
  */
 final class RouterFeatures {
     /** Those of the local router, whose realms do not restrict its own sessions. */
-    static final RouterFeatures ALL = new RouterFeatures(null);
+    static final RouterFeatures ALL = new RouterFeatures(null, true);
 
     private final @Nullable Dict roles;
+    private final boolean hasRelayOptions;
 
-    private RouterFeatures(@Nullable Dict roles) {
+    private RouterFeatures(@Nullable Dict roles, boolean hasRelayOptions) {
         this.roles = roles;
+        this.hasRelayOptions = hasRelayOptions;
     }
 
     /** Reads the features from {@code WELCOME.Details}. */
     static RouterFeatures of(Dict welcome) {
-        return new RouterFeatures(welcome.dict("roles"));
+        return new RouterFeatures(welcome.dict("roles"), welcome.has(RelayOptions.REQUEST));
     }
 
     boolean hasBroker(String feature) {
@@ -31,6 +35,22 @@ final class RouterFeatures {
 
     boolean hasDealer(String feature) {
         return has("dealer", feature);
+    }
+
+    /** Returns whether the router can send and take copies of retained events. */
+    boolean copiesRetainedEvents() {
+        return hasRelayOptions && hasBroker("event_retention");
+    }
+
+    /** Nexus and Bondy have passthru mode, but only Patchbay includes opaque payloads in it. */
+    private boolean acceptsPayload(String role, Dict options) {
+        boolean hasPassthru = has(role, "payload_passthru_mode");
+        if (ForwardingOptions.isPassthru(options) && !hasPassthru) {
+            return false;
+        }
+        return !OpaquePayload.isAnnounced(options)
+                || has(role, "payload_transparency")
+                || (hasRelayOptions && hasPassthru);
     }
 
     private boolean has(String role, String feature) {
@@ -45,7 +65,7 @@ final class RouterFeatures {
      * the event to the wrong subscribers or in the wrong form.
      */
     @Nullable Dict adaptPublish(Dict options) {
-        if (ForwardingOptions.isPassthru(options) && !hasBroker("payload_passthru_mode")) {
+        if (!acceptsPayload("broker", options)) {
             return null;
         }
         if (ForwardingOptions.hasSubscriberList(options)
@@ -74,7 +94,7 @@ final class RouterFeatures {
 
     /** Returns whether the router accepts a YIELD or ERROR with these options. */
     boolean acceptsResponse(Dict options) {
-        return !ForwardingOptions.isPassthru(options) || hasDealer("payload_passthru_mode");
+        return acceptsPayload("dealer", options);
     }
 
     private boolean lacks(String feature, Dict options, String option) {

@@ -53,7 +53,7 @@ class MessageForwarderTest {
 
     private void publish(long publication, Dict details) {
         var event = new Message.Event(1, publication, details, PAYLOAD);
-        forwarder.forwardEvent(URI, MatchPolicy.EXACT, false, event);
+        forwarder.forwardEvent(URI, MatchPolicy.EXACT, topic -> false, event);
     }
 
     private List<Uri> errors() {

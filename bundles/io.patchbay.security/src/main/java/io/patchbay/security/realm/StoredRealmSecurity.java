@@ -445,7 +445,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
 
         @Override
         public boolean isAllowed(Action action, Uri uri, MatchPolicy match) {
-            return true;
+            return action != Action.RELAY; // publishers rely on eligible lists in every realm
         }
 
         @Override

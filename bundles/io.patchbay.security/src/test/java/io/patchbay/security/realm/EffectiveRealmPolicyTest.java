@@ -2,8 +2,13 @@ package io.patchbay.security.realm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.api.permission.Action;
+import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.RealmFixture;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -109,6 +114,16 @@ class EffectiveRealmPolicyTest {
     void unsecuredRealmStillAuthenticatesUsers() {
         assertThat(accepts("com.open", "anonymous")).isTrue();
         assertThat(accepts("com.open", "ticket")).isTrue();
+    }
+
+    @Test
+    void unsecuredRealmLetsNoClientActAsRelay() {
+        var client = new Identity("joe", "anonymous", "anonymous", "test", Dict.EMPTY);
+        var permissions = fixture.security("com.open").permissions(client);
+
+        assertThat(Action.values())
+                .filteredOn(it -> !permissions.isGranted(it, Uri.of("com.a"), MatchPolicy.EXACT))
+                .containsExactly(Action.RELAY);
     }
 
     private boolean accepts(String realm, String method) {

@@ -5,7 +5,10 @@ package io.patchbay.support.client;
  * it forwards. WAMP itself tells a callee or subscriber nothing about them.
  */
 public final class RelayOptions {
-    /** The Boolean option of SUBSCRIBE and REGISTER that requests the {@link #DETAIL}. */
+    /**
+     * The Boolean option of SUBSCRIBE and REGISTER that requests the {@link #DETAIL}. In HELLO, it
+     * asks whether the router has this extension, and WELCOME then repeats it.
+     */
     public static final String REQUEST = "x_forward_options";
 
     /**
@@ -14,6 +17,18 @@ public final class RelayOptions {
      * attribute, so a publisher or caller cannot set it.
      */
     public static final String DETAIL = "forward_options";
+
+    /** The custom attribute that lists the IDs of the relays that a message has passed. */
+    public static final String PATH = "x_relay_path";
+
+    /**
+     * The option of PUBLISH that marks the copy of another router's retained event, which is not
+     * dispatched. Its value is the age in microseconds, because the clocks of routers may differ.
+     */
+    public static final String RETAINED_AGE = "retained_age";
+
+    /** The flag in the details of a subscription whose events a history rule records. */
+    public static final String HAS_HISTORY = "x_history";
 
     private RelayOptions() {}
 }
