@@ -35,6 +35,9 @@ final class PeerRealm implements RemoteDealer {
 
     private boolean isAdvertising;
 
+    /** Whether a snapshot is adding the routes that did not fit. */
+    private boolean isRefilling;
+
     /** Whether the registry must be updated from the routes once they are current. */
     private boolean needsRefresh;
 
@@ -84,10 +87,14 @@ final class PeerRealm implements RemoteDealer {
      */
     boolean apply(RouteEntry route) {
         startAdvertising();
-        boolean isRecorded = routes.apply(route);
+        // Conflicts with a local callee must be found again after an outage. The callee's own
+        // charge bounds these routes.
+        boolean isRequired =
+                route.isRegistration() && realm.dealer().registrations().hasLocalCallees(route);
+        boolean isRecorded = routes.apply(route, isRequired);
         PeerRoutes next = replacement;
         if (next != null) {
-            isRecorded = next.apply(route);
+            isRecorded = next.apply(route, isRequired);
         }
         if (route.isRegistration()) {
             // The registry ignores a suspended peer, and this object may be newer than the outage.
@@ -104,8 +111,16 @@ final class PeerRealm implements RemoteDealer {
         }
     }
 
-    /** Prepares for a snapshot that replaces the routes. Runs on the control channel's loop. */
+    /**
+     * Prepares for a snapshot. It replaces the routes, unless they are incomplete: there may be no
+     * room for a copy then. Runs on the control channel's event loop.
+     */
     void startResync() {
+        if (!routes.isComplete()) {
+            isRefilling = true;
+            routes.startRefill();
+            return;
+        }
         replacement = newRoutes();
         if (closed) {
             discardReplacement();
@@ -126,6 +141,10 @@ final class PeerRealm implements RemoteDealer {
      * supersede a callee that has moved to this node. Runs on the control channel's event loop.
      */
     void onRoutesCurrent(LoopState loopState) {
+        if (isRefilling) {
+            isRefilling = false;
+            routes.endRefill();
+        }
         PeerRoutes next = replacement;
         if (next != null) {
             PeerRoutes previous = routes;
@@ -166,15 +185,15 @@ final class PeerRealm implements RemoteDealer {
      * Compares the peer's digest with the local view and returns whether to resync. That is so if
      * the same mismatch has occurred exactly twice in a row: the first may be due to in-flight
      * updates, and repeating a resync would not help. Incomplete routes are resynced when there is
-     * room for all. Runs on the control channel's event loop.
+     * room for more. Runs on the control channel's event loop.
      */
     boolean needsResync(RouteDigest.Snapshot peerDigest) {
-        if (replacement != null) {
+        if (replacement != null || isRefilling) {
             return false;
         }
         RouteDigest.Snapshot difference = peerDigest.minus(routes.digest().snapshot());
         if (!routes.isComplete()) {
-            return routes.hasRoomForCopy(difference.count());
+            return routes.canRefill(difference.count());
         }
         repeatCount = difference.equals(lastDifference) ? repeatCount + 1 : 1;
         lastDifference = difference;

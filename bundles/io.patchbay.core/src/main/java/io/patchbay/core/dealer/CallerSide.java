@@ -7,6 +7,7 @@ import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionMemory;
 import io.patchbay.spi.realm.Feature;
 import io.patchbay.spi.traffic.TraceStep;
+import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.Result;
 import io.patchbay.wamp.Message.ToClient;
@@ -194,8 +195,14 @@ final class CallerSide {
         if (!call.callerState.calls().isOpen(call)) {
             return;
         }
-        if (error.equals(WampError.NO_AVAILABLE_CALLEE)
-                || failedCallee.registration().isSpeculative()) {
+        Speculation speculation = failedCallee.registration().speculation();
+        Registration fallback = speculation == null ? null : speculation.fallback();
+        // After any other error, the peer may have the best match.
+        if (fallback != null && error.equals(WampError.NO_SUCH_PROCEDURE)) {
+            fallBack(call, fallback, payload);
+            return;
+        }
+        if (error.equals(WampError.NO_AVAILABLE_CALLEE) || speculation != null) {
             call.declinedBy(failedCallee);
         }
         Callee alternative = call.isPinned ? null : findAlternative(call, failedCallee);
@@ -203,6 +210,26 @@ final class CallerSide {
             reject(call, payload, error, text);
         } else {
             call.callee = alternative;
+            schedule(call, payload);
+        }
+    }
+
+    /** Passes on a call that was offered to a peer without a matching registration. */
+    private static void fallBack(PendingCall call, Registration fallback, Payload payload) {
+        Callee callee;
+        try {
+            callee = fallback.select(call.caller, call.options);
+        } catch (InvalidOptionException e) {
+            fail(call, WampError.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
+            return;
+        }
+        // A further offer is exempt from the ordering check, like a declined call.
+        Predicate<Callee> isSuitable =
+                fallback.speculation() == null ? call::canRerouteTo : call::isSupportedBy;
+        if (callee == null || call.isPinned || !isSuitable.test(callee)) {
+            fail(call, WampError.UNAVAILABLE, RemoteRegistrations.INCOMPLETE);
+        } else {
+            call.callee = callee;
             schedule(call, payload);
         }
     }

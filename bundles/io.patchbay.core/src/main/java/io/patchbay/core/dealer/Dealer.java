@@ -47,7 +47,10 @@ public final class Dealer {
     /** Inter-node option that carries the registration pattern matched by a forwarded call. */
     static final String PATTERN = "pattern";
 
-    /** Inter-node option of a call whose node does not know which registration matches. */
+    /**
+     * Inter-node option of a call whose node does not know which registration matches. The option
+     * {@code match} then restricts it to an exact one.
+     */
     static final String SPECULATIVE = "speculative";
 
     /** The room that a meta call needs, because its result cannot be refused afterwards. */
@@ -136,8 +139,13 @@ public final class Dealer {
             return;
         }
         Registration registration = registrations.find(procedure);
-        if (registration == null && !procedure.isReserved()) {
-            registration = remote.speculate(procedure);
+        if (remote.hasIncompletePeer() && !procedure.isReserved()) {
+            try {
+                registration = remote.speculate(procedure, registration, options);
+            } catch (RemoteRegistrations.UnknownRoutesException e) {
+                validator.reject(WampError.UNAVAILABLE, RemoteRegistrations.INCOMPLETE);
+                return;
+            }
         }
         Callee callee = registration == null ? null : registration.select(caller, options);
         if (callee == null) {
@@ -229,7 +237,7 @@ public final class Dealer {
             return;
         }
         CallOptions options = CallOptions.of(message.options());
-        Registration registration = findForwardedRegistration(message);
+        Registration registration = findForwardedRegistration(message, options);
         Callee callee = registration == null ? null : registration.selectLocal(caller, options);
         if (callee == null) {
             CallerSide.returnToOrigin(
@@ -257,9 +265,13 @@ public final class Dealer {
      * Returns the registration selected by the forwarding node, even if there is a better local
      * match that it has not yet seen.
      */
-    private @Nullable Registration findForwardedRegistration(Call message) {
+    private @Nullable Registration findForwardedRegistration(Call message, CallOptions options) {
         if (message.options().bool(SPECULATIVE, false)) {
-            return registrations.findInRegistry(message.procedure());
+            Registration found =
+                    message.options().string("match") == null
+                            ? registrations.findInRegistry(message.procedure())
+                            : registry.find(MatchPolicy.EXACT, message.procedure());
+            return found == null || found.belongsToPeer(options) ? null : found;
         }
         String pattern = message.options().string(PATTERN);
         return pattern == null

@@ -162,7 +162,7 @@ public final class PendingCall {
     }
 
     /** Returns whether the candidate supports all features that the call requires. */
-    private boolean isSupportedBy(Callee candidate) {
+    boolean isSupportedBy(Callee candidate) {
         return options.unsupportedFeature(candidate.session()) == null;
     }
 }

@@ -46,7 +46,7 @@ public final class Registration extends RegistryEntry {
     /** Whether the entry stays in the registry for its remote callees alone. */
     boolean isCached;
 
-    private boolean isSpeculative;
+    private @Nullable Speculation speculation;
 
     Registration(long id, Uri procedure, MatchPolicy match, InvocationPolicy policy) {
         super(id, match, System.currentTimeMillis());
@@ -54,18 +54,19 @@ public final class Registration extends RegistryEntry {
         this.balancers = policy.balancers();
     }
 
-    /** Creates a registration, outside the registry, for a procedure that the peers may have. */
-    static Registration speculative(Uri procedure, List<RemoteDealer> peers) {
+    /** Creates a registration, outside the registry, for a procedure that the peer may have. */
+    static Registration speculative(Uri procedure, RemoteDealer peer, Speculation speculation) {
         var policy = InvocationPolicy.FIRST;
         var registration = new Registration(0, procedure, MatchPolicy.EXACT, policy);
-        registration.isSpeculative = true;
+        registration.speculation = speculation;
         var route = new RouteEntry(true, MatchPolicy.EXACT, procedure, policy, 1, 0, List.of());
-        peers.forEach(peer -> registration.applyRouteUpdate(peer, route));
+        registration.applyRouteUpdate(peer, route);
         return registration;
     }
 
-    boolean isSpeculative() {
-        return isSpeculative;
+    /** Returns {@code null} unless the registration is {@link #speculative}. */
+    @Nullable Speculation speculation() {
+        return speculation;
     }
 
     @Override
@@ -334,6 +335,20 @@ public final class Registration extends RegistryEntry {
                         && caller.context().prefersLocalCallees()
                 ? local
                 : all;
+    }
+
+    /** Returns whether a further callee could be the only right one for the call. */
+    boolean dependsOnAllCallees(CallOptions options) {
+        return policy() != InvocationPolicy.SINGLE
+                && (options.isPartitioned() || !policy().allowsAnyCallee());
+    }
+
+    /** Returns whether the policy assigns the call to a callee on another node. */
+    boolean belongsToPeer(CallOptions options) {
+        CallTarget[] all = targets;
+        return all.length > 0
+                && dependsOnAllCallees(options)
+                && !(all[choose(all, balancers.incoming(), options)] instanceof Callee);
     }
 
     /** Returns whether the call is routed by key and therefore waits for one specific callee. */

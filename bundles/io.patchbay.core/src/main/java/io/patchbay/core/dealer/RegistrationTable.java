@@ -26,7 +26,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
@@ -110,7 +109,9 @@ public final class RegistrationTable {
         if (callee == null) {
             session.quota().releaseRegistration();
             session.memory().release(RouteRegistry.sizeOf(procedure));
-            if (isForceDenied) {
+            if (operation.conflicting == null) {
+                validator.reject(WampError.UNAVAILABLE, RemoteRegistrations.INCOMPLETE);
+            } else if (isForceDenied) {
                 validator.reject(
                         WampError.OPTION_NOT_ALLOWED,
                         Action.FORCE_REREGISTER.permission()
@@ -118,8 +119,7 @@ public final class RegistrationTable {
                                 + procedure
                                 + "' is not granted");
             } else {
-                rejectConflict(
-                        validator, Objects.requireNonNull(operation.conflicting), options.policy());
+                rejectConflict(validator, operation.conflicting, options.policy());
             }
         } else {
             state.registrations().put(callee.registration().id(), callee);
@@ -140,7 +140,10 @@ public final class RegistrationTable {
                 && (!options.disclosesSession() || isGranted.test(Action.DISCLOSE_SESSION_INFO));
     }
 
-    /** The atomic registry update for one REGISTER request. */
+    /**
+     * The atomic registry update for one REGISTER request. It yields a callee, a conflict, or
+     * neither if a conflict cannot be ruled out.
+     */
     private final class RegisterOperation {
         final DealerSession state;
         final Uri procedure;
@@ -157,15 +160,26 @@ public final class RegistrationTable {
 
         void join(Registration entry) {
             remote.load(entry);
+            if (conflictsWith(entry)) {
+                conflicting = entry;
+            } else if (!remote.mayLackCallees(entry)) {
+                addCallee(entry);
+            }
+        }
+
+        private boolean conflictsWith(Registration entry) {
+            boolean replaces = options.isForced() && canReplace(entry);
+            return !entry.isOrphaned() && !canShare(entry) && !replaces;
+        }
+
+        private void addCallee(Registration entry) {
             if (entry.isOrphaned()) {
                 entry.reset(options.policy());
                 onJoined(entry.join(state, options), true);
             } else if (canShare(entry)) {
                 onJoined(entry.join(state, options), false);
-            } else if (options.isForced() && canReplace(entry)) {
-                replaceCallees(entry);
             } else {
-                conflicting = entry;
+                replaceCallees(entry);
             }
         }
 
@@ -264,6 +278,12 @@ public final class RegistrationTable {
         Registration known = findInRegistry(procedure);
         boolean isBest = known != null && known.match() == MatchPolicy.EXACT;
         return isBest || procedure.isReserved() ? known : remote.bestMatch(procedure, known);
+    }
+
+    /** Returns whether this node has callees for the procedure of a route. Thread-safe. */
+    public boolean hasLocalCallees(RouteEntry route) {
+        Registration entry = registry.find(route.match(), route.uri());
+        return entry != null && entry.hasLocalSessions();
     }
 
     /** Application patterns never match reserved procedures. */

@@ -64,8 +64,12 @@ final class RemoteCallee extends Callee {
     @Override
     Dict details(PendingCall call, long timeout) {
         Dict options = call.options.forwarded(call.receivesProgress, timeout);
-        if (registration().isSpeculative()) {
-            return options.with(Dealer.SPECULATIVE, true);
+        Speculation speculation = registration().speculation();
+        if (speculation != null) {
+            Dict offer = options.with(Dealer.SPECULATIVE, true);
+            return speculation.isExact()
+                    ? offer.with("match", MatchPolicy.EXACT.wireName())
+                    : offer;
         }
         return registration().match() == MatchPolicy.EXACT
                 ? options

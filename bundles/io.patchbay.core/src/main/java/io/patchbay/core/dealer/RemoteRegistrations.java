@@ -8,6 +8,7 @@ import io.patchbay.core.remote.RouteRegistry;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.support.memory.MemoryBudget.Use;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,9 @@ import java.util.function.Supplier;
  * evicts in FIFO order. Thread-safe.
  */
 final class RemoteRegistrations {
+    static final String INCOMPLETE =
+            "this node has no memory for all registrations of the other nodes";
+
     private static final int MIN_CACHED = 16;
 
     private final RouteRegistry<Registration> registry;
@@ -158,15 +162,73 @@ final class RemoteRegistrations {
     }
 
     /**
-     * Returns a registration for one call that tries each peer with an incomplete summary, or
-     * {@code null} if there is no such peer.
+     * Returns whether a peer may have callees that the entry does not list. The routes of an entry
+     * with local callees are always recorded. A suspended peer counts, because it will not send its
+     * routes again.
      */
-    @Nullable Registration speculate(Uri procedure) {
+    boolean mayLackCallees(Registration entry) {
+        if (entry.hasLocalSessions() || !hasIncompletePeer() || entry.uri().isReserved()) {
+            return false;
+        }
+        UriPattern pattern = entry.pattern();
+        return Arrays.stream(peers.get())
+                .anyMatch(peer -> !peer.isLost() && peer.routes().registrations().mayLack(pattern));
+    }
+
+    boolean hasIncompletePeer() {
+        for (RemoteDealer peer : peers.get()) {
+            if (!peer.routes().registrations().isComplete()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Returns the registration to call while summaries are incomplete. Unless the known match is
+     * exact, the call is first offered to each peer that may have a better one.
+     *
+     * @param known the best known match, or {@code null}
+     * @throws UnknownRoutesException if the right callee cannot be determined
+     */
+    @Nullable Registration speculate(
+            Uri procedure, @Nullable Registration known, CallOptions options)
+            throws UnknownRoutesException {
+        if (known != null && known.dependsOnAllCallees(options) && mayLackCallees(known)) {
+            throw new UnknownRoutesException();
+        }
+        if (known != null && known.match() == MatchPolicy.EXACT) {
+            return known;
+        }
         List<RemoteDealer> incomplete =
                 Arrays.stream(peers.get())
                         .filter(peer -> !peer.routes().registrations().isComplete())
                         .filter(RemoteDealer::isReachable)
                         .toList();
-        return incomplete.isEmpty() ? null : Registration.speculative(procedure, incomplete);
+        Registration first = known;
+        for (RemoteDealer peer : incomplete) {
+            if (peer.routes().registrations().lacksPatterns()) {
+                // A peer can rank its own patterns, but not against those of another node.
+                if (first != null) {
+                    throw new UnknownRoutesException();
+                }
+                first = Registration.speculative(procedure, peer, Speculation.BEST_MATCH);
+            }
+        }
+        for (RemoteDealer peer : incomplete) {
+            if (!peer.routes().registrations().lacksPatterns()) {
+                first = Registration.speculative(procedure, peer, new Speculation(true, first));
+            }
+        }
+        return first;
+    }
+
+    /** Reports that a route for which there is no memory could change the choice of a callee. */
+    static final class UnknownRoutesException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        UnknownRoutesException() {
+            super(INCOMPLETE, null, false, false);
+        }
     }
 }

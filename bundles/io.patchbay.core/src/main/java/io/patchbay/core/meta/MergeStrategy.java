@@ -3,6 +3,7 @@ package io.patchbay.core.meta;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -28,8 +30,8 @@ enum MergeStrategy {
     /** Like {@link #UNION}, for dictionaries that have an ID list per match policy. */
     UNION_BY_POLICY,
 
-    /** Uses the first result that is not {@code null}. */
-    FIRST_FOUND,
+    /** Uses the result that is not {@code null}, and fails if the nodes have found several. */
+    ONLY_FOUND,
 
     /** Uses the first successful result, because any node that has the object knows the answer. */
     ANY;
@@ -37,9 +39,9 @@ enum MergeStrategy {
     /** The procedures that the route summaries answer, unless they are incomplete. */
     private static final Map<String, MergeStrategy> WITHOUT_ROUTES =
             Map.of(
-                    "wamp.registration.lookup", FIRST_FOUND,
-                    "wamp.registration.match", FIRST_FOUND,
-                    "wamp.subscription.lookup", FIRST_FOUND,
+                    "wamp.registration.lookup", ONLY_FOUND,
+                    "wamp.registration.match", ONLY_FOUND,
+                    "wamp.subscription.lookup", ONLY_FOUND,
                     "wamp.subscription.match", UNION_OR_NULL);
 
     private static final Map<String, MergeStrategy> BY_PROCEDURE =
@@ -94,13 +96,24 @@ enum MergeStrategy {
                 yield ids.isEmpty() ? results.get(0) : Payload.of(ids);
             }
             case UNION_BY_POLICY -> Payload.of(unionByPolicy(values.toList(), limit));
-            case FIRST_FOUND ->
-                    values.filter(Objects::nonNull)
-                            .findFirst()
-                            .map(id -> Payload.of(id))
-                            .orElse(results.get(0));
+            case ONLY_FOUND -> onlyId(values).map(id -> Payload.of(id)).orElse(results.get(0));
             case ANY -> results.get(0);
         };
+    }
+
+    /** An ID does not tell which of several matches is the best. */
+    private static Optional<Long> onlyId(Stream<Object> results) {
+        List<Long> ids =
+                results.filter(Objects::nonNull)
+                        .map(id -> ((Number) id).longValue())
+                        .distinct()
+                        .toList();
+        if (ids.size() > 1) {
+            throw new MetaCallException(
+                    WampError.UNAVAILABLE,
+                    "this node has no memory for all routes of the other nodes");
+        }
+        return ids.stream().findFirst();
     }
 
     private static List<Long> union(Stream<?> lists, int limit) {

@@ -208,6 +208,8 @@ final class ScatterGather {
             return new Message.Result(request, details, strategy.merge(results, limit));
         } catch (DecodeLimitException e) {
             return tooLarge(request, details, "the decoded result is too large");
+        } catch (MetaCallException e) {
+            return Message.Error.of(Message.CALL, request, e.error, String.valueOf(e.getMessage()));
         }
     }
 

@@ -8,16 +8,11 @@ import io.patchbay.support.memory.MemoryBudget;
  * to the event loop of the peer's control channel.
  */
 public final class PeerRoutes {
-    /** The size of a registration, which is larger than that of a subscription. */
-    private static final int ROUTE_BYTES = 28;
-
-    private final MemoryBudget budget;
     private final RouteSummary subscriptions;
     private final RouteSummary registrations;
     private final RouteDigest digest = new RouteDigest();
 
     public PeerRoutes(MemoryBudget budget, String node) {
-        this.budget = budget;
         this.subscriptions = new RouteSummary(false, budget, "the subscriptions of node " + node);
         this.registrations = new RouteSummary(true, budget, "the registrations of node " + node);
     }
@@ -46,23 +41,39 @@ public final class PeerRoutes {
     /**
      * Adds, changes or withdraws a route.
      *
+     * @param isRequired whether to record the route even if the budget is full
      * @return {@code false} if there is no memory for it
      */
-    public boolean apply(RouteEntry route) {
+    public boolean apply(RouteEntry route, boolean isRequired) {
         RouteSummary summary = route.isRegistration() ? registrations : subscriptions;
         var pattern = UriPattern.of(route.match(), route.uri());
         int previousCount = summary.count(pattern);
-        boolean isRecorded = summary.apply(pattern, route);
+        boolean isRecorded = summary.apply(pattern, route, isRequired);
         if (isRecorded) {
             digest.add(route, route.count() - previousCount);
         }
         return isRecorded;
     }
 
-    /** Returns whether a copy with that many more routes is likely to fit beside this one. */
-    public boolean hasRoomForCopy(long moreRoutes) {
-        long bytes = subscriptions.bytes() + registrations.bytes() + moreRoutes * ROUTE_BYTES;
-        return bytes <= RouteSummary.roomForSubscriptions(budget);
+    /**
+     * Returns whether a snapshot is likely to complete the subscriptions or the registrations.
+     *
+     * @param missing the number of routes that the peer has more
+     */
+    public boolean canRefill(long missing) {
+        return subscriptions.canRefill(missing) || registrations.canRefill(missing);
+    }
+
+    /** Prepares for a snapshot that adds the routes that did not fit. */
+    public void startRefill() {
+        subscriptions.startRefill();
+        registrations.startRefill();
+    }
+
+    /** Marks the routes as complete if the whole snapshot has fitted. */
+    public void endRefill() {
+        subscriptions.endRefill();
+        registrations.endRefill();
     }
 
     /** Stops charging the routes. Idempotent. */

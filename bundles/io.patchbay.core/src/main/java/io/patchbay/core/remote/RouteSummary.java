@@ -8,6 +8,7 @@ import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.support.memory.PressureAction;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
@@ -20,11 +21,14 @@ import java.util.function.Consumer;
 /**
  * Either the subscriptions or the registrations of one peer in one realm, with fingerprints in
  * place of their URIs. A route for which there is no memory makes the summary <em>incomplete</em>:
- * the peer may then have any route. Thread-safe; reads are lock-free.
+ * the peer may then have routes that are not known. Thread-safe; reads are lock-free.
  */
 public final class RouteSummary {
     private static final InvocationPolicy[] POLICIES = InvocationPolicy.values();
     private static final int SHARDED_ROUTE_BYTES = 96;
+
+    /** The size of a registration, which is larger than that of a subscription. */
+    private static final int ROUTE_BYTES = 28;
 
     // The positions of a registration's values. A subscription has none.
     private static final int REGISTERED_MICROS = 0;
@@ -35,7 +39,12 @@ public final class RouteSummary {
     private final Map<Long, List<String>> shardKeys = new ConcurrentHashMap<>();
     private final MemoryBudget budget;
     private final MemoryAccount memory;
-    private volatile boolean isComplete = true;
+    private volatile boolean lacksExact;
+    private volatile boolean lacksPatterns;
+
+    // The routes that were rejected since the last refill began.
+    private long rejectedExact;
+    private long rejectedPatterns;
 
     RouteSummary(boolean holdsRegistrations, MemoryBudget budget, String owner) {
         this.holdsRegistrations = holdsRegistrations;
@@ -49,7 +58,18 @@ public final class RouteSummary {
     }
 
     public boolean isComplete() {
-        return isComplete;
+        return !lacksExact && !lacksPatterns;
+    }
+
+    /** Returns whether a prefix or wildcard route did not fit. */
+    public boolean lacksPatterns() {
+        return lacksPatterns;
+    }
+
+    /** Returns whether the peer may have the route, although it is not known. */
+    public boolean mayLack(UriPattern pattern) {
+        boolean hasRejected = pattern.match() == MatchPolicy.EXACT ? lacksExact : lacksPatterns;
+        return hasRejected && !contains(pattern);
     }
 
     public boolean contains(UriPattern pattern) {
@@ -58,7 +78,7 @@ public final class RouteSummary {
 
     /** Returns whether the peer may have a route that matches. */
     public boolean mayMatch(MatchCandidates candidates) {
-        return !isComplete || bestMatch(candidates) != null;
+        return !isComplete() || bestMatch(candidates) != null;
     }
 
     /** Returns the known route that matches best, or {@code null}. */
@@ -110,9 +130,10 @@ public final class RouteSummary {
     /**
      * Adds, changes or withdraws a route.
      *
+     * @param isRequired whether to record the route even if the budget is full
      * @return {@code false} if there is no memory for it
      */
-    synchronized boolean apply(UriPattern pattern, RouteEntry route) {
+    synchronized boolean apply(UriPattern pattern, RouteEntry route, boolean isRequired) {
         if (route.count() == 0) {
             remove(pattern);
             return true;
@@ -121,10 +142,10 @@ public final class RouteSummary {
                 (contains(pattern) ? 0 : index.bytesToAdd(pattern))
                         + sizeOf(route.shardKeys())
                         - sizeOf(shardKeys(pattern));
-        if (growth <= 0) {
+        if (growth <= 0 || isRequired) {
             memory.adjust(growth);
-        } else if (!tryReserve(growth)) {
-            isComplete = false;
+        } else if (!tryReserve(pattern, growth)) {
+            onRejected(pattern);
             // Events for a stale key would reach nobody, whereas a missing one causes duplicates.
             memory.adjust(-sizeOf(shardKeys(pattern)));
             shardKeys.remove(pattern.fingerprint());
@@ -139,7 +160,46 @@ public final class RouteSummary {
         return true;
     }
 
-    private boolean tryReserve(long bytes) {
+    private void onRejected(UriPattern pattern) {
+        if (pattern.match() == MatchPolicy.EXACT) {
+            rejectedExact++;
+            lacksExact = true;
+        } else {
+            rejectedPatterns++;
+            lacksPatterns = true;
+        }
+    }
+
+    /**
+     * Returns whether there is likely to be room for the routes that did not fit.
+     *
+     * @param limit an upper bound of their number, because some may have been withdrawn
+     */
+    synchronized boolean canRefill(long limit) {
+        long room =
+                holdsRegistrations
+                        ? memory.threshold(Use.STATE) - memory.bytes()
+                        : roomForSubscriptions(budget);
+        long missing = Math.min(limit, rejectedExact + rejectedPatterns);
+        return !isComplete() && Math.max(1, missing) * ROUTE_BYTES <= room;
+    }
+
+    synchronized void startRefill() {
+        rejectedExact = 0;
+        rejectedPatterns = 0;
+    }
+
+    synchronized void endRefill() {
+        lacksExact = rejectedExact > 0;
+        lacksPatterns = rejectedPatterns > 0;
+    }
+
+    private boolean tryReserve(UriPattern pattern, long bytes) {
+        // An unknown pattern affects the most calls, so it may take what the threshold leaves.
+        boolean hasPriority = holdsRegistrations && pattern.match() != MatchPolicy.EXACT;
+        if (hasPriority && bytes <= budget.available(Use.STATE)) {
+            return memory.reserve(bytes);
+        }
         if (holdsRegistrations || bytes <= roomForSubscriptions(budget)) {
             return memory.tryReserve(bytes, Use.STATE);
         }

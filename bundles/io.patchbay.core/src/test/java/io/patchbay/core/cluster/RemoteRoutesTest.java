@@ -267,6 +267,132 @@ class RemoteRoutesTest {
         others.close();
     }
 
+    private void assertUnavailable() {
+        Message.Error error = near.next(Message.Error.class);
+        assertThat(error.error()).isEqualTo(WampError.UNAVAILABLE);
+        assertThat(error.payload().args().toString()).contains("no memory for all");
+    }
+
+    private void sendRegister(String procedure, Dict options) {
+        nodes.settle();
+        near.send(new Message.Register(near.nextRequest(), options, Uri.of(procedure)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"exact", "prefix", "wildcard"})
+    void refusesRegistrationThatMayConflictUntilThereIsMemory(String match) {
+        Dict options = Dict.of("match", match);
+        MemoryAccount others = fillRouteBudget();
+        far.register(URI, options);
+
+        sendRegister(URI, options);
+        assertUnavailable();
+
+        others.close();
+        node.advance(Duration.ofMinutes(1));
+        sendRegister(URI, options);
+        assertThat(near.next(Message.Error.class).error())
+                .isEqualTo(WampError.PROCEDURE_ALREADY_EXISTS);
+        near.register(URI + 2, options);
+    }
+
+    @Test
+    void completesRoutesWithoutRoomForCopy() {
+        memory.setLimit(1 << 20);
+        for (int i = 0; i < 2_500; i++) {
+            far.register(URI + i);
+        }
+        nodes.settle();
+        MemoryAccount others = fillRouteBudget();
+        far.register(URI);
+        nodes.settle();
+        others.close();
+
+        node.advance(Duration.ofMinutes(1));
+
+        near.register("com.example.local");
+    }
+
+    @Test
+    void prefersUnknownExactMatchToKnownPattern() {
+        TestClient general = nodes.client(1);
+        general.register("com.", Dict.of("match", "prefix"));
+        nodes.settle();
+        MemoryAccount others = fillRouteBudget();
+        general.register("org.example.other");
+        long exact = far.register(URI);
+        far.register("org.example.another");
+        nodes.settle();
+
+        near.call(URI);
+        assertThat(far.next(Message.Invocation.class).registration()).isEqualTo(exact);
+        near.call("com.example.other");
+        general.next(Message.Invocation.class);
+        near.call("wamp.registration.match", Payload.of(URI));
+        assertUnavailable();
+        others.close();
+    }
+
+    @Test
+    void failsCallIfUnknownPatternMayBeBetter() {
+        near.register("com.", Dict.of("match", "prefix"));
+        near.register("com.example.local");
+        MemoryAccount others = fillRouteBudget();
+        far.register("com.example.", Dict.of("match", "prefix"));
+        nodes.settle();
+
+        near.call(URI);
+        assertUnavailable();
+        near.call("com.example.local");
+        near.next(Message.Invocation.class);
+        others.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"first", "last"})
+    void keepsOrderOfUnknownCallees(String policy) {
+        MemoryAccount others = fillRouteBudget();
+        TestClient later = nodes.client(1);
+        far.register(URI, Dict.of("invoke", policy));
+        later.register(URI, Dict.of("invoke", policy));
+        nodes.settle();
+
+        near.call(URI);
+
+        (policy.equals("first") ? far : later).next(Message.Invocation.class);
+        others.close();
+    }
+
+    @Test
+    void recordsOtherCalleesOfLocalRegistrationDespiteFullBudget() {
+        near.register(URI, Dict.of("invoke", "last"));
+        MemoryAccount others = fillRouteBudget();
+        far.register(URI, Dict.of("invoke", "last"));
+        for (boolean isSuspended : List.of(true, false)) {
+            node.channels().forEach(channel -> channel.setSuspended(isSuspended));
+            nodes.settle();
+        }
+
+        near.call(URI);
+
+        far.next(Message.Invocation.class);
+        others.close();
+    }
+
+    @Test
+    void keepsRoomForPatterns() {
+        memory.setLimit(1 << 20);
+        for (int i = 0; i < 5_000; i++) {
+            far.register(URI + i);
+        }
+        far.register("org.", Dict.of("match", "prefix"));
+        nodes.settle();
+
+        assertThat(node.realm().advertisingRealms())
+                .extracting(peer -> peer.routes().registrations())
+                .noneMatch(summary -> summary.isComplete() || summary.lacksPatterns());
+    }
+
     @Test
     void keepsRoomForRegistrations() {
         memory.setLimit(1 << 20);
